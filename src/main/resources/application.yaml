@@ -25,7 +25,7 @@ spring:
         socketTimeout: 20 # seconds; PostgreSQL's server may hang. Deliveries have 5
         "[TRACE_LEVEL_FILE]": 0 # H2 would fill a full disk again with its errors
   flyway:
-    locations: classpath:db/migration, classpath:db/{vendor}
+    locations: classpath:dev/eventreceipts/ledger/migration, classpath:dev/eventreceipts/ledger/{vendor}
   jackson:
     deserialization:
       fail-on-unknown-properties: true # a filter that is ignored would replay everything
@@ -63,6 +63,7 @@ spring:
     multipart:
       enabled: false
   thymeleaf:
+    prefix: classpath:/dev/eventreceipts/console/templates/
     servlet:
       produce-partial-output-while-processing: false # a form's CSRF token may still have to set its cookie
   mvc:

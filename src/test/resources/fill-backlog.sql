@@ -3,7 +3,7 @@
 
 -- Open rejections, 20 a second until now, and a tenth as many dismissed ones before them.
 -- Nine in ten are one incident: orders-projection@1 does not accept schema version 3 from shop.
-insert into rejection (id, first_seen_at, last_seen_at, seen, size, cause, source_hash, state, reason, consumer,
+insert into event_receipts_rejection (id, first_seen_at, last_seen_at, seen, size, cause, source_hash, state, reason, consumer,
     violations, source, event_id, type, subject, schema_version, producer, headers, body, resolution, closed_at)
 select cast(overlay(overlay(overlay(md5(event_id) placing '0' from 1) placing '8' from 13) placing '8' from 17) as uuid),
     at, at, 1, 2120,
@@ -26,7 +26,7 @@ from (select n, now() - n * interval '50 milliseconds' as at, 'refused-' || n as
     from generate_series(:rejections + :rejections / 10, 1, -1) n) inputs;
 
 -- Unfinished messages for the newest receipts, due tomorrow, and up to three times as many confirmed ones before them.
-insert into outbox (receipt, target, state, due_at, attempts, retry, result, changed_at)
+insert into event_receipts_outbox (receipt, target, state, due_at, attempts, retry, result, changed_at)
 select id, case when n % 7 = 0 then 'mail' else 'billing' end, state,
     case when state = 'pending' then now() + interval '1 day' - n * interval '1 millisecond' end, 1, true,
     case state when 'confirmed' then 'HTTP 200' when 'refused' then 'HTTP 422' else 'HTTP 503' end,
@@ -34,10 +34,10 @@ select id, case when n % 7 = 0 then 'mail' else 'billing' end, state,
 from (select id, n, case when n > :messages then 'confirmed' when n % 1000 = 0 then 'uncertain'
             when n % 10 = 0 then 'refused' else 'pending' end as state
     from (select id, row_number() over (order by recorded_at desc) as n
-        from receipt order by recorded_at desc limit 4 * :messages) newest) numbered
+        from event_receipts_receipt order by recorded_at desc limit 4 * :messages) newest) numbered
 order by n desc
 on conflict do nothing;
 
-insert into audit_entry (id, at, operator, action, target, reason, outcome)
+insert into event_receipts_audit_entry (id, at, operator, action, target, reason, outcome)
 select gen_random_uuid(), closed_at, 'ada', 'dismiss', '/rejections/' || id, 'sent by mistake', 'dismissed'
-from rejection where resolution = 'dismissed';
+from event_receipts_rejection where resolution = 'dismissed';

@@ -15,22 +15,22 @@ from (select *, date_trunc('month', at at time zone 'UTC')::date as period,
         from generate_series(1, :events) as n offset 0) as numbered
     offset 0) as hashed;
 
-alter table receipt drop constraint receipt_pkey;
+alter table event_receipts_receipt drop constraint event_receipts_receipt_pkey;
 
 with all_sent as (select * from sent), events as (
-    insert into event (id, received_at, data_is_json, source, event_id, type, subject, datacontenttype, schema_version, data)
+    insert into event_receipts_event (id, received_at, data_is_json, source, event_id, type, subject, datacontenttype, schema_version, data)
     select event, at, true, source, id, 'com.example.order.status.changed', 'old-order-' || n, 'application/json', version,
         format('{"schemaVersion":%s,"orderId":"old-order-%s","status":"paid"%s}', version, n,
             (array[',"currency":"EUR"', '', ',"currency":978'])[shape])::bytea
     from all_sent), receipts as (
-    insert into receipt (id, event, recorded_at, kind, schema_version, result_version, consumer, projection)
+    insert into event_receipts_receipt (id, event, recorded_at, kind, schema_version, result_version, consumer, projection)
     select receipt, event, at, kind, version, 1, 'orders-projection@1', '{"orderId":"old-order-' || n || '","status":"paid"}'
     from all_sent)
-insert into traffic (id, period, source, type, schema_version, consumer, shape, events, first_at, last_at)
+insert into event_receipts_traffic (id, period, source, type, schema_version, consumer, shape, events, first_at, last_at)
 select kind, period, source, 'com.example.order.status.changed', version, 'orders-projection@1', shape, count(*), min(at), max(at)
 from all_sent group by kind, period, source, version, shape;
 
 -- as full as an index that has grown by random inserts
-alter table receipt add primary key (id) with (fillfactor = 70);
+alter table event_receipts_receipt add primary key (id) with (fillfactor = 70);
 
-update traffic set sample = array(select id from (select id from receipt where kind = traffic.id offset 0) as ids order by id limit 100);
+update event_receipts_traffic set sample = array(select id from (select id from event_receipts_receipt where kind = event_receipts_traffic.id offset 0) as ids order by id limit 100);

@@ -111,7 +111,7 @@ class StartupLog {
 
     private static String address(Connector connector, String path) {
         String host = connector.getProperty("address") instanceof InetAddress address ? address.getHostAddress() : "*";
-        return "%s://%s:%d%s"
+        return "%s://%s:%s%s"
                 .formatted(
                         connector.getScheme(),
                         host.contains(":") ? "[" + host + "]" : host,

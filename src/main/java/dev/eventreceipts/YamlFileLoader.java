@@ -18,7 +18,7 @@ class YamlFileLoader extends YamlPropertySourceLoader {
         } catch (MarkedYAMLException e) {
             Mark mark = e.getProblemMark();
             throw new IllegalStateException(
-                    "%s - %d:%d: not valid YAML: %s%n%n%s%n%nIndent with spaces only, and all keys of one level equally."
+                    "%s - %s:%s: not valid YAML: %s%n%n%s%n%nIndent with spaces only, and all keys of one level equally."
                             .formatted(
                                     resource,
                                     mark.getLine() + 1,

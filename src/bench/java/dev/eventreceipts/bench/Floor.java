@@ -28,7 +28,7 @@ final class Floor {
         for (String table : List.of("event", "receipt")) {
             databases
                     .jdbc(database)
-                    .sql("create table floor_%1$s (like %1$s including all)".formatted(table))
+                    .sql("create table floor_%1$s (like event_receipts_%1$s including all)".formatted(table))
                     .update();
         }
         script = Files.writeString(Path.of("target", "bench-floor.sql"), """

@@ -60,7 +60,7 @@ final class OutboxBenchmark {
                 Files.createDirectories(Path.of("target/bench-contracts").toAbsolutePath());
         Files.writeString(
                 contracts.resolve("orders.yaml"),
-                Files.readString(Path.of("src/main/resources/contracts/orders-projection.yaml"))
+                Files.readString(Path.of("src/main/resources/dev/eventreceipts/contract/orders-projection.yaml"))
                         + "\ndeliver-to: bench\n");
         if (Boolean.getBoolean("bench.topic")) {
             BROKER.afterPropertiesSet();
@@ -126,7 +126,7 @@ final class OutboxBenchmark {
     }
 
     private static long waiting(JdbcClient jdbc) {
-        return jdbc.sql("select count(*) from outbox where state in ('pending', 'sending')")
+        return jdbc.sql("select count(*) from event_receipts_outbox where state in ('pending', 'sending')")
                 .query(Long.class)
                 .single();
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** What an operator did. */
 @Entity
 @Immutable
-@Table(name = "audit_entry")
+@Table(name = "event_receipts_audit_entry")
 @JsonPropertyOrder({"at", "operator", "action", "target", "reason", "outcome"})
 public class AuditEntry {
 

@@ -24,7 +24,7 @@ public interface AuditLog extends Repository<AuditEntry, UUID>, JpaSpecification
     @Transactional
     @Modifying
     @NativeQuery("""
-            insert into audit_entry (id, at, operator, action, target, reason, outcome)
+            insert into event_receipts_audit_entry (id, at, operator, action, target, reason, outcome)
             values (gen_random_uuid(), current_timestamp, :operator, :action, :target, :reason, :outcome)""")
     void add(String operator, String action, String target, @Nullable String reason, String outcome);
 

@@ -281,8 +281,8 @@ public class ContractDraft {
             return "{ version: %s }".formatted(named);
         }
         return named == null
-                ? "{ version: %d, dataschema: %s }".formatted(number, quote(String.valueOf(event.dataschema())))
-                : "{ version: %d, name: %s }".formatted(number, named);
+                ? "{ version: %s, dataschema: %s }".formatted(number, quote(String.valueOf(event.dataschema())))
+                : "{ version: %s, name: %s }".formatted(number, named);
     }
 
     /**

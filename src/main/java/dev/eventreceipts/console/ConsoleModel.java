@@ -55,7 +55,7 @@ class ConsoleModel implements WebMvcConfigurer {
     public void addResourceHandlers(ResourceHandlerRegistry registry) {
         registry.addResourceHandler("/console/assets/**")
                 .addResourceLocations(
-                        "classpath:/console/",
+                        "classpath:/dev/eventreceipts/console/assets/",
                         "classpath:/META-INF/resources/webjars/htmx.org/%s/dist/"
                                 .formatted(new WebJarVersionLocator().version("htmx.org")))
                 .setCacheControl(CacheControl.noCache().cachePrivate());

@@ -205,7 +205,7 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Schem
                     case "uuid" -> new UUID(bytes.getLong(), bytes.getLong()).toString();
                     case "duration" -> {
                         bytes.order(ByteOrder.LITTLE_ENDIAN);
-                        yield "P%dM%dDT%sS"
+                        yield "P%sM%sDT%sS"
                                 .formatted(
                                         Integer.toUnsignedLong(bytes.getInt()),
                                         Integer.toUnsignedLong(bytes.getInt()),

@@ -36,7 +36,7 @@ public class ContractFiles implements MeterBinder {
 
     private static final Logger LOG = LoggerFactory.getLogger(ContractFiles.class);
 
-    private static final Resource SAMPLE = new ClassPathResource("contracts/orders-projection.yaml");
+    private static final Resource SAMPLE = new ClassPathResource("orders-projection.yaml", ContractFiles.class);
 
     /** What contracts may name in {@code deliver-to}. */
     @FunctionalInterface

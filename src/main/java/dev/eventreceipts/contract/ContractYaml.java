@@ -195,7 +195,7 @@ final class ContractYaml {
     }
 
     private String place(int line, int column) {
-        return "%sline %d, column %d".formatted(file.isEmpty() ? "" : file + ", ", line, column);
+        return "%sline %s, column %s".formatted(file.isEmpty() ? "" : file + ", ", line, column);
     }
 
     /** Writes a contract so that {@link #read} returns an equal one. */

@@ -96,7 +96,7 @@ public record JsonSchema(@JsonValue String location, String text, Schema schema)
         String name = "the schema of %s for version %s".formatted(consumer, version);
         if (data.isMissingNode() || !isComputable(data)) {
             return List.of(violation(
-                    "JSON with numbers of at most %d digits is required by %s".formatted(MAX_DIGITS, name), ""));
+                    "JSON with numbers of at most %s digits is required by %s".formatted(MAX_DIGITS, name), ""));
         }
         try {
             return schema.validate(data).stream()

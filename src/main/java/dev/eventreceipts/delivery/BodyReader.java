@@ -95,7 +95,7 @@ final class BodyReader {
     }
 
     private ProblemException tooLarge() {
-        return refusal(ProblemType.EVENT_TOO_LARGE, "The body is larger than %d bytes.".formatted(limit));
+        return refusal(ProblemType.EVENT_TOO_LARGE, "The body is larger than %s bytes.".formatted(limit));
     }
 
     private static ProblemException refusal(ProblemType type, String detail) {

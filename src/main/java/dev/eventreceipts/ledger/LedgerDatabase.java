@@ -97,8 +97,8 @@ class LedgerDatabase implements AutoCloseable {
             return;
         }
         try {
-            deliveries.jdbc.queryForList("select id from turn");
-            background.jdbc.queryForList("select id from turn");
+            deliveries.jdbc.queryForList("select id from event_receipts_turn");
+            background.jdbc.queryForList("select id from event_receipts_turn");
         } catch (DataAccessException e) {
             pool.getHikariPoolMXBean().softEvictConnections();
             original.getHikariPoolMXBean().softEvictConnections();

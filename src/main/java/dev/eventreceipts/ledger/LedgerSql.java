@@ -36,12 +36,12 @@ class LedgerSql {
     /** What the constructors of {@link Receipt} and {@link RecordedEvent} read. */
     static final String SELECT = """
             select r.*, e.source, e.event_id, e.type, e.subject, e.producer, e.data_removed,
-                (select m.state from outbox m where m.receipt = r.id) as message_state
-            from receipt r join event e on e.id = r.event
+                (select m.state from event_receipts_outbox m where m.receipt = r.id) as message_state
+            from event_receipts_receipt r join event_receipts_event e on e.id = r.event
             where\s""";
 
     static final BulkInsert<Receipt> RECEIPTS = new BulkInsert<>(
-            "receipt",
+            "event_receipts_receipt",
             List.of(
                     new Column<>("id", UUID.class, Receipt::id),
                     new Column<>("event", UUID.class, receipt -> receipt.event().id()),
@@ -54,7 +54,7 @@ class LedgerSql {
                     new Column<>("adaptations", String.class, Receipt::adaptations)));
 
     static final BulkInsert<RecordedEvent> EVENTS = new BulkInsert<>(
-            "event",
+            "event_receipts_event",
             List.of(
                     new Column<>("id", UUID.class, RecordedEvent::id),
                     new Column<>("received_at", OffsetDateTime.class, event -> timestamp(event.receivedAt())),
@@ -73,7 +73,7 @@ class LedgerSql {
 
     /** The outbox messages of receipts that have a target. */
     static final BulkInsert<Receipt> MESSAGES = new BulkInsert<>(
-            "outbox",
+            "event_receipts_outbox",
             List.of(
                     new Column<>("receipt", UUID.class, Receipt::id),
                     new Column<>("target", String.class, Receipt::target)));
@@ -119,7 +119,7 @@ class LedgerSql {
      * without its index entries if inserts, row locks and deletes of one key overlap: twice in five million inserts.
      */
     void takeTurn() {
-        jdbc.queryForList("select id from turn for update");
+        jdbc.queryForList("select id from event_receipts_turn for update");
     }
 
     /** Writes a group of deliveries. */
@@ -137,7 +137,7 @@ class LedgerSql {
 
     /** Commits a change that changes nothing. */
     void tryToWrite() {
-        transactions.executeWithoutResult(status -> jdbc.update("update turn set id = id"));
+        transactions.executeWithoutResult(status -> jdbc.update("update event_receipts_turn set id = id"));
     }
 
     /**
@@ -147,8 +147,8 @@ class LedgerSql {
      * @return the ids of those that were free
      */
     Collection<UUID> claim(Collection<Receipt> receipts) {
-        Set<UUID> taken = new HashSet<>(
-                jdbc.queryForList("select id from receipt where id = any(?)", UUID.class, ids(receipts, Receipt::id)));
+        Set<UUID> taken = new HashSet<>(jdbc.queryForList(
+                "select id from event_receipts_receipt where id = any(?)", UUID.class, ids(receipts, Receipt::id)));
         List<Receipt> free = receipts.stream()
                 .filter(receipt -> !taken.contains(receipt.id()))
                 .toList();
@@ -183,7 +183,7 @@ class LedgerSql {
         return events.stream()
                 .flatMap(event -> jdbc
                         .queryForList(
-                                "select id from receipt where id between ? and ?",
+                                "select id from event_receipts_receipt where id between ? and ?",
                                 UUID.class,
                                 Ids.lowest(event),
                                 Ids.highest(event))
@@ -194,7 +194,7 @@ class LedgerSql {
     /** Counts duplicates, in the order of their receipts. */
     void count(Collection<Duplicates> duplicates, Instant now) {
         jdbc.batchUpdate("""
-                update receipt set repeats = repeats + ?, last_repeated_at = ?, input_differed = input_differed or ?
+                update event_receipts_receipt set repeats = repeats + ?, last_repeated_at = ?, input_differed = input_differed or ?
                 where id = ?""", duplicates, duplicates.size(), (row, each) -> {
             row.setLong(1, each.times());
             row.setObject(2, timestamp(now));
@@ -212,13 +212,13 @@ class LedgerSql {
         return transactions.execute(status -> {
             int[] inserted = jdbc.batchUpdate(
                     """
-                    insert into rejection (id, first_seen_at, size, state, reason, consumer, violations, source, event_id,
+                    insert into event_receipts_rejection (id, first_seen_at, size, state, reason, consumer, violations, source, event_id,
                         type, subject, schema_version, producer, headers, body, cause, source_hash, last_seen_at)
                     values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
                     on conflict do nothing""", inputs.stream().map(input -> columns(input, now)).toList());
             int[] updated = jdbc.batchUpdate(
                     """
-                    update rejection set seen = seen + 1, last_seen_at = ?,
+                    update event_receipts_rejection set seen = seen + 1, last_seen_at = ?,
                         resolution = 'open', closed_at = null, receipts = null
                     where id = ?""",
                     inputs.stream()

@@ -43,13 +43,13 @@ sealed class PostgresSql extends LedgerSql {
 
     /** Locks the rows in the order of their ids: an UPDATE alone would lock them in the order of its plan. */
     private static final String COUNT = """
-            update receipt set repeats = repeats + times, last_repeated_at = ?,
+            update event_receipts_receipt set repeats = repeats + times, last_repeated_at = ?,
                 input_differed = input_differed or differed
-            from (select receipt.id as locked, times, differed
+            from (select r.id as locked, times, differed
                   from unnest(?::uuid array, ?::bigint array, ?::boolean array) as duplicate (id, times, differed)
-                  join receipt on receipt.id = duplicate.id
-                  order by receipt.id
-                  for update of receipt) as duplicate
+                  join event_receipts_receipt r on r.id = duplicate.id
+                  order by r.id
+                  for update of r) as duplicate
             where id = locked and\s""";
 
     private final String countSql;
@@ -150,7 +150,7 @@ sealed class PostgresSql extends LedgerSql {
     List<UUID> findIdsAbout(Collection<UUID> events) {
         return jdbc.queryForList("""
                 select id from unnest((select ?::uuid array), (select ?::uuid array)) as event (lowest, highest),
-                    lateral (select id from receipt where id between lowest and highest order by id limit 1000) as found""", UUID.class, ids(events, Ids::lowest), ids(events, Ids::highest));
+                    lateral (select id from event_receipts_receipt where id between lowest and highest order by id limit 1000) as found""", UUID.class, ids(events, Ids::lowest), ids(events, Ids::highest));
     }
 
     @Override
@@ -169,11 +169,11 @@ sealed class PostgresSql extends LedgerSql {
      */
     static final class Citus extends PostgresSql {
 
-        private static final String ON_ITS_NODE = ", (select from turn) as one_row";
+        private static final String ON_ITS_NODE = ", (select from event_receipts_turn) as one_row";
 
         /** Citus passes on another node's warning about its standby only as a debug message, with the same code. */
         private static final String COMMIT =
-                "select " + DURABLE + " from turn; set local client_min_messages = debug1; commit";
+                "select " + DURABLE + " from event_receipts_turn; set local client_min_messages = debug1; commit";
 
         Citus(DataSource dataSource) {
             super(new Statements(dataSource), COUNT + "true", COMMIT);
@@ -182,7 +182,7 @@ sealed class PostgresSql extends LedgerSql {
         @Override
         String lockTimeoutSql(int milliseconds) {
             return super.lockTimeoutSql(milliseconds) + "; select set_config('lock_timeout', '" + milliseconds
-                    + "', true), " + DURABLE + " from turn";
+                    + "', true), " + DURABLE + " from event_receipts_turn";
         }
 
         /** Three inserts in one statement would involve all nodes, so that any node's outage would stop deliveries. */

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** The durable record that one consumer accepted one event. One type from the table to the response. */
 @Entity
 @Immutable
-@Table(name = "receipt")
+@Table(name = "event_receipts_receipt")
 @JsonPropertyOrder({
     "id", "consumer", "key", "state", "inputSchemaVersion", "resultVersion", "projection", "applied",
     "producer", "event", "messageState", "recordedAt", "repeats", "lastRepeatedAt", "inputDiffered", "href"
@@ -57,7 +57,7 @@ public class Receipt {
     @Transient
     private @Nullable String target;
 
-    @Formula("(select m.state from outbox m where m.receipt = id)")
+    @Formula("(select m.state from event_receipts_outbox m where m.receipt = id)")
     private @Nullable String messageState;
 
     @SuppressWarnings("NullAway.Init")

@@ -37,7 +37,7 @@ import tools.jackson.databind.node.MissingNode;
  */
 @Entity
 @Immutable
-@Table(name = "event")
+@Table(name = "event_receipts_event")
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @JsonPropertyOrder({
     "source", "id", "type", "subject", "time",
@@ -75,7 +75,7 @@ public class RecordedEvent {
     /** The data, loaded only where they are wanted: a list of receipts has no use for megabytes of them. */
     @Entity(name = "EventData")
     @Immutable
-    @Table(name = "event")
+    @Table(name = "event_receipts_event")
     static class Data {
 
         @Id

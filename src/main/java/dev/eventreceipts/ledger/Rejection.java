@@ -34,7 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** A refused delivery with its reason. The same input that is refused for the same reason again is only counted. */
 @Entity
 @Immutable
-@Table(name = "rejection")
+@Table(name = "event_receipts_rejection")
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @JsonPropertyOrder({
     "id", "state", "reason", "consumer", "event", "violations",
@@ -80,7 +80,7 @@ public class Rejection {
     /** The stored request, loaded only where it is wanted. */
     @Entity(name = "RejectionInput")
     @Immutable
-    @Table(name = "rejection")
+    @Table(name = "event_receipts_rejection")
     static class Input {
 
         private static final TypeReference<List<Header>> HEADERS = new TypeReference<>() {};

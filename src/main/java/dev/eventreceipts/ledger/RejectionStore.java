@@ -49,7 +49,7 @@ class RejectionStore {
      * key: by time, 1,000 rejections took 26 s.
      */
     private static final String RECEIPTS = """
-            select c.id from receipt c
+            select c.id from event_receipts_receipt c
             where c.id between cast(left(cast(r.id as varchar), 19) || '8000-000000000000' as uuid)
                     and cast(left(cast(r.id as varchar), 19) || 'bfff-ffffffffffff' as uuid)
                 and case when r.consumer is null or c.consumer = r.consumer then c.recorded_at > r.last_seen_at end
@@ -57,11 +57,11 @@ class RejectionStore {
 
     /** The next open rejections, and whether a receipt resolves each. */
     static final String NEXT_OPEN = """
-            select r.id, r.reason <> 'identity-conflict' and (%s limit 1) is not null from rejection r
-            where r.resolution = 'open' and r.id > ? order by r.resolution, r.id limit %d""".formatted(RECEIPTS, BATCH);
+            select r.id, r.reason <> 'identity-conflict' and (%s limit 1) is not null from event_receipts_rejection r
+            where r.resolution = 'open' and r.id > ? order by r.resolution, r.id limit %s""".formatted(RECEIPTS, BATCH);
 
     private static final String RESOLVE = """
-            update rejection r set resolution = 'resolved', closed_at = current_timestamp, receipts = array(%s limit 100)
+            update event_receipts_rejection r set resolution = 'resolved', closed_at = current_timestamp, receipts = array(%s limit 100)
             where r.id = ? and r.resolution = 'open'""".formatted(RECEIPTS);
 
     private final Limits limits;
@@ -168,8 +168,8 @@ class RejectionStore {
             }
             lastChecked = checked.get(BATCH - 1).getKey();
         }
-        open = Objects.requireNonNull(
-                sql.jdbc.queryForObject("select count(*) from rejection where resolution = 'open'", Long.class));
+        open = Objects.requireNonNull(sql.jdbc.queryForObject(
+                "select count(*) from event_receipts_rejection where resolution = 'open'", Long.class));
     }
 
     void makeSpace() {
@@ -179,7 +179,7 @@ class RejectionStore {
 
     private void measure() {
         Map<String, Long> measured = new HashMap<>(Map.of(ALL, 0L));
-        sql.jdbc.query("select producer, sum(size) from rejection group by producer", row -> {
+        sql.jdbc.query("select producer, sum(size) from event_receipts_rejection group by producer", row -> {
             measured.merge(ALL, row.getLong(2), Long::sum);
             if (row.getString(1) != null) {
                 measured.put(row.getString(1), row.getLong(2));
@@ -195,8 +195,8 @@ class RejectionStore {
         int removed = BATCH;
         while (removed == BATCH && sizes.getOrDefault(producer, 0L) > limit(producer) / 10 * 9) {
             removed = sql.write(() -> sql.jdbc.update("""
-                    delete from rejection where closed_at is not null and id in (
-                        select id from rejection where closed_at is not null and ? in ('', producer)
+                    delete from event_receipts_rejection where closed_at is not null and id in (
+                        select id from event_receipts_rejection where closed_at is not null and ? in ('', producer)
                         order by closed_at limit ?)""", producer, BATCH));
             measure();
         }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** A recorded event on its way to a target. */
 @Entity
 @Immutable
-@Table(name = "outbox")
+@Table(name = "event_receipts_outbox")
 @JsonPropertyOrder({
     "id", "target", "state", "attempts",
     "result", "changedAt", "dueAt", "consumer",

@@ -54,12 +54,13 @@ public interface OutboxMessages extends Repository<OutboxMessage, UUID>, JpaSpec
     }
 
     /** The first condition leads to the smallest index. */
-    @NativeQuery("select count(*) from outbox where keeps_data in (false, true) and state = ?1 and target = ?2")
+    @NativeQuery(
+            "select count(*) from event_receipts_outbox where keeps_data in (false, true) and state = ?1 and target = ?2")
     long countMessages(String state, String target);
 
     /** How many messages were confirmed at this time or later; at most 100,000. */
     @NativeQuery("""
-            select count(*) from (select 1 as one from outbox where state = 'confirmed' and target = ?1 and changed_at >= ?2
+            select count(*) from (select 1 as one from event_receipts_outbox where state = 'confirmed' and target = ?1 and changed_at >= ?2
                 order by state, target, changed_at limit 100000) recent""")
     long countConfirmed(String target, Instant since);
 

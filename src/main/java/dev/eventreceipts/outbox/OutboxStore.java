@@ -58,8 +58,8 @@ public class OutboxStore {
 
         Queue(String range) {
             this.claimSql = """
-                    update outbox set state = ?, due_at = %s, attempts = attempts + 1, retry = false, claim = ?
-                    where receipt = any(array(select receipt from outbox
+                    update event_receipts_outbox set state = ?, due_at = %s, attempts = attempts + 1, retry = false, claim = ?
+                    where receipt = any(array(select receipt from event_receipts_outbox
                         where target = ? and state = 'pending' and due_at <= current_timestamp and %s
                         limit ? for update skip locked))""".formatted(LATER, range);
         }
@@ -126,7 +126,7 @@ public class OutboxStore {
                     group.getValue().stream().map(Result::message).toList();
             stored += jdbc.update(
                     """
-                    update outbox set state = ?, due_at = %s, result = ?, retry = true, claim = null,
+                    update event_receipts_outbox set state = ?, due_at = %s, result = ?, retry = true, claim = null,
                         changed_at = case when ? = 'pending' then changed_at else (select current_timestamp) end
                     where receipt = any(?) and claim = any(?)""".formatted(LATER),
                     change.state(),
@@ -148,11 +148,11 @@ public class OutboxStore {
             ledger.takeTurn();
             int maxAttempts = target.isIdempotent() ? Attempt.MAX_ATTEMPTS : 0;
             jdbc.update("""
-                    update outbox set result = 'sent, no result: the receiver was stopped', retry = true,
+                    update event_receipts_outbox set result = 'sent, no result: the receiver was stopped', retry = true,
                         state = case when attempts < ? then 'pending' else 'uncertain' end,
                         due_at = case when attempts < ? then (select current_timestamp) end,
                         changed_at = case when attempts < ? then changed_at else (select current_timestamp) end
-                    where receipt in (select receipt from outbox
+                    where receipt in (select receipt from event_receipts_outbox
                         where target = ? and state = 'sending' and retry = false and due_at < current_timestamp
                         order by receipt for update skip locked)""", maxAttempts, maxAttempts, maxAttempts, target.name());
         });
@@ -197,10 +197,10 @@ public class OutboxStore {
         return transactions.execute(status -> {
             ledger.takeTurn();
             int decided = jdbc.update("""
-                    update outbox set state = ?, due_at = case when ? = 'pending' then (select current_timestamp) end,
+                    update event_receipts_outbox set state = ?, due_at = case when ? = 'pending' then (select current_timestamp) end,
                         attempts = case when ? = 'pending' then 0 else attempts end, retry = false, claim = null,
                         changed_at = current_timestamp
-                    where receipt in (select receipt from outbox where receipt = any(?) order by receipt for update)
+                    where receipt in (select receipt from event_receipts_outbox where receipt = any(?) order by receipt for update)
                         and state <> 'confirmed' and (state <> 'sending' or due_at < current_timestamp)""", state, state, state, ids(messages));
             if (decided > 0) {
                 boolean isSingle = messages.size() == 1;

@@ -25,8 +25,8 @@ public class Incidents {
     /** Counting ranges of the index is faster than rounding each time. */
     private static final String TREND_COUNTS = IntStream.range(0, TREND)
             .mapToObj(part -> """
-                    (select count(*) from rejection t where t.resolution in (:resolutions) and t.cause = c.cause
-                        and t.first_seen_at >= :time%d and t.first_seen_at < :time%d)""".formatted(part, part + 1))
+                    (select count(*) from event_receipts_rejection t where t.resolution in (:resolutions) and t.cause = c.cause
+                        and t.first_seen_at >= :time%s and t.first_seen_at < :time%s)""".formatted(part, part + 1))
             .collect(Collectors.joining(", "));
 
     private final JdbcClient jdbc;
@@ -148,9 +148,9 @@ public class Incidents {
                 jdbc.sql("""
                 select r.consumer, r.reason, r.type, r.schema_version, r.producer, c.*, array[%s] as trend
                 from (select cause, count(*) as inputs, min(first_seen_at) as first_at, max(last_seen_at) as last_at
-                    from rejection where resolution in (:resolutions) %s
-                    group by cause order by inputs desc, last_at desc limit %d) c
-                left join rejection r on r.id = (select s.id from rejection s
+                    from event_receipts_rejection where resolution in (:resolutions) %s
+                    group by cause order by inputs desc, last_at desc limit %s) c
+                left join event_receipts_rejection r on r.id = (select s.id from event_receipts_rejection s
                     where s.resolution in (:resolutions) and s.cause = c.cause and s.first_seen_at = c.first_at limit 1)
                 order by inputs desc, last_at desc""".formatted(TREND_COUNTS, cause == null ? "" : "and cause = :cause", limit.max()));
         Instant start = Instant.ofEpochSecond((Instant.now().getEpochSecond() / 300 - TREND + 1) * 300);

@@ -98,7 +98,7 @@ public class ReceiptSearch {
         if (filter.subject() != null) {
             // PostgreSQL has an index for the first condition, H2 for the second
             List<UUID> events = jdbc.sql(
-                            "select source, event_id from event where left(subject, 200) = left(?, 200) and subject = ? limit ?")
+                            "select source, event_id from event_receipts_event where left(subject, 200) = left(?, 200) and subject = ? limit ?")
                     .params(filter.subject(), filter.subject(), MAX_EVENTS_OF_SUBJECT)
                     .query((row, number) -> Ids.lowest(row.getString(1), row.getString(2)))
                     .list();
@@ -143,7 +143,8 @@ public class ReceiptSearch {
 
     /** The time of the receipt that is one slice away. */
     private Optional<Instant> findTime(String direction, Instant start) {
-        return jdbc.sql("select recorded_at from receipt where recorded_at " + direction + " limit 1 offset ?")
+        return jdbc.sql("select recorded_at from event_receipts_receipt where recorded_at " + direction
+                        + " limit 1 offset ?")
                 .params(start.atOffset(ZoneOffset.UTC), SLICE)
                 .query(OffsetDateTime.class)
                 .optional()

@@ -41,7 +41,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 public class RejectionReplays {
 
     private static final String DISMISS = """
-            update rejection set resolution = 'dismissed', closed_at = current_timestamp
+            update event_receipts_rejection set resolution = 'dismissed', closed_at = current_timestamp
             where id = ? and resolution = 'open'""";
 
     private final Rejections rejections;
@@ -144,7 +144,7 @@ public class RejectionReplays {
     /** Replays those rejections that are still open, in the caller's transaction, and closes what is accepted. */
     List<Result> replayRejections(List<Input> inputs, Contracts snapshot) {
         List<UUID> open = jdbc.queryForList(
-                "select id from rejection where id = any(?) and resolution = 'open' order by id for update",
+                "select id from event_receipts_rejection where id = any(?) and resolution = 'open' order by id for update",
                 UUID.class,
                 new SqlArrayValue("uuid", inputs.stream().map(Input::id).toArray()));
         List<Input> openInputs =
@@ -167,10 +167,10 @@ public class RejectionReplays {
             }
         }
         jdbc.batchUpdate(
-                "update rejection set resolution = 'resolved', closed_at = current_timestamp, receipts = ? where id = ?",
+                "update event_receipts_rejection set resolution = 'resolved', closed_at = current_timestamp, receipts = ? where id = ?",
                 accepted);
         jdbc.batchUpdate(
-                "update rejection set tries = tries + 1, last_tried_at = current_timestamp, last_try_reason = ?"
+                "update event_receipts_rejection set tries = tries + 1, last_tried_at = current_timestamp, last_try_reason = ?"
                         + " where id = ?",
                 refused);
         return results;

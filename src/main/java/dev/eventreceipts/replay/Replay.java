@@ -29,7 +29,7 @@ import org.springframework.data.jpa.domain.Specification;
 
 /** A replay of many inputs in the background, and its progress. Changes in transactions that have locked its row. */
 @Entity
-@Table(name = "replay")
+@Table(name = "event_receipts_replay")
 @JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.ANY)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @JsonPropertyOrder({"id", "state", "failure", "total", "done", "results", "secondsLeft", "rejections", "events"})

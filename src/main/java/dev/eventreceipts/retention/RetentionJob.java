@@ -108,24 +108,24 @@ class RetentionJob implements SchedulingConfigurer {
         return transactions.execute(status -> {
             ledger.takeTurn();
             List<Row> last = jdbc.query("""
-                    select recorded_at, receipt, receipt from retention
-                    where not exists (select 1 from replay where state = 'RUNNING') for update skip locked""", Row::new);
+                    select recorded_at, receipt, receipt from event_receipts_retention
+                    where not exists (select 1 from event_receipts_replay where state = 'RUNNING') for update skip locked""", Row::new);
             if (last.isEmpty()) {
                 return false;
             }
             OffsetDateTime data = before(now, limits.data());
             OffsetDateTime audit = before(now, limits.audit());
             if (last.get(0).recordedAt.toInstant().isAfter(now)) { // the database's clock was ahead
-                jdbc.update("update retention set recorded_at = ?", data);
+                jdbc.update("update event_receipts_retention set recorded_at = ?", data);
                 return true;
             }
             return Stream.of(
                             removeData(last.get(0), data),
                             removeDataOfFinishedMessages(),
                             removeReceipts(before(now, limits.receipts())),
-                            remove("rejection", "closed_at", data),
-                            remove("replay", "ended_at", audit),
-                            remove("audit_entry", "at", audit))
+                            remove("event_receipts_rejection", "closed_at", data),
+                            remove("event_receipts_replay", "ended_at", audit),
+                            remove("event_receipts_audit_entry", "at", audit))
                     .anyMatch(removed -> removed.size() == BATCH);
         });
     }
@@ -144,14 +144,16 @@ class RetentionJob implements SchedulingConfigurer {
      */
     private List<Row> removeData(Row last, OffsetDateTime before) {
         List<Row> rows = jdbc.query("""
-                select recorded_at, id, event from receipt
+                select recorded_at, id, event from event_receipts_receipt
                 where recorded_at >= ? and recorded_at < ? and (recorded_at > ? or id > ?)
                 order by recorded_at, id limit ?""", Row::new, last.recordedAt, before, last.recordedAt, last.receipt, BATCH);
         if (!rows.isEmpty()) {
             Row end = rows.get(rows.size() - 1);
-            jdbc.update("update retention set recorded_at = ?, receipt = ?", end.recordedAt, end.receipt);
+            jdbc.update(
+                    "update event_receipts_retention set recorded_at = ?, receipt = ?", end.recordedAt, end.receipt);
             jdbc.batchUpdate(
-                    "update outbox set keeps_data = true where receipt between ? and ? and " + UNFINISHED,
+                    "update event_receipts_outbox set keeps_data = true where receipt between ? and ? and "
+                            + UNFINISHED,
                     rows.stream()
                             .map(row -> new Object[] {Ids.lowest(row.receipt), Ids.highest(row.receipt)})
                             .toList());
@@ -163,11 +165,11 @@ class RetentionJob implements SchedulingConfigurer {
     /** Comes back to expired events that kept their data for a message. */
     private List<Row> removeDataOfFinishedMessages() {
         List<Row> rows = jdbc.query("""
-                select recorded_at, id, event from receipt where id in (
-                    select receipt from outbox where keeps_data = true and state in ('confirmed', 'dismissed')
+                select recorded_at, id, event from event_receipts_receipt where id in (
+                    select receipt from event_receipts_outbox where keeps_data = true and state in ('confirmed', 'dismissed')
                     order by keeps_data, state limit ?)""", Row::new, BATCH);
         jdbc.update(
-                "update outbox set keeps_data = false where receipt = any(?) and not " + UNFINISHED,
+                "update event_receipts_outbox set keeps_data = false where receipt = any(?) and not " + UNFINISHED,
                 array(rows.stream().map(Row::receipt)));
         emptyEvents(rows);
         return rows;
@@ -176,8 +178,8 @@ class RetentionJob implements SchedulingConfigurer {
     private void emptyEvents(List<Row> rows) {
         jdbc.batchUpdate(
                 """
-                update event set data = null, data_removed = true where id = ? and not data_removed
-                    and (select bool_or(keeps_data) from outbox where receipt between ? and ?) is not true""",
+                update event_receipts_event set data = null, data_removed = true where id = ? and not data_removed
+                    and (select bool_or(keeps_data) from event_receipts_outbox where receipt between ? and ?) is not true""",
                 rows.stream()
                         .map(row -> new Object[] {row.event, Ids.lowest(row.receipt), Ids.highest(row.receipt)})
                         .toList());
@@ -186,23 +188,26 @@ class RetentionJob implements SchedulingConfigurer {
     /** Removes receipts, and events that no receipt refers to. */
     private List<Row> removeReceipts(OffsetDateTime before) {
         List<Row> rows = jdbc.query("""
-                select recorded_at, id, event from receipt
+                select recorded_at, id, event from event_receipts_receipt
                 where recorded_at < ? and coalesce(last_repeated_at, recorded_at) < ?
-                    and (select %s from outbox where outbox.receipt = receipt.id) is not true
+                    and (select %s from event_receipts_outbox m where m.receipt = event_receipts_receipt.id) is not true
                 order by recorded_at limit ? for update skip locked""".formatted(UNFINISHED), Row::new, before, before, BATCH);
-        jdbc.update("delete from receipt where id = any(?)", array(rows.stream().map(Row::receipt)));
         jdbc.update(
-                "delete from outbox where receipt = any(?)", array(rows.stream().map(Row::receipt)));
+                "delete from event_receipts_receipt where id = any(?)",
+                array(rows.stream().map(Row::receipt)));
+        jdbc.update(
+                "delete from event_receipts_outbox where receipt = any(?)",
+                array(rows.stream().map(Row::receipt)));
         jdbc.batchUpdate(
-                "delete from event where id = ? and (select bool_or(event = ?) from receipt where id between ? and ?) is not true",
+                "delete from event_receipts_event where id = ? and (select bool_or(event = ?) from event_receipts_receipt where id between ? and ?) is not true",
                 rows.stream()
                         .map(row ->
                                 new Object[] {row.event, row.event, Ids.lowest(row.receipt), Ids.highest(row.receipt)})
                         .toList());
         if (rows.size() < BATCH) {
             jdbc.update("""
-                    delete from traffic t where period < ?
-                        and (select kind from receipt where kind >= t.id order by kind limit 1) is distinct from t.id""", before.toLocalDate().withDayOfMonth(1));
+                    delete from event_receipts_traffic t where period < ?
+                        and (select kind from event_receipts_receipt where kind >= t.id order by kind limit 1) is distinct from t.id""", before.toLocalDate().withDayOfMonth(1));
         }
         return rows;
     }
@@ -210,7 +215,7 @@ class RetentionJob implements SchedulingConfigurer {
     /** Removes the oldest rows that nobody else has locked. */
     private List<UUID> remove(String table, String time, OffsetDateTime before) {
         List<UUID> old = jdbc.queryForList(
-                "select id from %1$s where %2$s < ? order by %2$s limit %3$d for update skip locked"
+                "select id from %1$s where %2$s < ? order by %2$s limit %3$s for update skip locked"
                         .formatted(table, time, BATCH),
                 UUID.class,
                 before);

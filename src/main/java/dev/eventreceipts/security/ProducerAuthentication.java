@@ -236,7 +236,7 @@ public class ProducerAuthentication {
                     .increment();
             throw new ProblemException(
                             ProblemType.TOO_MANY_REQUESTS,
-                            "%s may send %d events a minute."
+                            "%s may send %s events a minute."
                                     .formatted(producer, account.producer().rate()))
                     .retryAfter(Duration.ofNanos(probe.getNanosToWaitForRefill()));
         }

@@ -57,12 +57,12 @@ public class Traffic {
     /** The kinds that may have such receipts, the newest month first. */
     public List<Row> find(Filter filter) {
         return jdbc.sql("""
-                        select id, greatest(events, 1), first_at, last_at, %s from traffic t
+                        select id, greatest(events, 1), first_at, last_at, %s from event_receipts_traffic t
                         where period between ? and ? and consumer = coalesce(?, consumer)
                             and (source = '' or producer is not distinct from coalesce(?, producer)
                                 and source = coalesce(?, source) and type = coalesce(?, type)
                                 and coalesce(cast(schema_version as varchar) = ?, true))
-                            and (events > 0 or (select kind from receipt where kind >= t.id order by kind limit 1) = t.id)
+                            and (events > 0 or (select kind from event_receipts_receipt where kind >= t.id order by kind limit 1) = t.id)
                         order by period desc, events desc, id""".formatted(COLUMNS))
                 .params(Arrays.asList(
                         Kind.periodOf(Objects.requireNonNullElse(filter.from, Instant.EPOCH)),
@@ -85,7 +85,7 @@ public class Traffic {
     public List<Position> newest(Row row, @Nullable Instant from, Position before, int limit) {
         // In a list, the kind must be sorted too, and that leaves PostgreSQL no other index.
         return jdbc.sql("""
-                        select recorded_at, id from receipt
+                        select recorded_at, id from event_receipts_receipt
                         where kind = any(array[cast(:kind as bigint)]) and recorded_at between :from and :time and (recorded_at < :time or id < :id)
                         order by kind desc, recorded_at desc, id desc limit :limit""")
                 .param("kind", row.id)
@@ -100,7 +100,7 @@ public class Traffic {
 
     /** Up to 100 receipts of a kind, chosen at random. Retention may have removed some. */
     public List<UUID> sample(Row row) {
-        return jdbc.sql("select sample from traffic where id = ?")
+        return jdbc.sql("select sample from event_receipts_traffic where id = ?")
                 .param(row.id)
                 .query(Traffic::readSample)
                 .optional()
@@ -131,7 +131,7 @@ public class Traffic {
         return jdbc.sql("""
                         select part, sum(accepted) as accepted, sum(repeats) as repeats, sum(refused) as refused
                         from (select cast(id - :start as integer) / cast(:minutes as integer) as part, accepted, repeats, refused
-                            from traffic_minute where id >= :start) as minutes
+                            from event_receipts_traffic_minute where id >= :start) as minutes
                         where part < :parts group by part order by part""")
                 .param("start", start.getEpochSecond() / 60)
                 .param("minutes", minutes)

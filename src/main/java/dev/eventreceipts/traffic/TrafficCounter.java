@@ -118,7 +118,9 @@ public class TrafficCounter implements AutoCloseable {
         LocalDate current = Kind.periodOf(now);
         if (!current.equals(period)) {
             List<Kind> stored = writer.query(
-                    "select " + Traffic.COLUMNS + " from traffic where period = ?", Kind::fromRow, current);
+                    "select " + Traffic.COLUMNS + " from event_receipts_traffic where period = ?",
+                    Kind::fromRow,
+                    current);
             known.clear();
             shapes.clear();
             period = current;
@@ -152,12 +154,12 @@ public class TrafficCounter implements AutoCloseable {
             return;
         }
         writer.queryForList(
-                        "select id from traffic where id = any(?)",
+                        "select id from event_receipts_traffic where id = any(?)",
                         Long.class,
                         new SqlArrayValue("bigint", missing.keySet().toArray()))
                 .forEach(missing::remove);
         writer.batchUpdate(
-                "insert into traffic (id, first_at, last_at, " + Traffic.COLUMNS
+                "insert into event_receipts_traffic (id, first_at, last_at, " + Traffic.COLUMNS
                         + ") values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?) on conflict do nothing",
                 missing.values().stream().map(TrafficCounter::columns).toList());
     }
@@ -244,26 +246,29 @@ public class TrafficCounter implements AutoCloseable {
     private void write(List<Tally> tallies, NavigableMap<Long, Minute> times) {
         insert(jdbc, tallies.stream()); // a failover may have lost a row
         for (Tally tally : tallies) {
-            jdbc.query("select sample from traffic where id = ? for update", Traffic::readSample, tally.id)
+            jdbc.query(
+                            "select sample from event_receipts_traffic where id = ? for update",
+                            Traffic::readSample,
+                            tally.id)
                     .forEach(sample -> sample.forEach(tally::addToSample));
             jdbc.update(
-                    "update traffic set events = events + ?, last_at = greatest(last_at, ?), sample = ? where id = ?",
+                    "update event_receipts_traffic set events = events + ?, last_at = greatest(last_at, ?), sample = ? where id = ?",
                     tally.events,
                     tally.last.atOffset(ZoneOffset.UTC),
                     new SqlArrayValue("uuid", tally.sample.toArray()),
                     tally.id);
         }
         times.forEach((id, minute) -> {
-            jdbc.update("insert into traffic_minute (id) values (?) on conflict do nothing", id);
+            jdbc.update("insert into event_receipts_traffic_minute (id) values (?) on conflict do nothing", id);
             jdbc.update(
-                    "update traffic_minute set accepted = accepted + ?, repeats = repeats + ?, refused = refused + ? where id = ?",
+                    "update event_receipts_traffic_minute set accepted = accepted + ?, repeats = repeats + ?, refused = refused + ? where id = ?",
                     minute.accepted,
                     minute.repeats,
                     minute.refused,
                     id);
         });
         jdbc.update(
-                "delete from traffic_minute where id < ?",
+                "delete from event_receipts_traffic_minute where id < ?",
                 times.firstKey() - Duration.ofDays(1).toMinutes());
     }
 

@@ -39,7 +39,7 @@ public record Paging(
     public Paging {
         if (limit != null && (limit < 1 || limit > MAX_LIMIT)) {
             throw new ProblemException(
-                    ProblemType.INVALID_PARAMETER, "limit must be an integer from 1 to %d.".formatted(MAX_LIMIT));
+                    ProblemType.INVALID_PARAMETER, "limit must be an integer from 1 to %s.".formatted(MAX_LIMIT));
         }
         if (cursor != null && !cursor.matches("\\d{1,18}-\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}")) {
             throw new ProblemException(

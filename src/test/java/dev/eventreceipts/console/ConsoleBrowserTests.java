@@ -74,7 +74,9 @@ class ConsoleBrowserTests {
     @BeforeAll
     static void start() throws IOException {
         Files.createDirectories(SCREENSHOTS);
-        Files.copy(Path.of("src/main/resources/contracts/orders-projection.yaml"), contracts.resolve("orders.yaml"));
+        Files.copy(
+                Path.of("src/main/resources/dev/eventreceipts/contract/orders-projection.yaml"),
+                contracts.resolve("orders.yaml"));
         Files.writeString(contracts.resolve("payments.yaml"), PAYMENTS);
         running = RunningReceiver.start(
                 OnH2.Database.newDatabase(),

@@ -38,7 +38,7 @@ class ContractYamlTests {
             """;
 
     private static final JsonSchema EDITOR_SCHEMA =
-            JsonSchema.load("", location -> resource("/contracts/contract.schema.json"));
+            JsonSchema.load("", location -> resource("/dev/eventreceipts/contract/contract.schema.json"));
 
     private static final YAMLMapper YAML = YAMLMapper.builder()
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
@@ -256,7 +256,7 @@ class ContractYamlTests {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "src/main/resources/contracts/orders-projection.yaml",
+                "src/main/resources/dev/eventreceipts/contract/orders-projection.yaml",
                 "http-samples/two-consumers/contracts/orders-projection-1.yaml",
                 "http-samples/two-consumers/contracts/orders-projection-2.yaml",
                 "src/docs/contracts.md"

@@ -90,7 +90,7 @@ class CitusFaultTests {
         producers.assertThatTablesAgree("moved schema", coordinator.jdbc());
         assertThat(coordinator
                         .jdbc()
-                        .sql("select id from receipt except select receipt from outbox")
+                        .sql("select id from event_receipts_receipt except select receipt from event_receipts_outbox")
                         .query()
                         .listOfRows())
                 .isEmpty();

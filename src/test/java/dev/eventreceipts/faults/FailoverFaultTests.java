@@ -143,10 +143,14 @@ class FailoverFaultTests {
 
     @Test
     void readinessFailsWhileOnlyTheOutboxCannotWork() {
-        primary.jdbc().sql("alter table outbox rename due_at to hidden").update();
+        primary.jdbc()
+                .sql("alter table event_receipts_outbox rename due_at to hidden")
+                .update();
         await().atMost(MAX_OUTAGE).until(() -> !isReady());
 
-        primary.jdbc().sql("alter table outbox rename hidden to due_at").update();
+        primary.jdbc()
+                .sql("alter table event_receipts_outbox rename hidden to due_at")
+                .update();
         await().atMost(MAX_OUTAGE).until(this::isReady);
     }
 
@@ -193,7 +197,7 @@ class FailoverFaultTests {
         await().atMost(MAX_OUTAGE).until(this::isReady);
         await().atMost(MAX_OUTAGE)
                 .until(() -> standby.jdbc()
-                        .sql("select count(*) from outbox where state <> 'confirmed'")
+                        .sql("select count(*) from event_receipts_outbox where state <> 'confirmed'")
                         .query(Long.class)
                         .single()
                         .equals(0L));

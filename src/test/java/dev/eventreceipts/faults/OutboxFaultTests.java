@@ -166,7 +166,9 @@ class OutboxFaultTests {
                     receivers.start(which);
                 }
                 await().atMost(Duration.ofMinutes(5))
-                        .until(() -> count(database.jdbc(), "outbox where state in ('pending', 'sending')") == 0);
+                        .until(() ->
+                                count(database.jdbc(), "event_receipts_outbox where state in ('pending', 'sending')")
+                                        == 0);
             }
             return check(rounds, rounds * EVENTS, database.jdbc());
         }
@@ -179,7 +181,7 @@ class OutboxFaultTests {
         jdbc.sql("select receipt from handled").query(row -> {
             rows.merge(row.getString(1), 1, Integer::sum);
         });
-        jdbc.sql("select receipt, target, state from outbox").query(row -> {
+        jdbc.sql("select receipt, target, state from event_receipts_outbox").query(row -> {
             String receipt = row.getString(1);
             String target = row.getString(2);
             String state = row.getString(3);
@@ -265,10 +267,10 @@ class OutboxFaultTests {
             double up = secondsFor(producers, Producers.events("up", events, random));
             server.stop(0);
             double down = secondsFor(producers, Producers.events("down", events, random));
-            int waiting = count(database.jdbc(), "outbox where state <> 'confirmed'");
+            int waiting = count(database.jdbc(), "event_receipts_outbox where state <> 'confirmed'");
             server = startTarget(port);
             await().atMost(Duration.ofMinutes(5))
-                    .until(() -> count(database.jdbc(), "outbox where state <> 'confirmed'") == 0);
+                    .until(() -> count(database.jdbc(), "event_receipts_outbox where state <> 'confirmed'") == 0);
             System.out.printf(
                     "%d deliveries in %.1f s, without the target in %.1f s; %d messages waited for it%n",
                     events, up, down, waiting);

@@ -161,7 +161,8 @@ final class Producers {
     void assertThatTablesAgree(String scenario, JdbcClient jdbc) {
         Map<String, Acknowledged> stored = new HashMap<>();
         List<String> violations = new ArrayList<>();
-        jdbc.sql("select e.event_id, r.id, r.projection from receipt r left join event e on e.id = r.event")
+        jdbc.sql(
+                        "select e.event_id, r.id, r.projection from event_receipts_receipt r left join event_receipts_event e on e.id = r.event")
                 .query(row -> {
                     String id = row.getString(1);
                     String status = JsonMapper.shared()

@@ -144,7 +144,7 @@ final class Proxy implements AutoCloseable {
             if (type == 'P' || type == 'B') {
                 String[] texts = new String(content, StandardCharsets.ISO_8859_1).split("\0", 3);
                 if (type == 'P') {
-                    if (texts[1].contains("insert into receipt")) {
+                    if (texts[1].contains("insert into event_receipts_receipt")) {
                         claims.add(texts[0]);
                     } else {
                         claims.remove(texts[0]);

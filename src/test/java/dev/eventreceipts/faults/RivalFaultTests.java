@@ -83,10 +83,10 @@ class RivalFaultTests {
         deliver(1, id, n -> "paid");
         try (Connection winner = PostgresServer.connect(database.url());
                 Statement statement = winner.createStatement()) {
-            statement.execute("create table winner as select * from receipt");
-            statement.execute("delete from receipt");
+            statement.execute("create table winner as select * from event_receipts_receipt");
+            statement.execute("delete from event_receipts_receipt");
             winner.setAutoCommit(false);
-            statement.execute("insert into receipt select * from winner");
+            statement.execute("insert into event_receipts_receipt select * from winner");
 
             CompletableFuture<List<Response>> responses = CompletableFuture.supplyAsync(() -> {
                 try {
@@ -117,7 +117,8 @@ class RivalFaultTests {
 
     private long repeats(String id) {
         return database.jdbc()
-                .sql("select r.repeats from receipt r join event e on e.id = r.event where e.event_id = ?")
+                .sql(
+                        "select r.repeats from event_receipts_receipt r join event_receipts_event e on e.id = r.event where e.event_id = ?")
                 .param(id)
                 .query(Long.class)
                 .single();

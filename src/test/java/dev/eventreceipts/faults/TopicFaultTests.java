@@ -109,11 +109,15 @@ class TopicFaultTests {
     }
 
     private static int count(JdbcClient jdbc, String table) {
-        return jdbc.sql("select count(*) from " + table).query(Integer.class).single();
+        return jdbc.sql("select count(*) from event_receipts_" + table)
+                .query(Integer.class)
+                .single();
     }
 
     private static List<String> ids(JdbcClient jdbc, String table) {
-        return jdbc.sql("select event_id from " + table).query(String.class).list();
+        return jdbc.sql("select event_id from event_receipts_" + table)
+                .query(String.class)
+                .list();
     }
 
     private static List<String> expected(int events, boolean refused) {

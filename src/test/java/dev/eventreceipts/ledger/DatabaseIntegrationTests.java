@@ -79,7 +79,7 @@ class DatabaseIntegrationTests {
                 .isEqualTo(201);
         assertThat(receiver.get("/receipts").at("/items/0/consumer")).isEqualTo("orders@1");
 
-        assertThat(database.sql("select schemaname from pg_tables where tablename = 'receipt'")
+        assertThat(database.sql("select schemaname from pg_tables where tablename = 'event_receipts_receipt'")
                         .query(String.class)
                         .list())
                 .containsExactly("receipts");

@@ -49,11 +49,11 @@ class LedgerIntegrationTests {
             List<String> plan = transactions.execute(status -> {
                 status.setRollbackOnly();
                 jdbc.sql("""
-                        create temporary table receipt (like receipt including all);
-                        insert into receipt (kind, id, event, recorded_at, schema_version, result_version, consumer, projection)
+                        create temporary table event_receipts_receipt (like event_receipts_receipt including all);
+                        insert into event_receipts_receipt (kind, id, event, recorded_at, schema_version, result_version, consumer, projection)
                         select 1, gen_random_uuid(), gen_random_uuid(), clock_timestamp(), 1, 1, 'orders@1', '{}'
                         from generate_series(1, 50000);
-                        analyze receipt""").update();
+                        analyze event_receipts_receipt""").update();
                 return jdbc.sql("explain " + RejectionStore.NEXT_OPEN)
                         .param(new UUID(0, 0))
                         .query(String.class)
@@ -61,10 +61,10 @@ class LedgerIntegrationTests {
             });
 
             assertThat(plan)
-                    .filteredOn(line -> line.contains(" on receipt"))
+                    .filteredOn(line -> line.contains(" on event_receipts_receipt"))
                     .singleElement()
                     .asString()
-                    .contains("Index Scan using receipt_pkey");
+                    .contains("Index Scan using event_receipts_receipt_pkey");
         }
     }
 
@@ -243,7 +243,7 @@ class LedgerIntegrationTests {
 
         @Test
         void valueThatTheDatabaseRefusesFailsAloneAndForGood() throws InterruptedException {
-            jdbc.sql("alter table receipt add constraint refused check (consumer <> 'bad@1')")
+            jdbc.sql("alter table event_receipts_receipt add constraint refused check (consumer <> 'bad@1')")
                     .update();
             try {
                 List<Outcome> outcomes = Together.times(
@@ -253,7 +253,8 @@ class LedgerIntegrationTests {
                     assertThat(outcomes.get(n).state()).isEqualTo(n % 5 == 0 ? State.REJECTED : State.EFFECT_RECORDED);
                 }
             } finally {
-                jdbc.sql("alter table receipt drop constraint refused").update();
+                jdbc.sql("alter table event_receipts_receipt drop constraint refused")
+                        .update();
             }
         }
 
@@ -290,7 +291,7 @@ class LedgerIntegrationTests {
 
             store.maintain();
 
-            assertThat(jdbc.sql("delete from rejection where event_id like ? and resolution = 'open'")
+            assertThat(jdbc.sql("delete from event_receipts_rejection where event_id like ? and resolution = 'open'")
                             .param(id + "%")
                             .update())
                     .isEqualTo(500);
@@ -340,7 +341,8 @@ class LedgerIntegrationTests {
         }
 
         long count(String table) {
-            return jdbc.sql("select count(*) from " + table + (table.equals("event") ? " where event_id = ?" : ""))
+            return jdbc.sql("select count(*) from event_receipts_" + table
+                            + (table.equals("event") ? " where event_id = ?" : ""))
                     .param(id)
                     .query(Long.class)
                     .single();

@@ -151,9 +151,9 @@ class OutboxIntegrationTests {
             transactions.executeWithoutResult(transaction -> {
                 transaction.setRollbackOnly();
                 jdbc.execute("""
-                        insert into outbox (receipt, target, retry)
+                        insert into event_receipts_outbox (receipt, target, retry)
                         select gen_random_uuid(), 'many', n > 10000 from generate_series(1, 20000) n;
-                        analyze outbox""");
+                        analyze event_receipts_outbox""");
                 for (OutboxStore.Queue queue : OutboxStore.Queue.values()) {
                     List<String> plan = jdbc.queryForList(
                             "explain analyze " + queue.claimSql,
@@ -164,7 +164,7 @@ class OutboxIntegrationTests {
                             "many",
                             16);
                     assertThat(String.join("\n", plan))
-                            .contains("outbox_by_due")
+                            .contains("event_receipts_outbox_by_due")
                             .doesNotContain("Sort", "Seq Scan", "Rows Removed");
                 }
             });
@@ -280,13 +280,14 @@ class OutboxIntegrationTests {
         }
 
         private int count(String target, String condition) {
-            return jdbc.queryForList("select 1 from outbox where target = ? and " + condition, target)
+            return jdbc.queryForList("select 1 from event_receipts_outbox where target = ? and " + condition, target)
                     .size();
         }
 
         private void removeMessages(String target) {
             jdbc.update(
-                    "update outbox set target = 'removed', state = 'dismissed', claim = null where target = ?", target);
+                    "update event_receipts_outbox set target = 'removed', state = 'dismissed', claim = null where target = ?",
+                    target);
         }
 
         @ParameterizedTest
@@ -326,12 +327,12 @@ class OutboxIntegrationTests {
             await().until(() -> HELD.containsKey(held));
             removeMessages("serial");
             deliverMany(8, "serial", "200");
-            jdbc.update("update outbox set attempts = 1, retry = true where target = 'serial'");
+            jdbc.update("update event_receipts_outbox set attempts = 1, retry = true where target = 'serial'");
             deliverMany(8, "serial", "200");
             release(held);
             await().until(() -> count("serial", "state = 'confirmed'") == 16);
             assertThat(jdbc.queryForList(
-                            "select attempts from outbox where target = 'serial' order by changed_at limit 8",
+                            "select attempts from event_receipts_outbox where target = 'serial' order by changed_at limit 8",
                             Integer.class))
                     .containsExactlyInAnyOrder(1, 1, 1, 1, 1, 1, 2, 2);
         }
@@ -375,7 +376,8 @@ class OutboxIntegrationTests {
             String message = deliver(id, "mail", "held");
             await().until(() -> REQUESTS.containsKey(id));
             assertThat(decide(message, "dismiss").reason()).isEqualTo("message-not-in-state");
-            jdbc.update("update outbox set due_at = changed_at where receipt = ?", UUID.fromString(message));
+            jdbc.update(
+                    "update event_receipts_outbox set due_at = changed_at where receipt = ?", UUID.fromString(message));
             awaitState(message, "uncertain");
             return message;
         }
@@ -398,7 +400,7 @@ class OutboxIntegrationTests {
             String message = deliver(Receiver.newId(), "billing", "404");
             awaitState(message, "refused");
             jdbc.update(
-                    "update outbox set target = 'removed', state = 'sending', due_at = changed_at where receipt = ?",
+                    "update event_receipts_outbox set target = 'removed', state = 'sending', due_at = changed_at where receipt = ?",
                     UUID.fromString(message));
             assertThat(decide(message, "dismiss").at("/state")).isEqualTo("dismissed");
         }
@@ -410,7 +412,7 @@ class OutboxIntegrationTests {
             for (int i = 0; i < 3; i++) {
                 awaitState(messages.get(i), "confirmed");
                 jdbc.update(
-                        "update outbox set target = ?, state = ?, changed_at = timestamp '200%d-01-01 00:00:00' where receipt = ?"
+                        "update event_receipts_outbox set target = ?, state = ?, changed_at = timestamp '200%d-01-01 00:00:00' where receipt = ?"
                                 .formatted(3 - i),
                         target,
                         i == 1 ? "uncertain" : "refused",
@@ -424,7 +426,7 @@ class OutboxIntegrationTests {
             assertThat(second.body().path("next").isNull()).isTrue();
 
             jdbc.update(
-                    "insert into outbox (receipt, target, state) select gen_random_uuid(), ?, 'refused' from generate_series(1, 1000)",
+                    "insert into event_receipts_outbox (receipt, target, state) select gen_random_uuid(), ?, 'refused' from generate_series(1, 1000)",
                     target);
             String filter = "?state=refused&target=%s&consumer=%s".formatted(target, first.at("/items/0/consumer"));
             Response empty = receiver.get("/outbox" + filter);
@@ -435,7 +437,7 @@ class OutboxIntegrationTests {
             receiver.post(
                     "/outbox/dismiss" + filter, Map.of("Content-Type", "application/json"), "{\"reason\":\"test\"}");
             assertThat(count(target, "state = 'dismissed'")).isEqualTo(2);
-            jdbc.update("delete from outbox where target = ?", target);
+            jdbc.update("delete from event_receipts_outbox where target = ?", target);
         }
 
         private Response decide(String message, String decision) {
@@ -516,7 +518,9 @@ class OutboxIntegrationTests {
             String id = Receiver.newId();
             String message = deliver(id, "billing", "200");
             awaitState(message, "confirmed");
-            jdbc.update("delete from outbox where receipt = ?", UUID.fromString(message)); // as if there was no target
+            jdbc.update(
+                    "delete from event_receipts_outbox where receipt = ?",
+                    UUID.fromString(message)); // as if there was no target
 
             replay("\"deliver\": false");
             assertThat(receiver.get("/outbox/" + message).status()).isEqualTo(404);

@@ -195,7 +195,9 @@ class ReplayIntegrationTests {
 
             assertThat(openRejections()).isEmpty();
             assertThat(jdbc.queryForList(
-                            "select outcome from audit_entry where reason = ? order by at", String.class, source))
+                            "select outcome from event_receipts_audit_entry where reason = ? order by at",
+                            String.class,
+                            source))
                     .containsExactly("200 dismissed", "200 dismissed", "101 dismissed");
         }
 
@@ -203,7 +205,7 @@ class ReplayIntegrationTests {
         void inputThatAlwaysFailsIsSkipped() {
             String failing = refuse(5).get(2);
             acceptVersions(3);
-            jdbc.execute("alter table event add constraint failing check (event_id <> '%s')"
+            jdbc.execute("alter table event_receipts_event add constraint failing check (event_id <> '%s')"
                     .formatted(receiver.get(failing).at("/event/id")));
 
             JsonNode finished = awaitState(start("{\"rejections\":%s}".formatted(ofThisTest())), "finished");
@@ -216,7 +218,7 @@ class ReplayIntegrationTests {
         @Test
         void replayFailsIfItsPageCannotBeRead() {
             refuse(1);
-            jdbc.update("update rejection set headers = 'no JSON' where source = ?", source);
+            jdbc.update("update event_receipts_rejection set headers = 'no JSON' where source = ?", source);
 
             JsonNode failed = awaitState(start("{\"rejections\":%s}".formatted(ofThisTest())), "failed");
 
@@ -372,7 +374,7 @@ class ReplayIntegrationTests {
                     start("{\"events\":{\"consumer\":\"invoices\",\"source\":\"%s\"},\"rate\":1}".formatted(source));
             CONTRACTS.delete("invoices");
             acceptVersions(1);
-            jdbc.update("update replay set created_at = current_timestamp - interval '1' minute");
+            jdbc.update("update event_receipts_replay set created_at = current_timestamp - interval '1' minute");
 
             assertThat(awaitState(replay, "failed").path("failure").stringValue())
                     .isEqualTo("No contract declares the consumer any more.");
@@ -452,7 +454,7 @@ class ReplayIntegrationTests {
             Connection connection = dataSource.getConnection();
             connection.setAutoCommit(false);
             try (PreparedStatement lock =
-                    connection.prepareStatement("select id from rejection where id = ? for update")) {
+                    connection.prepareStatement("select id from event_receipts_rejection where id = ? for update")) {
                 lock.setObject(1, UUID.fromString(address.substring(address.lastIndexOf('/') + 1)));
                 lock.execute();
             }

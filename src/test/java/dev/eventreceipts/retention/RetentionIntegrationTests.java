@@ -99,11 +99,12 @@ class RetentionIntegrationTests {
         @BeforeEach
         void emptyDatabase() {
             receiver = new Receiver(port);
-            jdbc.execute("delete from receipt");
-            jdbc.execute("delete from event");
-            jdbc.execute("delete from rejection");
-            jdbc.execute("delete from audit_entry");
-            jdbc.execute("update retention set recorded_at = timestamp with time zone '1970-01-01 00:00:00+00'");
+            jdbc.execute("delete from event_receipts_receipt");
+            jdbc.execute("delete from event_receipts_event");
+            jdbc.execute("delete from event_receipts_rejection");
+            jdbc.execute("delete from event_receipts_audit_entry");
+            jdbc.execute(
+                    "update event_receipts_retention set recorded_at = timestamp with time zone '1970-01-01 00:00:00+00'");
         }
 
         @Test
@@ -154,24 +155,24 @@ class RetentionIntegrationTests {
             String receipt =
                     receiver.binary(Receiver.newId(), Receiver.data(1, "paid")).at("/receipts/0/href");
             jdbc.update(
-                    "insert into outbox (receipt, target, state) values (?, 'billing', 'uncertain')",
-                    jdbc.queryForObject("select id from receipt", UUID.class));
+                    "insert into event_receipts_outbox (receipt, target, state) values (?, 'billing', 'uncertain')",
+                    jdbc.queryForObject("select id from event_receipts_receipt", UUID.class));
             removeAfter(11);
             removeAfter(11);
             assertThat(receiver.get(receipt).at("/event/data/status")).isEqualTo("paid");
 
-            jdbc.update("update outbox set state = 'confirmed'");
+            jdbc.update("update event_receipts_outbox set state = 'confirmed'");
             removeAfter(11);
 
             assertThat(receiver.get(receipt).at("/event/dataRemoved")).isEqualTo("true");
-            jdbc.update("delete from outbox");
+            jdbc.update("delete from event_receipts_outbox");
         }
 
         @Test
         void markInTheFutureDoesNotStopRetention() {
             String receipt =
                     receiver.binary(Receiver.newId(), Receiver.data(1, "paid")).at("/receipts/0/href");
-            jdbc.update("update retention set recorded_at = current_timestamp + interval '90' day");
+            jdbc.update("update event_receipts_retention set recorded_at = current_timestamp + interval '90' day");
 
             removeBatch(0);
             removeAfter(11);
@@ -183,7 +184,7 @@ class RetentionIntegrationTests {
         void duplicateKeepsItsReceipt() {
             String id = Receiver.newId();
             receiver.binary(id, Receiver.data(1, "paid"));
-            jdbc.update("update receipt set recorded_at = current_timestamp - interval '40' day");
+            jdbc.update("update event_receipts_receipt set recorded_at = current_timestamp - interval '40' day");
             receiver.binary(id, Receiver.data(1, "paid"));
 
             removeAfter(0);
@@ -194,14 +195,15 @@ class RetentionIntegrationTests {
         @Test
         void eventStaysWhileAReceiptRefersToIt() {
             receiver.binary(Receiver.newId(), Receiver.data(1, "paid"));
-            UUID first = jdbc.queryForList("select id from receipt", UUID.class).get(0);
+            UUID first = jdbc.queryForList("select id from event_receipts_receipt", UUID.class)
+                    .get(0);
             jdbc.update(
                     """
-                    insert into receipt (id, kind, event, recorded_at, schema_version, result_version, input_differed, repeats,
+                    insert into event_receipts_receipt (id, kind, event, recorded_at, schema_version, result_version, input_differed, repeats,
                         consumer, projection)
                     values (?, 1, ?, current_timestamp + interval '5' day, 1, 1, false, 0, 'later', '{}')""",
                     new UUID(first.getMostSignificantBits(), first.getLeastSignificantBits() ^ 1),
-                    jdbc.queryForObject("select event from receipt", UUID.class));
+                    jdbc.queryForObject("select event from event_receipts_receipt", UUID.class));
 
             removeAfter(31);
             assertThat(count("receipt")).isOne();
@@ -249,7 +251,7 @@ class RetentionIntegrationTests {
             try (Connection other = dataSource.getConnection();
                     Statement lock = other.createStatement()) {
                 other.setAutoCommit(false);
-                lock.execute("select * from retention for update");
+                lock.execute("select * from event_receipts_retention for update");
                 removeAfter(31);
                 assertThat(count("receipt")).isOne();
                 other.rollback();
@@ -259,7 +261,7 @@ class RetentionIntegrationTests {
         }
 
         private long count(String table) {
-            return jdbc.queryForList("select id from " + table).size();
+            return jdbc.queryForList("select id from event_receipts_" + table).size();
         }
 
         private void removeAfter(int days) {

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import javax.sql.DataSource;
-import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -25,11 +24,7 @@ class LargeDatabaseIntegrationTests {
         String url = PostgresServer.newDatabase();
         DataSource database = new DriverManagerDataSource(url, "postgres", "postgres");
         JdbcClient jdbc = JdbcClient.create(database);
-        Flyway.configure()
-                .dataSource(database)
-                .locations("db/migration", "db/postgresql")
-                .load()
-                .migrate();
+        RunningReceiver.start(url).close(); // creates the tables
         LargeDatabase.fill(jdbc, 200_000);
         List<String> before = scannedRows(jdbc);
 
@@ -67,7 +62,7 @@ class LargeDatabaseIntegrationTests {
             assertThat(receiver.get("/receipts?id=old-77").body().path("items")).isEmpty();
         }
 
-        assertThat(scannedRows(jdbc)).isEqualTo(before);
+        assertThat(scannedRows(jdbc)).hasSize(4).isEqualTo(before);
     }
 
     /** A connection reports its counts when it ends, and PostgreSQL 13 shows them up to half a second later. */
@@ -80,7 +75,7 @@ class LargeDatabaseIntegrationTests {
                         .query(Boolean.class)
                         .single());
         return jdbc.sql(
-                        "select relname || ' ' || seq_tup_read from pg_stat_user_tables where relname in ('event', 'receipt', 'rejection', 'outbox') order by 1")
+                        "select relname || ' ' || seq_tup_read from pg_stat_user_tables where relname ~ '^event_receipts_(event|receipt|rejection|outbox)$' order by 1")
                 .query(String.class)
                 .list();
     }

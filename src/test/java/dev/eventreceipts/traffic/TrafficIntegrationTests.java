@@ -108,14 +108,17 @@ class TrafficIntegrationTests {
             Traffic.Row frequent = traffic.count(ofThisTest).get(0);
             assertThat(traffic.sample(frequent))
                     .isEqualTo(jdbc.queryForList(
-                            "select id from receipt where kind = ? order by id limit 100", UUID.class, frequent.id()));
+                            "select id from event_receipts_receipt where kind = ? order by id limit 100",
+                            UUID.class,
+                            frequent.id()));
         }
 
         /** Until then, the table is as a kill would leave it. */
         @Test
         void shapeIsKnownBeforeTheMergeAndAFailedMergeIsRepeated() {
-            jdbc.execute("alter table traffic add constraint failing check (events = 0 or source <> '%s')"
-                    .formatted(source));
+            jdbc.execute(
+                    "alter table event_receipts_traffic add constraint failing check (events = 0 or source <> '%s')"
+                            .formatted(source));
             deliver(3, n -> source, n -> "\"currency\":978");
             counter.merge();
             assertThat(check("currency").at("/newlyRefused/count")).isEqualTo("3");
@@ -125,7 +128,7 @@ class TrafficIntegrationTests {
                             .path("items"))
                     .hasSize(3);
 
-            jdbc.execute("alter table traffic drop constraint failing");
+            jdbc.execute("alter table event_receipts_traffic drop constraint failing");
 
             assertThat(traffic.count(ofThisTest))
                     .extracting(Traffic.Row::events)
@@ -151,7 +154,7 @@ class TrafficIntegrationTests {
             deliver(events, n -> source + ":" + n, n -> "\"a\":1");
             Receiver receiver = new Receiver(port);
 
-            assertThat(jdbc.queryForObject("select count(*) from traffic", Integer.class))
+            assertThat(jdbc.queryForObject("select count(*) from event_receipts_traffic", Integer.class))
                     .isEqualTo(TrafficCounter.MAX_KINDS + 1);
             assertThat(receiver.get("/receipts?id=" + source + "-" + (events - 1))
                             .body()
@@ -173,7 +176,7 @@ class TrafficIntegrationTests {
             } while (!cursor.isEmpty());
             assertThat(listed)
                     .doesNotHaveDuplicates()
-                    .hasSize(jdbc.queryForObject("select count(*) from receipt", Integer.class));
+                    .hasSize(jdbc.queryForObject("select count(*) from event_receipts_receipt", Integer.class));
         }
     }
 }

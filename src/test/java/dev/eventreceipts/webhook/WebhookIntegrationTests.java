@@ -367,7 +367,7 @@ class WebhookIntegrationTests {
     void webhookMustBeSentAgainWhileTheDatabaseHangs() throws SQLException {
         try (Connection other = PostgresServer.connect(database)) {
             other.setAutoCommit(false);
-            other.createStatement().execute("lock table receipt");
+            other.createStatement().execute("lock table event_receipts_receipt");
 
             assertThat(acme("1", FORM, "event=paid").line()).isEqualTo("503  ledger-unavailable");
         }

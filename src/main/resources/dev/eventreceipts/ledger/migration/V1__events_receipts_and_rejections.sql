@@ -2,7 +2,7 @@
 -- those about one event lie side by side. Columns of fixed size come first: PostgreSQL reads them faster so.
 
 -- Recorded events in the order of their arrival: an id is the time in microseconds, and a hash of source, id and content.
-create table event (
+create table event_receipts_event (
     id              uuid                     not null primary key,
     received_at     timestamp with time zone not null,
     data_is_json    boolean                  not null,
@@ -21,10 +21,10 @@ create table event (
     data            bytea
 );
 
--- The index on subject differs between the databases: see db/h2 and db/postgresql.
+-- The index on subject differs between the databases: see ../h2 and ../postgresql.
 
 -- There is no foreign key: it would cost every first delivery, and the same statement writes both rows.
-create table receipt (
+create table event_receipts_receipt (
     id               uuid                     not null primary key,
     event            uuid                     not null,
     recorded_at      timestamp with time zone not null,
@@ -40,12 +40,12 @@ create table receipt (
     adaptations      varchar -- a JSON object
 );
 
-create index receipt_by_time on receipt (recorded_at, id);
-create index receipt_by_kind on receipt (kind, recorded_at, id);
+create index event_receipts_receipt_by_time on event_receipts_receipt (recorded_at, id);
+create index event_receipts_receipt_by_kind on event_receipts_receipt (kind, recorded_at, id);
 
 -- What producers send: one row for each kind of receipt. The row is written before the first receipt, the counts follow
 -- within seconds. Beyond a limit of rows, shape is 0; beyond another, source and type are empty.
-create table traffic (
+create table event_receipts_traffic (
     id             bigint                   not null primary key, -- a hash of the next seven columns
     period         date                     not null, -- the first day of the month, in UTC
     source         varchar                  not null,
@@ -60,17 +60,17 @@ create table traffic (
     sample         uuid array -- the 100 smallest ids of receipts
 );
 
-create index traffic_by_period on traffic (period);
+create index event_receipts_traffic_by_period on event_receipts_traffic (period);
 
 -- Results of consumers in each minute of the last day, for the chart.
-create table traffic_minute (
+create table event_receipts_traffic_minute (
     id       bigint not null primary key, -- minutes since 1970
     accepted bigint not null default 0,
     repeats  bigint not null default 0,
     refused  bigint not null default 0
 );
 
-create table rejection (
+create table event_receipts_rejection (
     id              uuid                     not null primary key,
     first_seen_at   timestamp with time zone not null,
     last_seen_at    timestamp with time zone not null default current_timestamp,
@@ -102,19 +102,19 @@ create table rejection (
     last_try_reason varchar
 );
 
-create index rejection_by_time on rejection (first_seen_at, id);
-create index rejection_by_resolution on rejection (resolution, id);
+create index event_receipts_rejection_by_time on event_receipts_rejection (first_seen_at, id);
+create index event_receipts_rejection_by_resolution on event_receipts_rejection (resolution, id);
 -- Incidents are counted from this index alone.
-create index rejection_by_cause on rejection (resolution, cause, first_seen_at, last_seen_at, source_hash);
+create index event_receipts_rejection_by_cause on event_receipts_rejection (resolution, cause, first_seen_at, last_seen_at, source_hash);
 -- PostgreSQL stores equal keys once, so this index is small enough to be read whole, for a filter on any of its columns.
-create index rejection_by_filter on rejection (resolution, reason, consumer, producer, schema_version, type, state, source_hash);
-create index rejection_by_event_id on rejection using hash (event_id); -- an id may be too long for a B-tree
+create index event_receipts_rejection_by_filter on event_receipts_rejection (resolution, reason, consumer, producer, schema_version, type, state, source_hash);
+create index event_receipts_rejection_by_event_id on event_receipts_rejection using hash (event_id); -- an id may be too long for a B-tree
 -- the oldest closed ones make room for new ones
-create index rejection_by_closing on rejection (closed_at);
-create index rejection_by_producer on rejection (producer, size);
+create index event_receipts_rejection_by_closing on event_receipts_rejection (closed_at);
+create index event_receipts_rejection_by_producer on event_receipts_rejection (producer, size);
 
 -- A recorded event on its way to the target that the consumer's contract names.
-create table outbox (
+create table event_receipts_outbox (
     receipt    uuid                     not null primary key,
     target     varchar                  not null,
     -- pending, sending, confirmed, refused, uncertain or dismissed
@@ -130,12 +130,12 @@ create table outbox (
     changed_at timestamp with time zone not null default current_timestamp
 );
 
-create index outbox_by_due on outbox (target, state, retry, due_at);
-create index outbox_by_state on outbox (state, target, changed_at, receipt);
+create index event_receipts_outbox_by_due on event_receipts_outbox (target, state, retry, due_at);
+create index event_receipts_outbox_by_state on event_receipts_outbox (state, target, changed_at, receipt);
 -- Also counts messages: with few different keys, it is a tenth of the size of the others.
-create index outbox_by_kept_data on outbox (keeps_data, state, target);
+create index event_receipts_outbox_by_kept_data on event_receipts_outbox (keeps_data, state, target);
 
-create table audit_entry (
+create table event_receipts_audit_entry (
     id       uuid                     not null primary key,
     at       timestamp with time zone not null,
     operator varchar                  not null,
@@ -145,21 +145,21 @@ create table audit_entry (
     outcome  varchar                  not null
 );
 
-create index audit_entry_by_time on audit_entry (at, id);
-create index audit_entry_by_target on audit_entry (target, at);
-create index audit_entry_by_operator on audit_entry (operator, at);
-create index audit_entry_by_action on audit_entry (action, at);
+create index event_receipts_audit_entry_by_time on event_receipts_audit_entry (at, id);
+create index event_receipts_audit_entry_by_target on event_receipts_audit_entry (target, at);
+create index event_receipts_audit_entry_by_operator on event_receipts_audit_entry (operator, at);
+create index event_receipts_audit_entry_by_action on event_receipts_audit_entry (action, at);
 
 -- One row. Who removes old data locks it, so that only one receiver does.
-create table retention (
+create table event_receipts_retention (
     -- the last receipt whose event has lost its data
     recorded_at timestamp with time zone not null,
     receipt     uuid                     not null primary key -- Citus needs a key to move a table that is in use
 );
 
-insert into retention values (timestamp with time zone '1970-01-01 00:00:00+00', '00000000-0000-0000-0000-000000000000');
+insert into event_receipts_retention values (timestamp with time zone '1970-01-01 00:00:00+00', '00000000-0000-0000-0000-000000000000');
 
-create table replay (
+create table event_receipts_replay (
     id           uuid                     not null primary key,
     state        varchar                  not null,
     selection    jsonb                    not null,
@@ -177,11 +177,11 @@ create table replay (
     next_page_at timestamp with time zone not null
 );
 
-create index replay_by_state on replay (state);
-create index replay_by_start on replay (created_at);
-create index replay_by_end on replay (ended_at);
+create index event_receipts_replay_by_state on event_receipts_replay (state);
+create index event_receipts_replay_by_start on event_receipts_replay (created_at);
+create index event_receipts_replay_by_end on event_receipts_replay (ended_at);
 
 -- On H2, whoever writes events, receipts or rejections locks this row until the end of the transaction.
-create table turn (id integer not null primary key);
+create table event_receipts_turn (id integer not null primary key);
 
-insert into turn values (1);
+insert into event_receipts_turn values (1);

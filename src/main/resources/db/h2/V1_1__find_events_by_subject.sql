@@ -1,1 +1,0 @@
-create index event_by_subject on event (subject);
