@@ -11,7 +11,7 @@
 
   <groupId>dev.eventreceipts</groupId>
   <artifactId>event-receipts</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1.0.0</version>
   <name>Event Receipts</name>
   <description>A CloudEvents webhook receiver that survives redelivery and schema change</description>
   <licenses>
@@ -112,8 +112,13 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-security</artifactId>
+      <!-- not the starter, which would lock a host that has no security -->
+      <groupId>org.springframework.security</groupId>
+      <artifactId>spring-security-config</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.security</groupId>
+      <artifactId>spring-security-web</artifactId>
     </dependency>
     <dependency>
       <!-- verifies the identity tokens of producers -->
@@ -123,6 +128,7 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-thymeleaf</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.webjars.npm</groupId>
@@ -130,8 +136,12 @@
       <version>${htmx.version}</version>
     </dependency>
     <dependency>
-      <groupId>org.webjars</groupId>
-      <artifactId>webjars-locator-lite</artifactId>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-health</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -140,6 +150,7 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-actuator</artifactId>
+      <optional>true</optional>
       <exclusions>
         <!-- measures servlet sessions, JMS and gRPC -->
         <exclusion>
@@ -152,14 +163,17 @@
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
       <scope>runtime</scope>
+      <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-flyway</artifactId>
+      <!-- not the starter, which would take over the schema of a host that has no Flyway -->
+      <groupId>org.flywaydb</groupId>
+      <artifactId>flyway-core</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-kafka</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.flywaydb</groupId>
@@ -179,6 +193,7 @@
     <dependency>
       <groupId>org.springframework.modulith</groupId>
       <artifactId>spring-modulith-api</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>com.bucket4j</groupId>
@@ -207,6 +222,7 @@
       <groupId>org.springdoc</groupId>
       <artifactId>springdoc-openapi-starter-webmvc-ui</artifactId>
       <version>${springdoc.version}</version>
+      <optional>true</optional>
       <exclusions>
         <!-- nothing is validated by annotations here, and starting would take longer -->
         <exclusion>
@@ -221,12 +237,14 @@
       <artifactId>therapi-runtime-javadoc</artifactId>
       <version>${therapi-runtime-javadoc.version}</version>
       <scope>runtime</scope>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <!-- springdoc looks for its annotations -->
       <groupId>org.hibernate.validator</groupId>
       <artifactId>hibernate-validator</artifactId>
       <scope>runtime</scope>
+      <optional>true</optional>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>
@@ -238,6 +256,7 @@
       <groupId>org.apache.avro</groupId>
       <artifactId>avro</artifactId>
       <version>${avro.version}</version>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <!-- sends messages to targets, each once -->
@@ -283,6 +302,12 @@
     <dependency>
       <groupId>org.springframework.kafka</groupId>
       <artifactId>spring-kafka-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.cloudevents</groupId>
+      <artifactId>cloudevents-spring</artifactId>
+      <version>${cloudevents.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -380,7 +405,52 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+        <excludes>
+          <exclude>**/receiver.yaml</exclude>
+        </excludes>
+      </resource>
+      <resource>
+        <directory>src/main/resources</directory>
+        <filtering>true</filtering>
+        <includes>
+          <include>**/receiver.yaml</include>
+        </includes>
+      </resource>
+    </resources>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- the library -->
+            <id>default-jar</id>
+            <configuration>
+              <excludes>
+                <exclude>dev/eventreceipts/standalone/**</exclude>
+                <exclude>application.yaml</exclude>
+                <exclude>META-INF/build-info.properties</exclude>
+                <exclude>META-INF/spring.factories</exclude>
+                <exclude>META-INF/sbom/**</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- the program; Spring Boot adds its dependencies -->
+            <id>exec</id>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <classifier>exec</classifier>
+              <forceCreation>true</forceCreation>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!--
         spring-boot:run runs every phase up to test-compile. It should start quickly, so these phases compile src/main with
         plain javac and do nothing else: tests are compiled one phase later, and the checks follow after packaging.
@@ -524,6 +594,8 @@
           </execution>
         </executions>
         <configuration>
+          <classifier>exec</classifier>
+          <includeOptional>true</includeOptional>
           <image>
             <env>
               <!-- the default would be java.version, 17, which has no virtual threads -->

@@ -1,5 +1,5 @@
 # Configuration for the samples in this directory. The secrets are public: do not copy them. From the top directory:
-#   java -jar target/event-receipts-*.jar --spring.config.additional-location=http-samples/webhooks/application.yaml
+#   java -jar target/event-receipts-*-exec.jar --spring.config.additional-location=http-samples/webhooks/application.yaml
 server:
   address: 127.0.0.1
 receiver:

@@ -1,4 +1,10 @@
-# Spring Boot's settings for this program. Its own settings begin with "receiver" and have their defaults in the code.
+# Spring Boot's settings for the standalone program. Only the executable jar has this file.
+receiver:
+  path: ""
+
+standalone:
+  unused: springdoc|data|hibernate|persistence|thymeleaf|task # packages of auto-configurations
+
 spring:
   application:
     name: event-receipts
@@ -24,53 +30,14 @@ spring:
       data-source-properties:
         socketTimeout: 20 # seconds; PostgreSQL's server may hang. Deliveries have 5
         "[TRACE_LEVEL_FILE]": 0 # H2 would fill a full disk again with its errors
-  flyway:
-    locations: classpath:dev/eventreceipts/ledger/migration, classpath:dev/eventreceipts/ledger/{vendor}
-  jackson:
-    deserialization:
-      fail-on-unknown-properties: true # a filter that is ignored would replay everything
-  data:
-    jpa:
-      repositories:
-        bootstrap-mode: lazy # parses queries when they are first used, not at the start
-  jpa:
-    open-in-view: false
-    hibernate:
-      ddl-auto: none # Flyway owns the schema
-    properties:
-      hibernate.jdbc.time_zone: UTC
-      jakarta.persistence.validation.mode: none
-      hibernate.type.json_format_mapper: jackson3 # otherwise Hibernate sets up Jackson 2
   kafka: # only used where bootstrap-servers is set
     properties:
       reconnect.backoff.max.ms: 10000 # each attempt logs a line
-    consumer:
-      auto-offset-reset: earliest
-      isolation-level: read-committed
-      max-poll-records: 1000 # recorded together, and followed by one commit of the offsets
-      key-deserializer: org.apache.kafka.common.serialization.ByteArrayDeserializer
-      value-deserializer: org.apache.kafka.common.serialization.ByteArrayDeserializer
-    producer:
-      key-serializer: org.apache.kafka.common.serialization.ByteArraySerializer
-      value-serializer: org.apache.kafka.common.serialization.ByteArraySerializer
-      properties:
-        linger.ms: 0 # many threads send at the same time anyway
-        max.block.ms: 10000
   servlet:
-    # Filters that parse content are off: POST /events reads the raw request.
     encoding:
-      enabled: false
+      enabled: false # would run for each delivery
     multipart:
       enabled: false
-  thymeleaf:
-    prefix: classpath:/dev/eventreceipts/console/templates/
-    servlet:
-      produce-partial-output-while-processing: false # a form's CSRF token may still have to set its cookie
-  mvc:
-    publish-request-handled-events: false
-    formcontent:
-      filter:
-        enabled: false
 
 server:
   port: 8080
@@ -90,17 +57,6 @@ server:
       cookie:
         http-only: true
         same-site: lax # links in mails and chats open the console without a new login
-
-springdoc:
-  auto-tag-classes: false
-  default-flat-param-object: true # a record's components are parameters
-  default-produces-media-type: application/json
-  api-docs:
-    path: /openapi.json
-  swagger-ui:
-    path: /console/api
-    layout: BaseLayout
-    operations-sorter: alpha
 
 management:
   health:
@@ -122,10 +78,10 @@ management:
       show-details: when-authorized
       probes:
         enabled: true
-      validate-group-membership: false # "topics" exists only where topics are read
+      validate-group-membership: false # "topics" exists only where topics are read, the long names only below a path
       group:
         readiness:
-          include: readinessState, ledger, outbox, topics
+          include: readinessState, ledger, outbox, topics, event-receipts-ledger, event-receipts-outbox, event-receipts-topics
 
 logging:
   level:
@@ -137,8 +93,8 @@ logging:
     org.springframework.transaction: "off" # a rollback without a connection
     # Flyway has not been verified with this version of H2; the tests here have.
     org.flywaydb.core.internal.database.base.Database: error
-    # A start that fails is explained once, by SettingsFailureAnalyzer.
-    org.springframework.boot.web.server.servlet.context: error
+    # A start that fails is explained once.
+    org.springframework.boot.web: error
     # Anybody can send a request that is answered 404 or 405.
     org.springframework.web.servlet.PageNotFound: error
     # Warns that the API description can be read.

@@ -8,6 +8,6 @@ class ModularityTests {
     /** Each {@code package-info.java} names the packages that its package may use. */
     @Test
     void packagesUseOnlyAllowedPackages() {
-        ApplicationModules.of(EventReceiptsApplication.class).verify();
+        ApplicationModules.of("dev.eventreceipts").verify();
     }
 }

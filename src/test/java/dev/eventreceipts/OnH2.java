@@ -1,5 +1,6 @@
 package dev.eventreceipts;
 
+import dev.eventreceipts.standalone.EventReceiptsApplication;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.annotation.ElementType;
@@ -17,7 +18,7 @@ import org.springframework.test.context.ContextConfiguration;
 /** Runs the receiver on a random port, on an empty file of the embedded H2. */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
-@SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT)
+@SpringBootTest(classes = EventReceiptsApplication.class, webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT)
 @ContextConfiguration(initializers = OnH2.Database.class)
 public @interface OnH2 {
 
@@ -27,14 +28,14 @@ public @interface OnH2 {
         @Override
         public void initialize(ConfigurableApplicationContext context) {
             TestPropertyValues.of("spring.datasource.url=" + newDatabase()).applyTo(context);
+            context.addApplicationListener(new ReceiverBeans());
         }
 
         /** The JDBC URL of a new, empty database. */
         public static String newDatabase() {
             try {
                 Path directory = Files.createTempDirectory(Path.of("target"), "h2-");
-                return "jdbc:h2:file:./" + directory.resolve("receiver")
-                        + ";MODE=PostgreSQL;WRITE_DELAY=0;DB_CLOSE_ON_EXIT=FALSE";
+                return "jdbc:h2:file:./" + directory.resolve("receiver") + ";WRITE_DELAY=0;DB_CLOSE_ON_EXIT=FALSE";
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

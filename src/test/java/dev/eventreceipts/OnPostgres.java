@@ -1,5 +1,6 @@
 package dev.eventreceipts;
 
+import dev.eventreceipts.standalone.EventReceiptsApplication;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -13,7 +14,7 @@ import org.springframework.test.context.ContextConfiguration;
 /** Runs the receiver on a random port, on an empty database of a real PostgreSQL. */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
-@SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT)
+@SpringBootTest(classes = EventReceiptsApplication.class, webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT)
 @ContextConfiguration(initializers = OnPostgres.Database.class)
 public @interface OnPostgres {
 
@@ -27,6 +28,7 @@ public @interface OnPostgres {
                             "spring.datasource.username=postgres",
                             "spring.datasource.password=postgres")
                     .applyTo(context);
+            context.addApplicationListener(new ReceiverBeans());
         }
     }
 }

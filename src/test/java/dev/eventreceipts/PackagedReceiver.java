@@ -59,9 +59,10 @@ public final class PackagedReceiver implements AutoCloseable {
         }
     }
 
-    /** The only jar in a directory. */
+    /** The executable jar in a directory. */
     public static Path jar(Path directory) {
-        try (DirectoryStream<Path> jars = Files.newDirectoryStream(directory, "*.jar")) {
+        try (DirectoryStream<Path> jars =
+                Files.newDirectoryStream(directory, directory.endsWith("target") ? "*-exec.jar" : "*.jar")) {
             return jars.iterator().next().toAbsolutePath();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

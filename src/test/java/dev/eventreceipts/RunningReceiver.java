@@ -1,5 +1,7 @@
 package dev.eventreceipts;
 
+import dev.eventreceipts.autoconfigure.EventReceipts;
+import dev.eventreceipts.standalone.EventReceiptsApplication;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -40,7 +42,7 @@ public final class RunningReceiver implements AutoCloseable {
     }
 
     public <T> T bean(Class<T> type) {
-        return context.getBean(type);
+        return context.getBean(EventReceipts.class).context().getBean(type);
     }
 
     @Override

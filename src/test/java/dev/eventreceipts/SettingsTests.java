@@ -3,29 +3,40 @@ package dev.eventreceipts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
+import dev.eventreceipts.autoconfigure.Settings;
 import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.standalone.EventReceiptsApplication;
 import java.io.IOException;
+import java.lang.reflect.Constructor;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.BeanUtils;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.context.properties.ConfigurationPropertiesScan;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 
 /** A start that fails on a setting or a contract says in one message where the mistake is and what is allowed. */
 @ExtendWith(OutputCaptureExtension.class)
 class SettingsTests {
 
     /** All settings and the contracts, without web server and database. */
-    @ConfigurationPropertiesScan
-    @Import(ContractFiles.class)
-    static class SettingsAndContracts {}
+    static class SettingsAndContracts {
+        SettingsAndContracts(Environment environment) throws Exception {
+            Settings settings = new Settings(environment);
+            BeanUtils.instantiateClass(
+                    EventReceiptsApplication.class.getDeclaredConstructors()[0], settings, environment);
+            Constructor<?> contracts = ContractFiles.class.getDeclaredConstructors()[0];
+            settings.explainingFailures(() -> BeanUtils.instantiateClass(
+                    contracts, settings.get(contracts.getParameterTypes()[0]), (ContractFiles.TargetNames) Set::of));
+        }
+    }
 
     @TempDir
     private Path directory;
@@ -34,7 +45,7 @@ class SettingsTests {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             `receiver:\\n  boundary:\\n\\t  name: a`   | 3:1: not valid YAML: found character '\\t(TAB)' that cannot start any token
             `receiver:\\n  boundary: {}\\n boundry:`   | 3:2: not valid YAML: expected <block end>, but found '<block mapping start>'
-            `receiver:\\n  boundry:\\n    name: a`     | 3:11: receiver.boundry is not a setting. Allowed below receiver: boundary, contracts
+            `receiver:\\n  boundry:\\n    name: a`     | 3:11: receiver.boundry is not a setting. Allowed below receiver: api-description, boundary
             `reciever:\\n  boundary:\\n    name: a`    | 3:11: reciever is not a setting. The settings of this program begin with receiver
             `boundary:\\n  name: a`                    | 2:9: boundary belongs below receiver. Check the indentation
             `server:\\n  receiver:\\n    contracts: a` | 3:16: server.receiver belongs at the top level. Check the indentation

@@ -25,7 +25,7 @@ public interface AuditLog extends Repository<AuditEntry, UUID>, JpaSpecification
     @Modifying
     @NativeQuery("""
             insert into event_receipts_audit_entry (id, at, operator, action, target, reason, outcome)
-            values (gen_random_uuid(), current_timestamp, :operator, :action, :target, :reason, :outcome)""")
+            values (:#{T(java.util.UUID).randomUUID()}, current_timestamp, :operator, :action, :target, :reason, :outcome)""")
     void add(String operator, String action, String target, @Nullable String reason, String outcome);
 
     /** What was done to these targets, which are paths without a context path; newest first. */

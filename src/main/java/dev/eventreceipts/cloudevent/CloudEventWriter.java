@@ -3,15 +3,15 @@ package dev.eventreceipts.cloudevent;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.cloudevents.core.builder.CloudEventBuilder;
-import io.cloudevents.core.data.BytesCloudEventData;
+import io.cloudevents.http.HttpMessageFactory;
 import io.cloudevents.jackson.JsonCloudEventData;
 import io.cloudevents.jackson.JsonFormat;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Writes events again. Reading the result gives the same event with the same {@linkplain Ids#eventId id}. */
@@ -26,7 +26,11 @@ public final class CloudEventWriter {
 
     /** The event as one line of JSON, without a line break at the end. */
     public static byte[] toJson(CloudEvent event) {
-        return FORMAT.serialize(toSdkEvent(event));
+        CloudEventBuilder builder = withTimeAsText(event);
+        if (event.data() != null && !event.json().isMissingNode()) {
+            builder.withData(JsonCloudEventData.wrap(JsonNodeFactory.instance.rawValueNode(toRawValue(event.data()))));
+        }
+        return FORMAT.serialize(builder.build());
     }
 
     /** A delivery that carries the event again. */
@@ -34,49 +38,47 @@ public final class CloudEventWriter {
         return Delivery.structured(producer, toJson(event));
     }
 
-    /**
-     * A request that carries the event in binary mode, its data as received. The SDK leaves header values unencoded, so
-     * this does not use it.
-     */
+    /** A request that carries the event in binary mode, its data as received. */
     public static Delivery toBinaryDelivery(CloudEvent event) {
         List<Header> headers = new ArrayList<>();
-        attributes(event)
-                .forEach((name, value) ->
-                        headers.add(Header.encode("ce-" + name, value.getBytes(StandardCharsets.UTF_8))));
-        String contentType = contentType(event);
-        if (contentType != null) {
-            headers.add(new Header("Content-Type", contentType));
-        }
+        // the SDK does not percent-encode values, which HTTP binding 1.0.2 section 3.1.3.2 requires
+        writeHeaders(
+                event,
+                (name, value) -> headers.add(
+                        name.startsWith("ce-")
+                                ? Header.encode(name, value.getBytes(StandardCharsets.UTF_8))
+                                : new Header(name, value)));
         return new Delivery(null, headers, event.data() == null ? new byte[0] : event.data());
     }
 
-    /** The attributes that have a header of their own in binary mode. */
-    public static Map<String, String> attributes(CloudEvent event) {
-        Map<String, @Nullable Object> attributes = new LinkedHashMap<>();
-        attributes.put("specversion", "1.0");
-        attributes.put("id", event.id());
-        attributes.put("source", event.source());
-        attributes.put("type", event.type());
-        attributes.put("subject", event.subject());
-        attributes.put("time", event.time());
-        attributes.put("dataschema", event.dataschema());
-        attributes.putAll(event.extensions());
-        Map<String, String> present = new LinkedHashMap<>();
-        attributes.forEach((name, value) -> {
-            if (value != null) {
-                present.put(name, value.toString());
-            }
-        });
-        return present;
+    /** Passes on the name and the unencoded value of each header in binary mode. */
+    public static void writeHeaders(CloudEvent event, BiConsumer<String, String> headers) {
+        CloudEventBuilder builder = withTimeAsText(event);
+        if (event.datacontenttype() == null && !event.json().isMissingNode()) {
+            builder.withDataContentType("application/json");
+        }
+        HttpMessageFactory.createWriter(headers, body -> {}).writeBinary(builder.build());
     }
 
-    /** The {@code Content-Type} in binary mode; data without a media type is JSON or has none. */
-    public static @Nullable String contentType(CloudEvent event) {
-        boolean json = event.datacontenttype() == null && !event.json().isMissingNode();
-        return json ? "application/json" : event.datacontenttype();
+    /**
+     * The event for Java code. Java has no leap second, which becomes second 59, and no time with an offset above 18
+     * hours.
+     */
+    public static io.cloudevents.CloudEvent toSdkEvent(CloudEvent event) {
+        CloudEventBuilder builder = withoutTime(event);
+        if (event.time() != null && !event.time().matches(".*[+-](18:(?!00)|19:|2.:)..")) {
+            builder.withTime(
+                    OffsetDateTime.parse(event.time().replace(":60", ":59").replaceFirst("(\\.\\d{9})\\d+", "$1")));
+        }
+        return builder.build();
     }
 
-    private static io.cloudevents.CloudEvent toSdkEvent(CloudEvent event) {
+    /** As an extension, the time keeps its text. */
+    private static CloudEventBuilder withTimeAsText(CloudEvent event) {
+        return event.time() == null ? withoutTime(event) : withoutTime(event).withExtension("time", event.time());
+    }
+
+    private static CloudEventBuilder withoutTime(CloudEvent event) {
         CloudEventBuilder builder = CloudEventBuilder.v1()
                 .withId(event.id())
                 .withSource(URI.create(event.source()))
@@ -86,10 +88,7 @@ public final class CloudEventWriter {
         if (event.dataschema() != null) {
             builder.withDataSchema(URI.create(event.dataschema()));
         }
-        if (event.time() != null) {
-            // as an extension it keeps its text; java.time has no leap seconds and nine digits of a second
-            builder.withExtension("time", event.time());
-        }
+
         event.extensions().forEach((name, value) -> {
             if (value instanceof Integer number) {
                 builder.withExtension(name, number);
@@ -99,13 +98,7 @@ public final class CloudEventWriter {
                 builder.withExtension(name, value.toString());
             }
         });
-        if (event.data() != null) {
-            builder.withData(
-                    event.json().isMissingNode()
-                            ? BytesCloudEventData.wrap(event.data())
-                            : JsonCloudEventData.wrap(JsonNodeFactory.instance.rawValueNode(toRawValue(event.data()))));
-        }
-        return builder.build();
+        return event.data() == null ? builder : builder.withData(event.data());
     }
 
     /** The very text of the data. JSON has line breaks only where a space may stand. */

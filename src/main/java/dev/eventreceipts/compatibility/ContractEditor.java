@@ -4,11 +4,12 @@ import dev.eventreceipts.audit.AuditLog;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractFiles;
 import dev.eventreceipts.contract.InvalidContractException;
+import dev.eventreceipts.host.Host;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
 import java.io.IOException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.stereotype.Component;
 
@@ -29,15 +30,12 @@ public class ContractEditor {
     @ConfigurationProperties("receiver")
     record Properties(@Nullable Boolean contractsEditable) {}
 
-    ContractEditor(
-            ContractFiles contracts,
-            AuditLog audit,
-            Properties properties,
-            @Value("${spring.datasource.url}") String database) {
+    ContractEditor(ContractFiles contracts, AuditLog audit, Properties properties, Host host) {
+        String database = host.context().getEnvironment().getProperty("spring.datasource.url", "");
         this.contracts = contracts;
         this.audit = audit;
-        this.editable =
-                properties.contractsEditable == null ? database.startsWith("jdbc:h2:") : properties.contractsEditable;
+        this.editable = !contracts.isPackaged()
+                && Objects.requireNonNullElse(properties.contractsEditable, database.startsWith("jdbc:h2:"));
     }
 
     public boolean isEditable() {

@@ -1,6 +1,7 @@
 /** Proposes contracts, compares them with those in force over recorded events and rejections, and applies them. */
 @NullMarked
-@ApplicationModule(allowedDependencies = {"audit", "cloudevent", "contract", "ledger", "security", "traffic", "web"})
+@ApplicationModule(
+        allowedDependencies = {"audit", "cloudevent", "contract", "host", "ledger", "security", "traffic", "web"})
 package dev.eventreceipts.compatibility;
 
 import org.jspecify.annotations.NullMarked;

@@ -6,9 +6,8 @@ import dev.eventreceipts.web.ProblemException;
 import java.util.Collections;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.TypeMismatchException;
-import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.propertyeditors.StringTrimmerEditor;
-import org.springframework.boot.info.BuildProperties;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.annotation.Order;
 import org.springframework.dao.DataAccessException;
@@ -28,7 +27,6 @@ import org.springframework.web.servlet.config.annotation.ResourceHandlerRegistry
 import org.springframework.web.servlet.config.annotation.ViewControllerRegistration;
 import org.springframework.web.servlet.config.annotation.ViewControllerRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
-import org.webjars.WebJarVersionLocator;
 
 /** What all pages have in common: the files they load, who looks at them, how forms are read, how errors are shown. */
 @ControllerAdvice(basePackageClasses = ConsoleModel.class)
@@ -36,16 +34,17 @@ import org.webjars.WebJarVersionLocator;
 class ConsoleModel implements WebMvcConfigurer {
 
     private final ContractFiles contracts;
-    private final @Nullable BuildProperties build;
+    private final String version;
 
-    ConsoleModel(ContractFiles contracts, ObjectProvider<BuildProperties> build) {
+    ConsoleModel(ContractFiles contracts, @Value("${spring.application.version}") String version) {
         this.contracts = contracts;
-        this.build = build.getIfAvailable();
+        this.version = version;
     }
 
     @Override
     public void addViewControllers(ViewControllerRegistry registry) {
         registry.addRedirectViewController("/", "/console");
+        registry.addViewController("/console/login").setViewName("login");
         ViewControllerRegistration unknownPage = registry.addViewController("/console/{unknown}");
         unknownPage.setViewName("problem");
         unknownPage.setStatusCode(HttpStatus.NOT_FOUND);
@@ -56,8 +55,7 @@ class ConsoleModel implements WebMvcConfigurer {
         registry.addResourceHandler("/console/assets/**")
                 .addResourceLocations(
                         "classpath:/dev/eventreceipts/console/assets/",
-                        "classpath:/META-INF/resources/webjars/htmx.org/%s/dist/"
-                                .formatted(new WebJarVersionLocator().version("htmx.org")))
+                        "classpath:/META-INF/resources/webjars/htmx.org/${htmx.version}/dist/")
                 .setCacheControl(CacheControl.noCache().cachePrivate());
     }
 
@@ -65,7 +63,7 @@ class ConsoleModel implements WebMvcConfigurer {
     void addAttributes(Model model) {
         model.addAttribute("operator", Operators.currentName())
                 .addAttribute("mayAct", Operators.mayAct())
-                .addAttribute("version", build == null ? "" : build.getVersion())
+                .addAttribute("version", version)
                 .addAttribute("contracts", contracts.current().all())
                 .addAttribute("contractProblem", contracts.problem().orElse(null));
     }

@@ -5,7 +5,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemNotFoundException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -23,6 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.core.io.ClassPathResource;
+import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.core.io.Resource;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
@@ -48,13 +52,14 @@ public class ContractFiles implements MeterBinder {
     /**
      * Where the contracts are.
      *
-     * @param contracts the directory with one YAML file for each consumer. Without this setting it is the directory
-     *     "contracts" next to the program or, if there is none, a sample contract
+     * @param contracts the directory with one YAML file for each consumer; may begin with classpath:. Without this
+     *     setting it is the directory "contracts" next to the program or, if there is none, a sample contract
      */
     @ConfigurationProperties("receiver")
     record Properties(@Nullable String contracts) {}
 
     private final Path directory;
+    private final boolean isPackaged;
     private final TargetNames targets;
 
     /** The text of each file at the last look; empty if it cannot be read. */
@@ -71,7 +76,8 @@ public class ContractFiles implements MeterBinder {
     ContractFiles(Properties properties, TargetNames targets) throws IOException {
         this.targets = targets;
         String configured = properties.contracts();
-        directory = Path.of(configured == null ? "contracts" : configured)
+        isPackaged = configured != null && configured.startsWith("classpath:");
+        directory = find(configured == null ? "contracts" : configured)
                 .toAbsolutePath()
                 .normalize();
         isSample = configured == null && !Files.exists(directory);
@@ -81,6 +87,23 @@ public class ContractFiles implements MeterBinder {
                 ? new Contracts(
                         List.of(read(new ContractYaml("", SAMPLE.getContentAsString(StandardCharsets.UTF_8)), seen)))
                 : read(seen);
+    }
+
+    private Path find(String location) throws IOException {
+        if (!isPackaged) {
+            return Path.of(location);
+        }
+        URI uri = new DefaultResourceLoader().getResource(location).getURI();
+        try {
+            return Path.of(uri);
+        } catch (FileSystemNotFoundException e) { // the jar is not open yet
+            return FileSystems.newFileSystem(uri, Map.of()).provider().getPath(uri);
+        }
+    }
+
+    /** Whether the files are on the class path, where no change would outlast the next build. */
+    public boolean isPackaged() {
+        return isPackaged;
     }
 
     /** The snapshot in force. */
@@ -280,7 +303,9 @@ public class ContractFiles implements MeterBinder {
     private ConsumerContract read(ContractYaml yaml, Map<Path, Optional<String>> texts) {
         ConsumerContract contract = yaml.read(location -> schema(location, texts));
         if (contract.deliverTo() != null && !targets.names().contains(contract.deliverTo())) {
-            throw yaml.invalid("/deliver-to", "must be the name of a target in receiver.targets: " + targets.names());
+            throw yaml.invalid(
+                    "/deliver-to",
+                    "must be the name of a target in receiver.targets, or of an EventHandler bean: " + targets.names());
         }
         return contract;
     }

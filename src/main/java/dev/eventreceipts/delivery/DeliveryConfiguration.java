@@ -10,11 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import org.apache.coyote.ContinueResponseTiming;
-import org.apache.coyote.http11.AbstractHttp11Protocol;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.tomcat.TomcatConnectorCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -44,15 +41,5 @@ class DeliveryConfiguration {
                 ? rules.boundary()
                 : new EventRules.Boundary(rules.boundary().name(), sources);
         return new CloudEventReader(new EventRules(boundary, rules.requireSubject(), rules.schemaVersion()), webhooks);
-    }
-
-    /** A sender that waits for 100 Continue is refused before it sends its body (RFC 9110 section 10.1.1). */
-    @Bean
-    TomcatConnectorCustomizer continueWhenBodyIsRead() {
-        return connector -> {
-            if (connector.getProtocolHandler() instanceof AbstractHttp11Protocol<?> protocol) {
-                protocol.setContinueResponseTiming(ContinueResponseTiming.ON_REQUEST_BODY_READ.toString());
-            }
-        };
     }
 }

@@ -2,38 +2,47 @@ package dev.eventreceipts.delivery;
 
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.Header;
+import dev.eventreceipts.host.Host;
 import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.ledger.LedgerUnavailableException;
 import dev.eventreceipts.security.SecurityProperties;
 import dev.eventreceipts.security.SecurityProperties.Topic;
 import dev.eventreceipts.web.ProblemException;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.core.NestedExceptionUtils;
-import org.springframework.kafka.config.ConcurrentKafkaListenerContainerFactory;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.kafka.core.ConsumerFactory;
+import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
+import org.springframework.kafka.core.MicrometerConsumerListener;
 import org.springframework.kafka.event.ConsumerStoppedEvent;
 import org.springframework.kafka.listener.BatchMessageListener;
 import org.springframework.kafka.listener.ConcurrentMessageListenerContainer;
+import org.springframework.kafka.listener.ContainerProperties;
 import org.springframework.kafka.listener.DefaultErrorHandler;
 import org.springframework.kafka.listener.MessageListenerContainer;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -51,40 +60,44 @@ import org.springframework.util.backoff.ExponentialBackOff;
 @ConditionalOnProperty("receiver.topics[0].name")
 class TopicDeliveries implements DisposableBean, HealthIndicator {
 
+    /** The records of a poll are processed in so many parts at once. With one, reading and writing take turns. */
+    private static final int LANES = 3;
+
     private static final Logger log = LoggerFactory.getLogger(TopicDeliveries.class);
 
     private final DeliveryService deliveries;
     private final List<ConcurrentMessageListenerContainer<byte[], byte[]>> containers;
-    private final ConsumerFactory<?, ?> consumers;
+    private final ConsumerFactory<byte[], byte[]> consumers;
+    private final Executor lanes = new SimpleAsyncTaskExecutor("topic-lane-");
 
     /** Why a container does not read. */
     private final Map<MessageListenerContainer, String> failures = new ConcurrentHashMap<>();
 
-    TopicDeliveries(
-            SecurityProperties properties,
-            DeliveryService deliveries,
-            ObjectProvider<ConcurrentKafkaListenerContainerFactory<byte[], byte[]>> factories) {
+    TopicDeliveries(SecurityProperties properties, DeliveryService deliveries, Host host) {
+        ConsumerFactory<?, ?> configured = host.find(ConsumerFactory.class).orElseThrow(Topic::missingKafka);
+        Map<String, Object> settings =
+                new HashMap<>(Map.of("auto.offset.reset", "earliest", "max.poll.records", 3_000));
+        settings.putAll(configured.getConfigurationProperties());
+        settings.putAll(Map.of("isolation.level", "read_committed", "enable.auto.commit", false));
+        if (!"consumer".equalsIgnoreCase(String.valueOf(settings.get("group.protocol")))) {
+            // then other receivers take over the records of a killed one; the new protocol forbids this key
+            settings.putIfAbsent("session.timeout.ms", 10_000);
+        }
         this.deliveries = deliveries;
-        var factory = factories.stream().findFirst().orElseThrow(Topic::missingKafka);
-        this.consumers = Objects.requireNonNull(factory.getConsumerFactory());
-        this.containers = properties.topics().stream()
-                .map(topic -> container(topic, factory))
-                .toList();
+        this.consumers =
+                new DefaultKafkaConsumerFactory<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        host.find(MeterRegistry.class)
+                .ifPresent(metrics -> consumers.addListener(new MicrometerConsumerListener<>(metrics)));
+        this.containers = properties.topics().stream().map(this::container).toList();
     }
 
-    private ConcurrentMessageListenerContainer<byte[], byte[]> container(
-            Topic topic, ConcurrentKafkaListenerContainerFactory<byte[], byte[]> factory) {
-        var container = factory.createContainer(topic.name());
+    private ConcurrentMessageListenerContainer<byte[], byte[]> container(Topic topic) {
+        var container = new ConcurrentMessageListenerContainer<>(consumers, new ContainerProperties(topic.name()));
         container.setBeanName("topic-" + topic.name());
         container.getContainerProperties().setGroupId(topic.group());
         container.getContainerProperties().setMessageListener((BatchMessageListener<byte[], byte[]>)
-                records -> receive(topic, records));
-        Map<String, Object> settings = consumers.getConfigurationProperties();
-        if (!"consumer".equalsIgnoreCase(String.valueOf(settings.get("group.protocol")))
-                && !settings.containsKey("session.timeout.ms")) {
-            // then other receivers take over the records of a killed one; the new protocol forbids this key
-            container.getContainerProperties().getKafkaConsumerProperties().setProperty("session.timeout.ms", "10000");
-        }
+                records -> receiveInLanes(topic, records));
+
         container.setApplicationEventPublisher(event -> {
             if (event instanceof ConsumerStoppedEvent stopped
                     && stopped.getReason() != ConsumerStoppedEvent.Reason.NORMAL) {
@@ -108,6 +121,20 @@ class TopicDeliveries implements DisposableBean, HealthIndicator {
         retries.setClassifications(Map.of(), true); // otherwise some exceptions would skip the records
         container.setCommonErrorHandler(retries);
         return container;
+    }
+
+    /** Returns when all records are committed. Those with the same id, or else key, keep their order. */
+    private void receiveInLanes(Topic topic, List<ConsumerRecord<byte[], byte[]>> records) {
+        var parts = records.stream().collect(Collectors.groupingBy(record -> {
+            var id = record.headers().lastHeader("ce_id");
+            return records.size() < 100 * LANES
+                    ? 0
+                    : Math.floorMod(Arrays.hashCode(id == null ? record.key() : id.value()), LANES);
+        }));
+        CompletableFuture.allOf(parts.values().stream()
+                        .map(part -> CompletableFuture.runAsync(() -> receive(topic, part), lanes))
+                        .toArray(CompletableFuture[]::new))
+                .join();
     }
 
     private void receive(Topic topic, List<ConsumerRecord<byte[], byte[]>> records) {

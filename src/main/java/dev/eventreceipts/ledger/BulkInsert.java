@@ -31,9 +31,22 @@ record BulkInsert<T>(String table, List<Column<T, ?>> columns) {
 
     record Column<T, V>(String name, Class<V> type, Function<T, @Nullable V> value) {}
 
+    /**
+     * For H2, whose writers take turns. It knows {@code on conflict} only with {@code MODE=PostgreSQL}. The first
+     * column is the key.
+     */
+    String h2Sql() {
+        return insert("where not exists (select 1 from %1$s t where t.%2$s = input.%2$s)"
+                .formatted(table, columns.get(0).name));
+    }
+
     /** @param condition which rows to insert; may be empty */
     String sql(String condition) {
-        return "insert into %1$s (%2$s) select %2$s from unnest(%3$s) as input (%2$s) %4$s on conflict do nothing"
+        return insert(condition + " on conflict do nothing");
+    }
+
+    private String insert(String condition) {
+        return "insert into %1$s (%2$s) select %2$s from unnest(%3$s) as input (%2$s) %4$s"
                 .formatted(
                         table,
                         columns.stream().map(Column::name).collect(Collectors.joining(", ")),

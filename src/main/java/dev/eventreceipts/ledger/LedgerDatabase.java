@@ -1,16 +1,30 @@
 package dev.eventreceipts.ledger;
 
 import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariConfigMXBean;
 import com.zaxxer.hikari.HikariDataSource;
+import dev.eventreceipts.host.Host;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
-import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
+import org.flywaydb.core.Flyway;
+import org.flywaydb.core.api.FlywayException;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.diagnostics.FailureAnalyzedException;
+import org.springframework.boot.jdbc.DataSourceBuilder;
+import org.springframework.boot.jdbc.DataSourceUnwrapper;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.env.Environment;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.SimpleDriverDataSource;
+import org.springframework.jdbc.support.JdbcUtils;
+import org.springframework.jdbc.support.MetaDataAccessException;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
+import org.springframework.util.Assert;
 
 /**
  * The connections that write deliveries: a small pool with all settings of the application's own, so that queries
@@ -26,7 +40,7 @@ class LedgerDatabase implements AutoCloseable {
     private static final int SOCKET_TIMEOUT = 5;
 
     private final boolean postgres;
-    private final HikariDataSource original;
+    private final @Nullable HikariDataSource original;
     private final HikariDataSource pool;
 
     /** For deliveries: on connections of their own, with short timeouts. */
@@ -35,20 +49,27 @@ class LedgerDatabase implements AutoCloseable {
     /** For everything else: on the application's connections, and in the caller's transaction if there is one. */
     final LedgerSql background;
 
-    LedgerDatabase(DataSource dataSource) throws SQLException {
-        original = dataSource.unwrap(HikariDataSource.class);
+    LedgerDatabase(DataSource dataSource, Host host) throws MetaDataAccessException {
+        String product = JdbcUtils.extractDatabaseMetaData(dataSource, DatabaseMetaData::getDatabaseProductName);
+        postgres = product.equals("PostgreSQL");
+        Assert.state(postgres || product.equals("H2"), "Event Receipts needs PostgreSQL or H2, not " + product);
+        migrate(dataSource, host.context().getEnvironment());
+        original = DataSourceUnwrapper.unwrap(dataSource, HikariConfigMXBean.class, HikariDataSource.class);
         HikariConfig config = new HikariConfig();
-        original.copyStateTo(config);
-        String url = config.getJdbcUrl();
-        postgres = !url.startsWith("jdbc:h2:");
-        if (postgres) {
-            // Not a property: the copied configuration shares those with the original.
-            config.setJdbcUrl(url + (url.contains("?") ? "&" : "?") + "socketTimeout=" + SOCKET_TIMEOUT);
-
+        if (original == null) {
+            config.setDataSource(dataSource);
         } else {
-            checkH2(url);
+            original.copyStateTo(config);
         }
-        config.setPoolName("ledger");
+        String url = config.getJdbcUrl();
+        if (!postgres) {
+            new JdbcTemplate(dataSource).execute("set write_delay 0"); // without it, a kill has lost 9,000 rows
+        } else if (url != null) { // not a property: the copied configuration shares those with the original
+            config.setJdbcUrl(url + (url.contains("?") ? "&" : "?") + "socketTimeout=" + SOCKET_TIMEOUT);
+        }
+        config.setPoolName("event-receipts");
+        config.setConnectionTimeout(2_000);
+        config.setValidationTimeout(1_000);
         config.setAutoCommit(true);
         config.setMaximumPoolSize(writers() + 1); // one for the health check
         config.setMinimumIdle(1);
@@ -74,16 +95,34 @@ class LedgerDatabase implements AutoCloseable {
         return postgres ? 4 : 1;
     }
 
-    /** A kill has lost 9,000 to 15,000 acknowledged rows without {@code WRITE_DELAY=0}. */
-    private static void checkH2(String url) {
-        String settings = (url + ";").toUpperCase(Locale.ROOT);
-        if (!settings.contains(";MODE=POSTGRESQL;")
-                || !settings.contains(";WRITE_DELAY=0;")
-                || settings.contains(":MEM:")) {
-            throw new FailureAnalyzedException(
-                    "This H2 database would lose events that were acknowledged.",
-                    "Use a file, with MODE=PostgreSQL and WRITE_DELAY=0 in spring.datasource.url, as in"
-                            + " jdbc:h2:file:./data/receiver;MODE=PostgreSQL;WRITE_DELAY=0");
+    /** Creates the tables with a history of their own, as the user that the host has for migrations. */
+    private void migrate(DataSource dataSource, Environment host) {
+        String files = "dev/eventreceipts/ledger/";
+        var flyway = Flyway.configure()
+                .dataSource(dataSource)
+                .locations(files + "migration", files + (postgres ? "postgresql" : "h2"))
+                .table("event_receipts_history")
+                .baselineOnMigrate(true) // the schema may have the host's tables
+                .baselineVersion("0");
+        if (host.containsProperty("spring.flyway.user")) {
+            var owner = DataSourceBuilder.derivedFrom(dataSource)
+                    .type(SimpleDriverDataSource.class)
+                    .username(host.getProperty("spring.flyway.user"))
+                    .password(host.getProperty("spring.flyway.password"));
+            Optional.ofNullable(host.getProperty("spring.flyway.url")).ifPresent(owner::url);
+            flyway.dataSource(owner.build())
+                    .defaultSchema(new JdbcTemplate(dataSource).queryForObject("select current_schema", String.class));
+        }
+        try {
+            flyway.load().migrate();
+        } catch (FlywayException e) {
+            if (NestedExceptionUtils.getRootCause(e) instanceof SQLException refusal
+                    && "42501".equals(refusal.getSQLState())) {
+                throw new FailureAnalyzedException(
+                        "The database user lacks a right. " + refusal.getMessage(),
+                        "Grant it, or set spring.flyway.user and spring.flyway.password to a user who may create tables.");
+            }
+            throw e;
         }
     }
 
@@ -93,7 +132,7 @@ class LedgerDatabase implements AutoCloseable {
      */
     @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS)
     void reopenH2() {
-        if (postgres) {
+        if (postgres || original == null) {
             return;
         }
         try {

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -20,6 +21,7 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.jdbc.support.SqlArrayValue;
@@ -152,22 +154,53 @@ class LedgerSql {
         List<Receipt> free = receipts.stream()
                 .filter(receipt -> !taken.contains(receipt.id()))
                 .toList();
-        jdbc.update(RECEIPTS.sql(""), RECEIPTS.parameters(free).toArray());
-        jdbc.update(EVENTS.sql(""), EVENTS.parameters(events(free)).toArray());
+        insert(RECEIPTS, free);
+        insert(EVENTS, events(free));
         addMessages(free);
         return free.stream().map(Receipt::id).toList();
     }
 
     /** Each event once. */
     static List<RecordedEvent> events(Collection<Receipt> receipts) {
-        return receipts.stream().map(Receipt::event).distinct().toList();
+        Set<UUID> seen = new HashSet<>();
+        return receipts.stream()
+                .map(Receipt::event)
+                .filter(event -> seen.add(event.id()))
+                .toList();
     }
 
     /** Inserts outbox messages for receipts that have a target and no message. */
     void addMessages(Collection<Receipt> receipts) {
-        jdbc.update(
-                MESSAGES.sql("where target is not null order by receipt"),
-                MESSAGES.parameters(receipts).toArray());
+        insert(
+                MESSAGES,
+                receipts.stream()
+                        .filter(receipt -> receipt.target() != null)
+                        .distinct()
+                        .sorted(Comparator.comparing(Receipt::id))
+                        .toList());
+    }
+
+    private <T> void insert(BulkInsert<T> table, Collection<T> rows) {
+        if (!rows.isEmpty()) {
+            jdbc.update(sql(table), table.parameters(rows).toArray());
+        }
+    }
+
+    String sql(BulkInsert<?> table) {
+        return table.h2Sql();
+    }
+
+    /** Inserts rows one by one, and tells for each whether it was new. */
+    int[] insertNew(String insert, List<Object[]> rows) {
+        return rows.stream()
+                .mapToInt(row -> {
+                    try {
+                        return jdbc.update(insert, row);
+                    } catch (DuplicateKeyException e) { // leaves H2's transaction intact
+                        return 0;
+                    }
+                })
+                .toArray();
     }
 
     List<Receipt> find(Collection<UUID> receipts) {
@@ -210,12 +243,11 @@ class LedgerSql {
      */
     List<RefusedInput> keep(List<RefusedInput> inputs, Instant now) {
         return transactions.execute(status -> {
-            int[] inserted = jdbc.batchUpdate(
+            int[] inserted = insertNew(
                     """
                     insert into event_receipts_rejection (id, first_seen_at, size, state, reason, consumer, violations, source, event_id,
                         type, subject, schema_version, producer, headers, body, cause, source_hash, last_seen_at)
-                    values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
-                    on conflict do nothing""", inputs.stream().map(input -> columns(input, now)).toList());
+                    values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)""", inputs.stream().map(input -> columns(input, now)).toList());
             int[] updated = jdbc.batchUpdate(
                     """
                     update event_receipts_rejection set seen = seen + 1, last_seen_at = ?,

@@ -114,6 +114,16 @@ sealed class PostgresSql extends LedgerSql {
         jdbc.execute(lockTimeoutSql(2000) + "; select " + DURABLE);
     }
 
+    @Override
+    String sql(BulkInsert<?> table) {
+        return table.sql("");
+    }
+
+    @Override
+    int[] insertNew(String insert, List<Object[]> rows) {
+        return jdbc.batchUpdate(insert + " on conflict do nothing", rows);
+    }
+
     String lockTimeoutSql(int milliseconds) {
         return "set local lock_timeout = " + milliseconds;
     }
@@ -199,9 +209,7 @@ sealed class PostgresSql extends LedgerSql {
                 jdbc.update(
                         EVENTS.sql(ON_ITS_NODE + " order by id"),
                         EVENTS.parameters(events(first)).toArray());
-                if (first.stream().anyMatch(receipt -> receipt.target() != null)) {
-                    addMessages(first);
-                }
+                addMessages(first);
                 return claimed;
             });
         }

@@ -161,7 +161,9 @@ class RejectionStore {
                     .filter(Map.Entry::getValue)
                     .map(each -> new Object[] {each.getKey()})
                     .toList();
-            sql.write(() -> sql.jdbc.batchUpdate(RESOLVE, resolved));
+            if (!resolved.isEmpty()) {
+                sql.writeWithoutWaiting(() -> sql.jdbc.batchUpdate(RESOLVE, resolved));
+            }
             if (checked.size() < BATCH) {
                 lastChecked = START;
                 break;
@@ -194,7 +196,7 @@ class RejectionStore {
     private void removeClosed(String producer) {
         int removed = BATCH;
         while (removed == BATCH && sizes.getOrDefault(producer, 0L) > limit(producer) / 10 * 9) {
-            removed = sql.write(() -> sql.jdbc.update("""
+            removed = sql.writeWithoutWaiting(() -> sql.jdbc.update("""
                     delete from event_receipts_rejection where closed_at is not null and id in (
                         select id from event_receipts_rejection where closed_at is not null and ? in ('', producer)
                         order by closed_at limit ?)""", producer, BATCH));

@@ -1,11 +1,11 @@
 package dev.eventreceipts.outbox;
 
-import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.ledger.Receipt;
+import io.cloudevents.CloudEvent;
 
 /**
- * Code of your own that a target calls instead of a URL. Declare it as a Spring bean, and name the bean in
- * {@code receiver.targets[].handler}.
+ * Code of your own that gets recorded events. Declare it as a Spring bean, and name the bean in a contract's
+ * {@code deliver-to}.
  */
 @FunctionalInterface
 public interface EventHandler {

@@ -1,9 +1,10 @@
 package dev.eventreceipts.outbox;
 
+import dev.eventreceipts.cloudevent.CloudEventWriter;
+import dev.eventreceipts.host.Host;
 import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.outbox.OutboxMessages.Group;
 import dev.eventreceipts.outbox.TargetProperties.Target;
-import dev.eventreceipts.security.SecurityProperties;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
@@ -18,23 +19,27 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Primary;
 import org.springframework.context.event.EventListener;
 import org.springframework.dao.DataAccessException;
-import org.springframework.kafka.core.ProducerFactory;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.Assert;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -55,17 +60,20 @@ public class Outbox implements DisposableBean, HealthIndicator {
     private final MultiGauge unfinished;
     private final MultiGauge oldest;
 
-    /** @param handlers by the names of their beans */
+    /** Each {@link EventHandler} of the host is a target too. */
+    @Bean
+    @Primary
+    static TargetProperties allTargets(TargetProperties configured, Host host) {
+        return configured.withHandlers(host.context().getBeanNamesForType(EventHandler.class));
+    }
+
     Outbox(
             TargetProperties properties,
-            Map<String, EventHandler> handlers,
-            ObjectProvider<ProducerFactory<byte[], byte[]>> kafka,
+            Host host,
             OutboxStore store,
             OutboxMessages messages,
-            SslBundles sslBundles,
             JsonMapper json,
             Clock clock,
-            PlatformTransactionManager transactionManager,
             MeterRegistry registry) {
         this.messages = messages;
         this.clock = clock;
@@ -79,12 +87,12 @@ public class Outbox implements DisposableBean, HealthIndicator {
         for (Target target : properties.targets()) {
             TargetWorker.Sender sender;
             if (target.url() != null) {
-                sender = new HttpSender(target, sslBundles, json, clock);
+                sender = new HttpSender(
+                        target, host.find(SslBundles.class).orElseGet(DefaultSslBundleRegistry::new), json, clock);
             } else if (target.topic() != null) {
-                sender = new TopicSender(
-                        target, kafka.stream().findFirst().orElseThrow(SecurityProperties.Topic::missingKafka));
+                sender = new TopicSender(target, host);
             } else {
-                sender = call(handlers.get(target.handler()), target, store, transactionManager);
+                sender = call(host, target, store);
             }
             TargetWorker worker = new TargetWorker(target, sender, store, messages, senders);
             workers.add(worker);
@@ -96,19 +104,21 @@ public class Outbox implements DisposableBean, HealthIndicator {
     }
 
     /** Calls a handler in the transaction that marks its message as confirmed. */
-    private static TargetWorker.Sender call(
-            @Nullable EventHandler handler,
-            Target target,
-            OutboxStore store,
-            PlatformTransactionManager transactionManager) {
-        if (handler == null) {
-            throw new IllegalArgumentException("No bean %s is an EventHandler".formatted(target.handler()));
-        }
-        TransactionTemplate transaction = new TransactionTemplate(transactionManager);
+    private static TargetWorker.Sender call(Host host, Target target, OutboxStore store) {
+        EventHandler handler = host.context().getBean(String.valueOf(target.handler()), EventHandler.class);
+        DataSource database = host.context().getBean(DataSource.class);
+        TransactionTemplate transaction =
+                new TransactionTemplate(host.context().getBean(PlatformTransactionManager.class));
         transaction.setTimeout(Math.max(1, Math.toIntExact(target.timeout().toSeconds())));
         return message -> {
             transaction.executeWithoutResult(status -> {
-                handler.handle(message.receipt(), message.receipt().event().toCloudEvent());
+                Assert.state(
+                        TransactionSynchronizationManager.hasResource(database),
+                        "The primary transaction manager must manage the primary DataSource");
+                handler.handle(
+                        message.receipt(),
+                        CloudEventWriter.toSdkEvent(message.receipt().event().toCloudEvent()));
+                status.flush();
                 store.confirm(target, message);
             });
             return Attempt.HANDLED;

@@ -15,6 +15,7 @@ import org.apache.hc.core5.net.URIAuthority;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.Assert;
 
 /**
  * Where recorded events go.
@@ -34,6 +35,15 @@ record TargetProperties(@DefaultValue List<Target> targets) implements TargetNam
     @Override
     public Set<String> names() {
         return targets.stream().map(Target::name).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Adds a target for each bean that none names. */
+    TargetProperties withHandlers(String... beans) {
+        Stream<Target> more = Stream.of(beans)
+                .filter(bean -> targets.stream().noneMatch(target -> bean.equals(target.handler)))
+                .map(bean ->
+                        new Target(bean, null, null, bean, null, null, null, Duration.ofSeconds(10), 0, Body.EVENT));
+        return new TargetProperties(Stream.concat(targets.stream(), more).toList());
     }
 
     /** What the body of a request is. */
@@ -70,27 +80,27 @@ record TargetProperties(@DefaultValue List<Target> targets) implements TargetNam
             @DefaultValue("event") Body send) {
 
         Target {
-            require(!name.isBlank(), "name is missing");
-            require(
+            Assert.isTrue(!name.isBlank(), "name is missing");
+            Assert.isTrue(
                     Stream.of(url, topic, handler).filter(Objects::nonNull).count() == 1,
                     "url, topic or handler is missing: a target needs one of them");
-            require(
+            Assert.isTrue(
                     url == null || isHttpUrl(url),
                     "url must be a valid http:// or https:// URL without user or password");
-            require(
+            Assert.isTrue(
                     sslBundle == null || (url != null && url.startsWith("https:")),
                     "ssl-bundle needs a url that begins with https://");
-            require(
+            Assert.isTrue(
                     url == null || idempotent != null,
                     "idempotent is missing: may this URL get the same message again after an unknown outcome?");
-            require(timeout.compareTo(Duration.ofMillis(100)) >= 0, "timeout must be at least 100ms");
+            Assert.isTrue(timeout.compareTo(Duration.ofMillis(100)) >= 0, "timeout must be at least 100ms");
             concurrency = concurrency != 0 ? concurrency : url != null ? 16 : topic != null ? 100 : 4;
-            require(concurrency >= 1 && concurrency <= 1000, "concurrency must be between 1 and 1000");
-            require(
+            Assert.isTrue(concurrency >= 1 && concurrency <= 1000, "concurrency must be between 1 and 1000");
+            Assert.isTrue(
                     url != null || (signingKey == null && send == Body.EVENT),
                     "url is missing: signing-key and send are for URLs only");
             if (signingKey != null) {
-                require(signingKey.startsWith("whsec_"), "signing-key must begin with whsec_");
+                Assert.isTrue(signingKey.startsWith("whsec_"), "signing-key must begin with whsec_");
                 StandardWebhooks.requireKey(signingKey);
             }
         }
@@ -107,12 +117,6 @@ record TargetProperties(@DefaultValue List<Target> targets) implements TargetNam
                 return url.matches("https?://[^:].*") && authority != null && authority.getUserInfo() == null;
             } catch (URISyntaxException | IllegalArgumentException e) {
                 return false;
-            }
-        }
-
-        private static void require(boolean condition, String message) {
-            if (!condition) {
-                throw new IllegalArgumentException(message);
             }
         }
 

@@ -89,6 +89,8 @@ final class TargetWorker {
     /** Delivers a message. If it throws an exception, the target has not processed the message. */
     interface Sender {
         Attempt send(OutboxMessage message) throws InterruptedException;
+
+        default void close() {}
     }
 
     TargetWorker(Target target, Sender sender, OutboxStore store, OutboxMessages messages, Executor senders) {
@@ -102,7 +104,10 @@ final class TargetWorker {
     }
 
     void start() {
-        thread.start();
+        if (thread.getState() == Thread.State.NEW) { // each child context of the host reports that it is ready
+            exchangedAt = System.nanoTime();
+            thread.start();
+        }
     }
 
     /** There are new messages. */
@@ -134,6 +139,7 @@ final class TargetWorker {
     void join() throws InterruptedException {
         thread.join(target.timeout().plusSeconds(1).toMillis());
         abandoned = true;
+        sender.close();
     }
 
     private void run() {

@@ -2,14 +2,21 @@ package dev.eventreceipts.outbox;
 
 import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.CloudEventWriter;
+import dev.eventreceipts.host.Host;
 import dev.eventreceipts.outbox.Attempt.Outcome;
 import dev.eventreceipts.outbox.TargetProperties.Target;
+import dev.eventreceipts.security.SecurityProperties.Topic;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.core.ProducerFactory;
 
 /**
@@ -21,9 +28,21 @@ final class TopicSender implements TargetWorker.Sender {
     private final Target target;
     private final ProducerFactory<byte[], byte[]> producers;
 
-    TopicSender(Target target, ProducerFactory<byte[], byte[]> producers) {
+    TopicSender(Target target, Host host) {
+        ProducerFactory<?, ?> configured = host.find(ProducerFactory.class).orElseThrow(Topic::missingKafka);
+        // many threads send at the same time, so none has to linger
+        Map<String, Object> settings = new HashMap<>(Map.of("linger.ms", 0, "max.block.ms", 10_000));
+        settings.putAll(configured.getConfigurationProperties());
+        settings.remove("transactional.id");
+        settings.put("acks", "all");
         this.target = target;
-        this.producers = producers;
+        this.producers =
+                new DefaultKafkaProducerFactory<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    @Override
+    public void close() {
+        producers.reset();
     }
 
     @Override
@@ -31,14 +50,12 @@ final class TopicSender implements TargetWorker.Sender {
         CloudEvent event = message.receipt().event().toCloudEvent();
         Object key = event.extensions().getOrDefault("partitionkey", event.subject());
         var record = new ProducerRecord<>(target.topic(), key == null ? null : utf8(key.toString()), event.data());
-        CloudEventWriter.attributes(event)
-                .forEach((name, value) -> record.headers().add("ce_" + name, utf8(value)));
-        String contentType = CloudEventWriter.contentType(event);
-        if (contentType != null) {
-            record.headers().add("content-type", utf8(contentType));
-        }
+        CloudEventWriter.writeHeaders(
+                event,
+                (name, value) ->
+                        record.headers().add(name.toLowerCase(Locale.ROOT).replaceFirst("^ce-", "ce_"), utf8(value)));
         try {
-            // all targets share one, which cannot be made while the names of the brokers are unknown
+            // all threads share one, which cannot be made while the names of the brokers are unknown
             producers.createProducer().send(record).get(target.timeout().toMillis(), TimeUnit.MILLISECONDS);
             return new Attempt(Outcome.CONFIRMED, "stored");
         } catch (TimeoutException e) {

@@ -3,7 +3,8 @@
  * names a target; this package sends them and stores what is known of the outcome.
  */
 @NullMarked
-@ApplicationModule(allowedDependencies = {"audit", "cloudevent", "contract", "ledger", "security", "web", "webhook"})
+@ApplicationModule(
+        allowedDependencies = {"audit", "cloudevent", "host", "contract", "ledger", "security", "web", "webhook"})
 package dev.eventreceipts.outbox;
 
 import org.jspecify.annotations.NullMarked;

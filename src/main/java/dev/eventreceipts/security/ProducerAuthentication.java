@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.eventreceipts.cloudevent.CloudEventReader;
 import dev.eventreceipts.cloudevent.EventRules;
 import dev.eventreceipts.cloudevent.Fingerprint;
+import dev.eventreceipts.host.HostProperties;
 import dev.eventreceipts.security.SecurityProperties.Producer;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
@@ -63,12 +64,14 @@ public class ProducerAuthentication {
     private final Map<String, Account> byName = new HashMap<>();
     private final Map<String, Account> byToken = new HashMap<>();
     private final boolean open;
+    private final boolean isInHost;
     private final Clock clock;
     private final MeterRegistry metrics;
 
-    ProducerAuthentication(SecurityProperties properties, Clock clock, MeterRegistry metrics)
+    ProducerAuthentication(SecurityProperties properties, HostProperties host, Clock clock, MeterRegistry metrics)
             throws MalformedURLException {
         this.open = !properties.hasCredentials();
+        this.isInHost = !host.path().isEmpty();
         this.clock = clock;
         this.metrics = metrics;
         for (Producer producer : properties.producers()) {
@@ -79,6 +82,15 @@ public class ProducerAuthentication {
             byName.put(producer.name(), account);
             producer.tokens().forEach(token -> byToken.put(token, account));
         }
+    }
+
+    /**
+     * Whether a request is for this class to authenticate. It passes no security filter: each costs time, and some
+     * parse the body.
+     */
+    public static boolean isDelivery(HttpServletRequest request) {
+        String path = request.getRequestURI().substring(request.getContextPath().length());
+        return path.equals("/events") ? !SecurityConfiguration.isRead(request) : path.startsWith("/webhooks/");
     }
 
     private static Bucket bucket(int eventsPerMinute) {
@@ -96,9 +108,14 @@ public class ProducerAuthentication {
      */
     public Function<byte[], @Nullable String> authenticate(HttpServletRequest request) {
         if (open) {
-            if (request.getHeader(HttpHeaders.ORIGIN) != null && RequestOrigin.isOtherMachine(request)) {
-                // other pages cannot send the media type of an event (Fetch, section 2.2.2)
-                throw new ProblemException(ProblemType.FORBIDDEN, "A page of another site may not send events.");
+            // A host may be public. Pages of other sites send Origin, and other machines have another address.
+            boolean mayBeStranger = isInHost
+                    || request.getHeader(HttpHeaders.ORIGIN) != null
+                    || !request.getRemoteAddr().equals(request.getLocalAddr());
+            if (mayBeStranger && RequestOrigin.isOtherMachine(request)) {
+                throw new ProblemException(
+                        ProblemType.FORBIDDEN,
+                        "Without receiver.producers, only programs on this machine may send events.");
             }
             return body -> null;
         }

@@ -1,46 +1,35 @@
 package dev.eventreceipts.security;
 
 import dev.eventreceipts.security.SecurityProperties.Role;
-import io.micrometer.observation.ObservationPredicate;
-import jakarta.servlet.DispatcherType;
 import jakarta.servlet.http.HttpServletRequest;
-import java.net.InetAddress;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
-import org.springframework.boot.web.server.ConfigurableWebServerFactory;
-import org.springframework.boot.web.server.WebServerFactoryCustomizer;
-import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.annotation.Order;
-import org.springframework.http.server.observation.ServerRequestObservationContext;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
+import org.springframework.security.config.annotation.web.configuration.EnableWebSecurity;
 import org.springframework.security.config.annotation.web.configurers.CsrfConfigurer;
 import org.springframework.security.config.annotation.web.configurers.RequestCacheConfigurer;
-import org.springframework.security.config.observation.SecurityObservationSettings;
 import org.springframework.security.core.userdetails.User;
 import org.springframework.security.core.userdetails.UserDetailsService;
 import org.springframework.security.provisioning.InMemoryUserDetailsManager;
-import org.springframework.security.web.DefaultSecurityFilterChain;
 import org.springframework.security.web.SecurityFilterChain;
 import org.springframework.security.web.authentication.Http403ForbiddenEntryPoint;
 import org.springframework.security.web.authentication.LoginUrlAuthenticationEntryPoint;
 import org.springframework.security.web.authentication.SavedRequestAwareAuthenticationSuccessHandler;
+import org.springframework.security.web.context.HttpSessionSecurityContextRepository;
 import org.springframework.security.web.csrf.CookieCsrfTokenRepository;
 import org.springframework.security.web.firewall.HttpFirewall;
 import org.springframework.security.web.firewall.StrictHttpFirewall;
 import org.springframework.security.web.savedrequest.CookieRequestCache;
 import org.springframework.security.web.util.matcher.AnyRequestMatcher;
-import org.springframework.web.servlet.config.annotation.ViewControllerRegistry;
-import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
 /**
  * What operators may do. Producers pass none of these filters: the controller of deliveries calls
  * {@link ProducerAuthentication}.
  */
 @Configuration(proxyBeanMethods = false)
-class SecurityConfiguration implements WebMvcConfigurer {
+@EnableWebSecurity
+class SecurityConfiguration {
 
     private static final String LOGIN = "/console/login";
 
@@ -56,27 +45,13 @@ class SecurityConfiguration implements WebMvcConfigurer {
         this.open = !properties.hasCredentials();
     }
 
-    /** No filters: each costs time, and some parse the body. */
-    @Bean
-    @Order(1)
-    SecurityFilterChain deliveries() {
-        return new DefaultSecurityFilterChain(SecurityConfiguration::isDelivery, List.of());
-    }
-
-    private static boolean isDelivery(@Nullable HttpServletRequest request) {
-        return request != null
-                && (request.getServletPath().equals("/events")
-                        ? !isRead(request)
-                        : request.getServletPath().startsWith("/webhooks/"));
-    }
-
-    private static boolean isRead(HttpServletRequest request) {
+    static boolean isRead(HttpServletRequest request) {
         return request.getMethod().equals("GET") || request.getMethod().equals("HEAD");
     }
 
     /** The console: a login page, and a CSRF token in each form. Only who is logged in gets a session. */
     @Bean
-    @Order(2)
+    @Order(1)
     SecurityFilterChain pages(HttpSecurity http) {
         CookieRequestCache pageBeforeLogin = new CookieRequestCache();
         pageBeforeLogin.setRequestMatcher(request -> request.getMethod().equals("GET"));
@@ -86,13 +61,15 @@ class SecurityConfiguration implements WebMvcConfigurer {
         // without host, since a proxy may have another one
         afterLogin.setRedirectStrategy((request, response, url) -> response.sendRedirect(
                 url.startsWith("/") ? request.getContextPath() + url : url.replaceFirst("^https?://[^/]*", "")));
+        CookieCsrfTokenRepository tokens = new CookieCsrfTokenRepository();
+        tokens.setCookieName("EVENT-RECEIPTS-CSRF");
         return authorize(http.securityMatcher("/", "/console/**"))
                 .formLogin(form -> form.loginPage(LOGIN)
                         .successHandler(afterLogin)
                         .failureHandler((request, response, failure) ->
                                 response.sendRedirect(request.getContextPath() + LOGIN + "?error")))
-                .logout(logout -> logout.logoutUrl("/console/logout"))
-                .csrf(csrf -> csrf.csrfTokenRepository(new CookieCsrfTokenRepository()))
+                .logout(logout -> logout.logoutUrl("/console/logout").invalidateHttpSession(false))
+                .csrf(csrf -> csrf.csrfTokenRepository(tokens))
                 .requestCache(cache -> cache.requestCache(pageBeforeLogin))
                 // htmx loads the whole page again, which leads to the login
                 .exceptionHandling(errors -> errors.defaultAuthenticationEntryPointFor(
@@ -107,10 +84,11 @@ class SecurityConfiguration implements WebMvcConfigurer {
 
     /** The REST API: HTTP Basic, or the session of the console. */
     @Bean
-    @Order(3)
+    @Order(2)
     SecurityFilterChain api(HttpSecurity http) {
         return authorize(http)
                 .httpBasic(basic -> basic.realmName("event-receipts"))
+                .logout(logout -> logout.disable())
                 .csrf(CsrfConfigurer::disable) // pages of other sites are refused without tokens
                 .requestCache(RequestCacheConfigurer::disable) // would give strangers a session
                 .build();
@@ -118,13 +96,16 @@ class SecurityConfiguration implements WebMvcConfigurer {
 
     /** Without credentials configured, everybody on this machine has all roles. */
     private HttpSecurity authorize(HttpSecurity http) {
+        // The host has the same session: its users are no operators, and operators are not its users.
+        HttpSessionSecurityContextRepository logins = new HttpSessionSecurityContextRepository();
+        logins.setSpringSecurityContextKey("EVENT_RECEIPTS_OPERATOR");
+        http.securityContext(context -> context.securityContextRepository(logins));
         if (open) {
             http.anonymous(anonymous -> anonymous.authorities("ROLE_LOOK", "ROLE_ACT"))
                     .exceptionHandling(errors -> errors.authenticationEntryPoint(new Http403ForbiddenEntryPoint()));
         }
-        return http.authorizeHttpRequests(requests -> requests.dispatcherTypeMatchers(DispatcherType.ERROR)
-                .permitAll()
-                .requestMatchers("/actuator/health/liveness", "/actuator/health/readiness")
+        return http.authorizeHttpRequests(requests -> requests.requestMatchers(
+                        "/actuator/health/liveness", "/actuator/health/readiness")
                 .permitAll()
                 .requestMatchers(request -> open && RequestOrigin.isOtherMachine(request))
                 .denyAll()
@@ -151,29 +132,6 @@ class SecurityConfiguration implements WebMvcConfigurer {
                 .toList());
     }
 
-    @Override
-    public void addViewControllers(ViewControllerRegistry registry) {
-        registry.addViewController(LOGIN).setViewName("login");
-    }
-
-    /** Without credentials configured, the receiver listens on this machine only. */
-    @Bean
-    WebServerFactoryCustomizer<ConfigurableWebServerFactory> listeningAddress(ServerProperties server) {
-        return factory -> {
-            InetAddress address = server.getAddress();
-            if (open) {
-                factory.setAddress(address == null ? InetAddress.getLoopbackAddress() : address);
-            }
-            if (open && address != null && !address.isLoopbackAddress()) {
-                throw new InvalidConfigurationPropertyValueException(
-                        "server.address",
-                        address,
-                        "must be 127.0.0.1 as long as no credentials are configured. To listen on other addresses,"
-                                + " configure receiver.producers and receiver.operators");
-            }
-        };
-    }
-
     /** Each endpoint validates the headers that it reads. */
     @Bean
     HttpFirewall firewall() {
@@ -181,18 +139,5 @@ class SecurityConfiguration implements WebMvcConfigurer {
         firewall.setAllowedHeaderNames(name -> true);
         firewall.setAllowedHeaderValues(value -> true);
         return firewall;
-    }
-
-    /** Observing each filter took four times as long as observing the request (6.6 and 1.5 µs). */
-    @Bean
-    static SecurityObservationSettings unobservedFilters() {
-        return SecurityObservationSettings.noObservations();
-    }
-
-    /** Deliveries have metrics of their own. */
-    @Bean
-    static ObservationPredicate unobservedDeliveries() {
-        return (name, context) ->
-                !(context instanceof ServerRequestObservationContext server && isDelivery(server.getCarrier()));
     }
 }

@@ -1,6 +1,6 @@
 /** Producers' credentials and signatures, operators' logins. */
 @NullMarked
-@ApplicationModule(allowedDependencies = {"cloudevent", "web", "webhook"})
+@ApplicationModule(allowedDependencies = {"cloudevent", "host", "web", "webhook"})
 package dev.eventreceipts.security;
 
 import org.jspecify.annotations.NullMarked;

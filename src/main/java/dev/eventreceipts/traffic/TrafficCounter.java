@@ -1,5 +1,6 @@
 package dev.eventreceipts.traffic;
 
+import java.sql.DatabaseMetaData;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -23,6 +24,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.jdbc.support.JdbcUtils;
+import org.springframework.jdbc.support.MetaDataAccessException;
 import org.springframework.jdbc.support.SqlArrayValue;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
@@ -60,7 +63,12 @@ public class TrafficCounter implements AutoCloseable {
 
     private final NavigableMap<Long, Minute> minutes = new TreeMap<>();
 
-    TrafficCounter(DataSource dataSource) {
+    /** Empty on H2, which has one writer. */
+    private final String onConflict;
+
+    TrafficCounter(DataSource dataSource) throws MetaDataAccessException {
+        String product = JdbcUtils.extractDatabaseMetaData(dataSource, DatabaseMetaData::getDatabaseProductName);
+        this.onConflict = product.equals("H2") ? "" : " on conflict do nothing";
         this.jdbc = new JdbcTemplate(dataSource);
         this.transactions = new TransactionTemplate(new JdbcTransactionManager(dataSource));
         jdbc.setQueryTimeout(2); // another receiver may hang while it merges
@@ -147,7 +155,7 @@ public class TrafficCounter implements AutoCloseable {
     }
 
     /** Looks for the rows first: an insert would wait for a receiver that is merging them. */
-    private static void insert(JdbcTemplate writer, Stream<Tally> tallies) {
+    private void insert(JdbcTemplate writer, Stream<Tally> tallies) {
         NavigableMap<Long, Tally> missing = new TreeMap<>();
         tallies.forEach(tally -> missing.put(tally.id, tally));
         if (missing.isEmpty()) {
@@ -160,7 +168,7 @@ public class TrafficCounter implements AutoCloseable {
                 .forEach(missing::remove);
         writer.batchUpdate(
                 "insert into event_receipts_traffic (id, first_at, last_at, " + Traffic.COLUMNS
-                        + ") values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?) on conflict do nothing",
+                        + ") values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)" + onConflict,
                 missing.values().stream().map(TrafficCounter::columns).toList());
     }
 
@@ -259,7 +267,11 @@ public class TrafficCounter implements AutoCloseable {
                     tally.id);
         }
         times.forEach((id, minute) -> {
-            jdbc.update("insert into event_receipts_traffic_minute (id) values (?) on conflict do nothing", id);
+            jdbc.update(
+                    onConflict.isEmpty()
+                            ? "merge into event_receipts_traffic_minute (id) values (?)"
+                            : "insert into event_receipts_traffic_minute (id) values (?)" + onConflict,
+                    id);
             jdbc.update(
                     "update event_receipts_traffic_minute set accepted = accepted + ?, repeats = repeats + ?, refused = refused + ? where id = ?",
                     minute.accepted,

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.TypeMismatchException;
-import org.springframework.boot.webmvc.error.ErrorController;
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.dao.RecoverableDataAccessException;
 import org.springframework.dao.TransientDataAccessException;
@@ -42,7 +41,7 @@ import org.springframework.web.servlet.mvc.method.annotation.ResponseEntityExcep
  */
 @Controller
 @ControllerAdvice
-class ApiErrors extends ResponseEntityExceptionHandler implements ErrorController {
+class ApiErrors extends ResponseEntityExceptionHandler {
 
     private static final Map<Class<?>, String> FORMATS = Map.of(
             Integer.class, "an integer",

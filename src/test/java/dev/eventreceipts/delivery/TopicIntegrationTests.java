@@ -38,6 +38,7 @@ import org.springframework.kafka.core.ConsumerFactory;
 import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
 import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
 import org.springframework.kafka.test.utils.KafkaTestUtils;
+import org.springframework.test.util.ReflectionTestUtils;
 import tools.jackson.databind.JsonNode;
 
 /** Events that come from a Kafka topic, and go on to another. The CloudEvents SDK writes and reads the records. */
@@ -262,7 +263,8 @@ class TopicIntegrationTests {
         "bootstrap.servers, kafka.invalid:9092, 200, ''"
     })
     void wrongSettingFailsReadinessButAbsentBrokerDoesNot(String key, String value, int status, String reason) {
-        ConsumerFactory<?, ?> consumers = running.bean(ConsumerFactory.class);
+        ConsumerFactory<?, ?> consumers =
+                (ConsumerFactory<?, ?>) ReflectionTestUtils.getField(running.bean(TopicDeliveries.class), "consumers");
         Map<String, Object> before = new HashMap<>(consumers.getConfigurationProperties());
         consumers.updateConfigs(Map.of(key, value));
         Response wrong = restartTopics();

@@ -43,7 +43,7 @@ class OutboxFaultTests {
 
     private static final List<String> TARGETS = List.of("idempotent", "once", "rows");
 
-    private static final String HANDLER = "dev/eventreceipts/faults/RowHandler.class";
+    private static final String HANDLER = "dev/eventreceipts/standalone/RowHandler.class";
 
     @TempDir
     Path directory;
@@ -220,7 +220,7 @@ class OutboxFaultTests {
     private Path jarWithHandler() throws IOException {
         Path jar = Files.copy(PackagedReceiver.jar(Path.of("target")), directory.resolve("receiver.jar"));
         try (FileSystem entries = FileSystems.newFileSystem(jar)) {
-            Path classes = Files.createDirectories(entries.getPath("BOOT-INF/classes/dev/eventreceipts/faults"));
+            Path classes = Files.createDirectories(entries.getPath("BOOT-INF/classes/dev/eventreceipts/standalone"));
             Files.copy(Path.of("target/test-classes", HANDLER), classes.resolve("RowHandler.class"));
         }
         return jar;

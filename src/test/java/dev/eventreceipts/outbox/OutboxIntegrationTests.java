@@ -123,14 +123,14 @@ class OutboxIntegrationTests {
             jdbc.execute("create table if not exists invoice (event varchar not null)");
             Map<String, Boolean> failed = new ConcurrentHashMap<>();
             return (receipt, event) -> {
-                jdbc.update("insert into invoice values (?)", event.id());
-                if ("held".equals(event.subject())) {
-                    hold(event.id());
+                jdbc.update("insert into invoice values (?)", event.getId());
+                if ("held".equals(event.getSubject())) {
+                    hold(event.getId());
                 }
-                if ("poison".equals(event.subject())) {
+                if ("poison".equals(event.getSubject())) {
                     throw new IllegalStateException("never");
                 }
-                if ("fail".equals(event.subject()) && failed.putIfAbsent(event.id(), true) == null) {
+                if ("fail".equals(event.getSubject()) && failed.putIfAbsent(event.getId(), true) == null) {
                     throw new IllegalStateException("no \0 paper");
                 }
             };
@@ -426,7 +426,7 @@ class OutboxIntegrationTests {
             assertThat(second.body().path("next").isNull()).isTrue();
 
             jdbc.update(
-                    "insert into event_receipts_outbox (receipt, target, state) select gen_random_uuid(), ?, 'refused' from generate_series(1, 1000)",
+                    "insert into event_receipts_outbox (receipt, target, state) select cast(lpad(cast(n as varchar), 32, '0') as uuid), ?, 'refused' from generate_series(1, 1000) as s (n)",
                     target);
             String filter = "?state=refused&target=%s&consumer=%s".formatted(target, first.at("/items/0/consumer"));
             Response empty = receiver.get("/outbox" + filter);

@@ -26,7 +26,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.annotation.DirtiesContext;
-import org.springframework.test.context.bean.override.convention.TestBean;
+import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** What is removed when, on both databases. */
@@ -45,9 +45,6 @@ class RetentionIntegrationTests {
     @OnPostgres
     class WithAWrongClock {
 
-        @TestBean(methodName = "dev.eventreceipts.retention.RetentionIntegrationTests#wrongClock")
-        private Clock clock;
-
         @Test
         void storedTimesAndRetentionFollowTheDatabase(
                 @LocalServerPort int port,
@@ -55,6 +52,7 @@ class RetentionIntegrationTests {
                 @Autowired JdbcTemplate jdbc,
                 @Autowired TransactionTemplate transactions,
                 @Autowired DatabaseClock databaseClock) {
+            ReflectionTestUtils.setField(databaseClock, "local", wrongClock());
             Receiver receiver = new Receiver(port);
             String receipt =
                     receiver.binary(Receiver.newId(), Receiver.data(1, "paid")).at("/receipts/0/href");

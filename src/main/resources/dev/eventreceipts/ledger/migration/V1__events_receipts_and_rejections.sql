@@ -21,7 +21,7 @@ create table event_receipts_event (
     data            bytea
 );
 
--- The index on subject differs between the databases: see ../h2 and ../postgresql.
+-- Indexes on long texts differ between the databases: see ../h2 and ../postgresql.
 
 -- There is no foreign key: it would cost every first delivery, and the same statement writes both rows.
 create table event_receipts_receipt (
@@ -108,7 +108,6 @@ create index event_receipts_rejection_by_resolution on event_receipts_rejection 
 create index event_receipts_rejection_by_cause on event_receipts_rejection (resolution, cause, first_seen_at, last_seen_at, source_hash);
 -- PostgreSQL stores equal keys once, so this index is small enough to be read whole, for a filter on any of its columns.
 create index event_receipts_rejection_by_filter on event_receipts_rejection (resolution, reason, consumer, producer, schema_version, type, state, source_hash);
-create index event_receipts_rejection_by_event_id on event_receipts_rejection using hash (event_id); -- an id may be too long for a B-tree
 -- the oldest closed ones make room for new ones
 create index event_receipts_rejection_by_closing on event_receipts_rejection (closed_at);
 create index event_receipts_rejection_by_producer on event_receipts_rejection (producer, size);
@@ -162,7 +161,7 @@ insert into event_receipts_retention values (timestamp with time zone '1970-01-0
 create table event_receipts_replay (
     id           uuid                     not null primary key,
     state        varchar                  not null,
-    selection    jsonb                    not null,
+    selection    json                     not null,
     rate         integer                  not null, -- inputs a second
     operator     varchar                  not null,
     reason       varchar, -- as the operator wrote it
@@ -170,7 +169,7 @@ create table event_receipts_replay (
     ended_at     timestamp with time zone,
     -- progress, committed with each page
     total        bigint                   not null,
-    results      jsonb                    not null, -- how many inputs ended how
+    results      json                     not null, -- how many inputs ended how
     position     uuid, -- the last input
     failed_pages integer                  not null default 0, -- in a row
     failure      varchar, -- why the replay has failed

@@ -1,7 +1,8 @@
-package dev.eventreceipts;
+package dev.eventreceipts.standalone;
 
 import java.io.IOException;
 import java.util.List;
+import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.Resource;
@@ -17,15 +18,15 @@ class YamlFileLoader extends YamlPropertySourceLoader {
             return super.load(name, resource);
         } catch (MarkedYAMLException e) {
             Mark mark = e.getProblemMark();
-            throw new IllegalStateException(
-                    "%s - %s:%s: not valid YAML: %s%n%n%s%n%nIndent with spaces only, and all keys of one level equally."
+            throw new FailureAnalyzedException(
+                    "%s - %s:%s: not valid YAML: %s%n%n%s"
                             .formatted(
                                     resource,
                                     mark.getLine() + 1,
                                     mark.getColumn() + 1,
                                     e.getProblem(),
                                     mark.get_snippet()),
-                    e);
+                    "Indent with spaces only, and all keys of one level equally.");
         }
     }
 }

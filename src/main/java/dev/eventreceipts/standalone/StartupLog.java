@@ -1,5 +1,6 @@
-package dev.eventreceipts;
+package dev.eventreceipts.standalone;
 
+import dev.eventreceipts.autoconfigure.EventReceipts;
 import dev.eventreceipts.cloudevent.CloudEventReader;
 import dev.eventreceipts.cloudevent.EventRules.Boundary;
 import dev.eventreceipts.contract.ConsumerContract;
@@ -37,19 +38,13 @@ class StartupLog {
     private final ContractFiles contracts;
     private final ContractFiles.TargetNames targets;
 
-    StartupLog(
-            Environment environment,
-            SecurityProperties security,
-            JdbcConnectionDetails database,
-            CloudEventReader reader,
-            ContractFiles contracts,
-            ContractFiles.TargetNames targets) {
+    StartupLog(Environment environment, JdbcConnectionDetails database, EventReceipts receiver) {
         this.environment = environment;
-        this.security = security;
         this.database = database;
-        this.boundary = reader.boundary();
-        this.targets = targets;
-        this.contracts = contracts;
+        this.security = receiver.context().getBean(SecurityProperties.class);
+        this.boundary = receiver.context().getBean(CloudEventReader.class).boundary();
+        this.targets = receiver.context().getBean(ContractFiles.TargetNames.class);
+        this.contracts = receiver.context().getBean(ContractFiles.class);
     }
 
     @EventListener

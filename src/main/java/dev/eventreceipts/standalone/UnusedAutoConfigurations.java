@@ -1,30 +1,32 @@
-package dev.eventreceipts;
+package dev.eventreceipts.standalone;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.AutoConfigurationImportFilter;
 import org.springframework.boot.autoconfigure.AutoConfigurationMetadata;
-import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.EnvironmentAware;
 import org.springframework.core.env.Environment;
 
-/** Leaves out Spring Boot's beans for Kafka, unless {@code spring.kafka.bootstrap-servers} is set. */
-class KafkaFilter implements AutoConfigurationImportFilter, EnvironmentAware {
+/** Shortens the start: leaves out what the receiver sets up for itself, and Kafka unless its brokers are configured. */
+class UnusedAutoConfigurations implements AutoConfigurationImportFilter, EnvironmentAware {
 
-    private boolean usesKafka;
+    private String unused = "";
 
     @Override
     public void setEnvironment(Environment environment) {
-        usesKafka = Binder.get(environment)
-                .bind("spring.kafka.bootstrap-servers", Bindable.listOf(String.class))
-                .isBound();
+        unused = environment.getProperty("standalone.unused", ""); // absent in the receiver's own context
+        if (!Binder.get(environment)
+                .bind("spring.kafka.bootstrap-servers", String[].class)
+                .isBound()) {
+            unused += "|kafka";
+        }
     }
 
     @Override
     public boolean[] match(@Nullable String[] classes, AutoConfigurationMetadata metadata) {
         boolean[] matches = new boolean[classes.length];
         for (int i = 0; i < classes.length; i++) {
-            matches[i] = usesKafka || !String.valueOf(classes[i]).startsWith("org.springframework.boot.kafka.");
+            matches[i] = !String.valueOf(classes[i]).matches(".*\\.(" + unused + ")\\..*");
         }
         return matches;
     }

@@ -1,13 +1,13 @@
-package dev.eventreceipts.faults;
+package dev.eventreceipts.standalone;
 
-import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.outbox.EventHandler;
+import io.cloudevents.CloudEvent;
 import org.springframework.context.annotation.Profile;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
-/** Inserts a row for each event. {@link OutboxFaultTests} adds this class to the receiver. */
+/** Inserts a row for each event. {@code OutboxFaultTests} adds this class to the receiver. */
 @Component("rows")
 @Profile("faults")
 class RowHandler implements EventHandler {

@@ -1,0 +1,184 @@
+package dev.eventreceipts.autoconfigure;
+
+import dev.eventreceipts.host.Host;
+import dev.eventreceipts.host.HostProperties;
+import dev.eventreceipts.security.ProducerAuthentication;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import jakarta.servlet.DispatcherType;
+import jakarta.servlet.Filter;
+import jakarta.servlet.RequestDispatcher;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.registry.HealthContributorRegistry;
+import org.springframework.boot.web.context.servlet.AnnotationConfigServletWebApplicationContext;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.web.context.WebApplicationContext;
+import org.springframework.web.filter.CompositeFilter;
+import org.springframework.web.filter.RequestContextFilter;
+import org.springframework.web.servlet.DispatcherServlet;
+import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
+
+/**
+ * The running receiver. It has an application context and a {@link DispatcherServlet} of its own, as the actuator has
+ * on its own port. So neither sees the other's beans: the host keeps its Jackson, validation, error answers, security,
+ * scheduler and JPA, and the receiver answers the same in every host.
+ */
+public final class EventReceipts implements AutoCloseable {
+
+    private final AnnotationConfigServletWebApplicationContext context =
+            new AnnotationConfigServletWebApplicationContext();
+    private final DispatcherServlet endpoints = new DispatcherServlet(context);
+    private final CompositeFilter security = new CompositeFilter();
+    private final String path;
+
+    /** The receiver owns these addresses, and all below them. */
+    private final List<String> roots;
+
+    EventReceipts(WebApplicationContext application, Settings settings, DataSource dataSource) throws IOException {
+        Host host = new Host(application);
+        MeterRegistry metrics = host.find(MeterRegistry.class).orElseGet(CompositeMeterRegistry::new);
+        context.setClassLoader(application.getClassLoader());
+        context.setServletContext(application.getServletContext());
+        useOwnSettings(application.getEnvironment());
+        Stream.concat(Stream.of(host, dataSource, metrics), settings.all().stream())
+                .forEach(bean -> context.getBeanFactory()
+                        .registerSingleton(bean.getClass().getName(), bean));
+        context.register(ReceiverConfiguration.class);
+        settings.explainingFailures(context::refresh);
+
+        endpoints.setPublishEvents(false);
+        endpoints.onApplicationEvent(new ContextRefreshedEvent(context));
+        security.setFilters(
+                List.of(new RequestContextFilter(), context.getBean("springSecurityFilterChain", Filter.class)));
+        String own = settings.get(HostProperties.class).path();
+        path = application
+                        .getEnvironment()
+                        .getProperty("spring.mvc.servlet.path", "")
+                        .replaceFirst("/$", "")
+                + own;
+        roots = own.isEmpty() ? findRoots() : List.of(path);
+
+        context.getBeansOfType(MeterBinder.class).values().forEach(binder -> binder.bindTo(metrics));
+        host.find(HealthContributorRegistry.class)
+                .ifPresent(registry -> context.getBeansOfType(HealthIndicator.class)
+                        .forEach((name, health) -> registry.registerContributor(
+                                (own.isEmpty() ? "" : "event-receipts-") + name.replace("HealthIndicator", ""),
+                                health)));
+    }
+
+    /** Of the host's settings, only those below {@code receiver} apply. */
+    private void useOwnSettings(Environment host) throws IOException {
+        MutablePropertySources sources = context.getEnvironment().getPropertySources();
+        sources.forEach(source -> sources.remove(source.getName()));
+        sources.addLast(new PropertySource<>("host") {
+            @Override
+            public @Nullable Object getProperty(String name) {
+                return name.startsWith("receiver.") ? host.getProperty(name) : null;
+            }
+        });
+        new YamlPropertySourceLoader()
+                .load("receiver", new ClassPathResource("receiver.yaml", getClass()))
+                .forEach(sources::addLast);
+    }
+
+    private List<String> findRoots() {
+        return context.getBean(RequestMappingHandlerMapping.class).getHandlerMethods().keySet().stream()
+                .flatMap(mapping -> mapping.getPatternValues().stream())
+                .filter(pattern -> !pattern.equals("/error"))
+                .map(pattern -> path + pattern.replaceFirst("(?<=.)/.*", ""))
+                .distinct()
+                .toList();
+    }
+
+    /** The receiver's own beans, such as {@link dev.eventreceipts.ledger.Receipts}. */
+    public ApplicationContext context() {
+        return context;
+    }
+
+    boolean owns(HttpServletRequest request) {
+        String uri =
+                Objects.toString(request.getAttribute(RequestDispatcher.ERROR_REQUEST_URI), request.getRequestURI());
+        int start = request.getContextPath().length();
+        for (String root : roots) {
+            int end = start + root.length();
+            if (uri.startsWith(root, start) && (uri.length() == end || uri.charAt(end) == '/')) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Answers a request for one of the receiver's addresses, or the error dispatch of any request. */
+    public void answer(HttpServletRequest request, ServletResponse response) throws IOException, ServletException {
+        request.setCharacterEncoding(StandardCharsets.UTF_8); // Spring MVC fails on an unknown charset
+        HttpServletRequest below = new BelowPath(request, request.getContextPath() + path);
+        if (ProducerAuthentication.isDelivery(below) || request.getDispatcherType() == DispatcherType.ERROR) {
+            endpoints.service(below, response);
+        } else {
+            security.doFilter(below, response, endpoints::service);
+        }
+    }
+
+    /** Lets only operators pass. A host may put it in front of addresses of its own. */
+    public Filter security() {
+        return security;
+    }
+
+    /** Handlers get events only when their application is ready. */
+    @EventListener
+    void ready(ApplicationReadyEvent event) {
+        context.publishEvent(event);
+    }
+
+    @Override
+    public void close() {
+        context.close();
+    }
+
+    /** Makes {@code receiver.path} a part of the context path, which all mappings, links and redirects respect. */
+    private static final class BelowPath extends HttpServletRequestWrapper {
+
+        private final String contextPath;
+
+        BelowPath(HttpServletRequest request, String contextPath) {
+            super(request);
+            this.contextPath = contextPath;
+        }
+
+        @Override
+        public String getContextPath() {
+            return contextPath;
+        }
+
+        @Override
+        public String getServletPath() {
+            return "";
+        }
+
+        @Override
+        public String getRequestURI() {
+            String uri = getDispatcherType() == DispatcherType.ERROR ? contextPath + "/error" : super.getRequestURI();
+            return uri.equals(contextPath) ? uri + "/" : uri;
+        }
+    }
+}

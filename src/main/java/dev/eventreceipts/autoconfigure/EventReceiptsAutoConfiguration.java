@@ -1,0 +1,66 @@
+package dev.eventreceipts.autoconfigure;
+
+import dev.eventreceipts.outbox.EventHandler;
+import jakarta.servlet.DispatcherType;
+import jakarta.servlet.Filter;
+import jakarta.servlet.http.HttpServletRequest;
+import java.io.IOException;
+import java.util.List;
+import javax.sql.DataSource;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
+import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
+import org.springframework.boot.web.servlet.FilterRegistration;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.util.function.SingletonSupplier;
+import org.springframework.web.context.WebApplicationContext;
+
+/** Adds the receiver to a servlet application, unless {@code receiver.enabled} is false. */
+@AutoConfiguration(after = DataSourceAutoConfiguration.class)
+@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+@ConditionalOnBooleanProperty(name = "receiver.enabled", matchIfMissing = true)
+public final class EventReceiptsAutoConfiguration {
+
+    @Bean
+    Settings eventReceiptsSettings(Environment environment) {
+        return new Settings(environment);
+    }
+
+    /** Starts after the host's migrations, and stops before the handlers and their transaction managers. */
+    @Bean
+    @Lazy(false)
+    @DependsOnDatabaseInitialization
+    EventReceipts eventReceipts(
+            WebApplicationContext host,
+            Settings settings,
+            DataSource dataSource,
+            List<EventHandler> handlers,
+            List<PlatformTransactionManager> transactionManagers)
+            throws IOException {
+        return new EventReceipts(host, settings, dataSource);
+    }
+
+    /** Comes after the filters for forwarded headers, metrics and sessions, and before those for forms and security. */
+    @Bean
+    @FilterRegistration(
+            order = Ordered.HIGHEST_PRECEDENCE + 100,
+            dispatcherTypes = {DispatcherType.REQUEST, DispatcherType.ERROR})
+    Filter eventReceiptsFilter(ObjectProvider<EventReceipts> provider) {
+        // filters are created before all other beans
+        SingletonSupplier<EventReceipts> receiver = SingletonSupplier.of(provider::getObject);
+        return (request, response, chain) -> {
+            if (request instanceof HttpServletRequest http && receiver.obtain().owns(http)) {
+                receiver.obtain().answer(http, response);
+            } else {
+                chain.doFilter(request, response);
+            }
+        };
+    }
+}

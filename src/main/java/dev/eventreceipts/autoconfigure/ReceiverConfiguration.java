@@ -1,0 +1,62 @@
+package dev.eventreceipts.autoconfigure;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import org.springframework.beans.factory.BeanCreationNotAllowedException;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.ComponentScan;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.FilterType;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.scheduling.support.TaskUtils;
+
+/** The receiver's own application context. A file in {@code META-INF/spring} lists its auto-configurations. */
+@Configuration(proxyBeanMethods = false)
+@ImportAutoConfiguration
+@AutoConfigurationPackage(basePackages = "dev.eventreceipts")
+@ComponentScan(
+        basePackages = "dev.eventreceipts",
+        excludeFilters =
+                @ComponentScan.Filter(
+                        type = FilterType.REGEX,
+                        pattern = {".*\\.(autoconfigure|console|standalone)\\..*", ".*Tests\\$.*"}))
+@EnableScheduling
+class ReceiverConfiguration {
+
+    @ComponentScan("dev.eventreceipts.console")
+    @ConditionalOnClass(name = "org.springframework.boot.thymeleaf.autoconfigure.ThymeleafAutoConfiguration")
+    @ConditionalOnBooleanProperty(name = "receiver.console", matchIfMissing = true)
+    static class Console {}
+
+    /** Ticks in microseconds, as both databases store them: a response and a later query show the same time. */
+    @Bean
+    Clock clock() {
+        return Clock.tick(Clock.systemUTC(), Duration.of(1, ChronoUnit.MICROS));
+    }
+
+    /**
+     * Runs all {@code @Scheduled} methods. Shutdown waits for running tasks: an interrupted thread breaks an open H2
+     * database.
+     */
+    @Bean
+    ThreadPoolTaskScheduler taskScheduler() {
+        ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
+        scheduler.setThreadNamePrefix("event-receipts-");
+        scheduler.setPoolSize(8);
+        scheduler.setWaitForTasksToCompleteOnShutdown(true);
+        scheduler.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        scheduler.setAwaitTerminationSeconds(10);
+        scheduler.setErrorHandler(failure -> {
+            if (!(failure instanceof BeanCreationNotAllowedException)) { // thrown to tasks when the receiver stops
+                TaskUtils.LOG_AND_SUPPRESS_ERROR_HANDLER.handleError(failure);
+            }
+        });
+        return scheduler;
+    }
+}

@@ -1,0 +1,17 @@
+package dev.eventreceipts.host;
+
+import java.util.Optional;
+import org.springframework.context.ApplicationContext;
+
+/**
+ * The application that the receiver runs in. Its beans and settings reach the receiver only where they are asked for.
+ */
+public record Host(ApplicationContext context) {
+
+    /** The primary bean of a type, or else the first. */
+    public <T> Optional<T> find(Class<T> type) {
+        var beans = context.getBeanProvider(type);
+        return Optional.ofNullable(beans.getIfUnique())
+                .or(() -> beans.orderedStream().findFirst());
+    }
+}

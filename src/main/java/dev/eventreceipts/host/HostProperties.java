@@ -1,0 +1,26 @@
+package dev.eventreceipts.host;
+
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.Assert;
+
+/**
+ * Where the receiver is in its application, and which parts it has.
+ *
+ * @param enabled whether the application starts the receiver
+ * @param path what all addresses of the receiver begin with; empty in the standalone program
+ * @param console whether there is a console; needs Thymeleaf
+ * @param apiDescription whether there is a description of the API; needs springdoc
+ */
+@ConfigurationProperties("receiver")
+public record HostProperties(
+        @DefaultValue("true") boolean enabled,
+        @DefaultValue("/event-receipts") String path,
+        @DefaultValue("true") boolean console,
+        @DefaultValue("true") boolean apiDescription) {
+
+    public HostProperties {
+        path = path.replaceFirst("/$", "");
+        Assert.isTrue(path.matches("(/[\\w.~-]+)*"), "path must be empty or a path, such as /event-receipts");
+    }
+}

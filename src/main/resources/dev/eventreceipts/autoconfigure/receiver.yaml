@@ -1,0 +1,42 @@
+# Spring Boot's settings for the receiver's own application context. They do not apply to the host, nor the host's here.
+spring:
+  application:
+    version: "@project.version@"
+  web:
+    resources:
+      add-mappings: false # they are the host's
+  jackson:
+    find-and-add-modules: false
+    deserialization:
+      fail-on-unknown-properties: true # a filter that is ignored would replay everything
+  data:
+    jpa:
+      repositories:
+        bootstrap-mode: lazy # parses queries when they are first used, not at the start
+  jpa:
+    open-in-view: false
+    hibernate:
+      ddl-auto: none # Flyway owns the schema
+    properties:
+      hibernate.jdbc.time_zone: UTC
+      jakarta.persistence.validation.mode: none
+      hibernate.type.json_format_mapper: jackson3 # otherwise Hibernate sets up Jackson 2
+  thymeleaf:
+    prefix: classpath:/dev/eventreceipts/console/templates/
+    servlet:
+      produce-partial-output-while-processing: false # a form's CSRF token may still have to set its cookie
+
+springdoc:
+  auto-tag-classes: false
+  default-flat-param-object: true # a record's components are parameters
+  default-produces-media-type: application/json
+  api-docs:
+    enabled: ${receiver.api-description:true}
+    path: /openapi.json
+  swagger-ui:
+    path: /console/api
+    layout: BaseLayout
+    operations-sorter: alpha
+
+htmx:
+  version: "@htmx.version@"
