@@ -21,7 +21,11 @@ public final class Conditions {
             if (value == null) {
                 return null;
             }
-            return "".equals(value) ? criteria.isNull(find(row, path)) : criteria.equal(find(row, path), value);
+            Path<?> attribute = row;
+            for (String name : path.split("\\.")) {
+                attribute = attribute.get(name);
+            }
+            return "".equals(value) ? attribute.isNull() : criteria.equal(attribute, value);
         };
     }
 
@@ -34,13 +38,5 @@ public final class Conditions {
         Specification<T> since =
                 (row, query, criteria) -> from == null ? null : criteria.greaterThanOrEqualTo(row.get(time), from);
         return since.and((row, query, criteria) -> to == null ? null : criteria.lessThan(row.get(time), to));
-    }
-
-    private static Path<?> find(Path<?> row, String path) {
-        Path<?> found = row;
-        for (String name : path.split("\\.")) {
-            found = found.get(name);
-        }
-        return found;
     }
 }

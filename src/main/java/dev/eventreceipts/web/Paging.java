@@ -37,14 +37,12 @@ public record Paging(
     private static final int ROWS_IN_MEMORY = 50;
 
     public Paging {
-        if (limit != null && (limit < 1 || limit > MAX_LIMIT)) {
-            throw new ProblemException(
-                    ProblemType.INVALID_PARAMETER, "limit must be an integer from 1 to %s.".formatted(MAX_LIMIT));
-        }
-        if (cursor != null && !cursor.matches("\\d{1,18}-\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}")) {
-            throw new ProblemException(
-                    ProblemType.INVALID_PARAMETER, "cursor must be a cursor that a page returned as next.");
-        }
+        ProblemType.INVALID_PARAMETER.throwIf(
+                limit != null && (limit < 1 || limit > MAX_LIMIT),
+                "limit must be an integer from 1 to " + MAX_LIMIT + ".");
+        ProblemType.INVALID_PARAMETER.throwIf(
+                cursor != null && !cursor.matches("\\d{1,18}-\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}"),
+                "cursor must be a cursor that a page returned as next.");
     }
 
     public int size() {
@@ -64,7 +62,7 @@ public record Paging(
      */
     public <T> Page<T> newestFirst(
             JpaSpecificationExecutor<T> table, Specification<T> filter, String time, String... fetch) {
-        return read(table, filter, Sort.by(time, "id").descending(), fetch);
+        return read(table, filter, Sort.Order.desc(time), fetch);
     }
 
     /**
@@ -79,7 +77,7 @@ public record Paging(
             String time,
             String... fetch) {
         List<Position> rows = ranges.stream()
-                .flatMap(range -> rows(table, range, Sort.by(time, "id").descending(), most).stream())
+                .flatMap(range -> rows(table, range, Sort.Order.desc(time), most).stream())
                 .map(row -> positionOf(row, time))
                 .sorted(Comparator.reverseOrder())
                 .limit(most)
@@ -94,8 +92,7 @@ public record Paging(
     /** Reads all rows, oldest first, in constant memory and without a transaction that stays open. */
     public static <T> Stream<T> all(
             JpaSpecificationExecutor<T> table, Specification<T> filter, String time, String... fetch) {
-        Sort sort = Sort.by(time, "id");
-        return pages(ROWS_IN_MEMORY, paging -> paging.read(table, filter, sort, fetch))
+        return pages(ROWS_IN_MEMORY, paging -> paging.read(table, filter, Sort.Order.asc(time), fetch))
                 .flatMap(List::stream);
     }
 
@@ -108,23 +105,21 @@ public record Paging(
                 .map(page -> page.orElseThrow().items());
     }
 
-    private <T> Page<T> read(JpaSpecificationExecutor<T> table, Specification<T> filter, Sort sort, String... fetch) {
-        int size = size();
-        List<T> rows = rows(table, filter, sort, size + 1, fetch);
-        return rows.size() <= size
-                ? new Page<>(rows, null)
-                : new Page<>(
-                        rows.subList(0, size),
-                        positionOf(rows.get(size - 1), sort.iterator().next().getProperty())
-                                .toString());
+    private <T> Page<T> read(
+            JpaSpecificationExecutor<T> table, Specification<T> filter, Sort.Order order, String... fetch) {
+        List<T> rows = rows(table, filter, order, size() + 1, fetch);
+        if (rows.size() <= size()) {
+            return new Page<>(rows, null);
+        }
+        Position last = positionOf(rows.get(size() - 1), order.getProperty());
+        return new Page<>(rows.subList(0, size()), last.toString());
     }
 
     private <T> List<T> rows(
-            JpaSpecificationExecutor<T> table, Specification<T> filter, Sort sort, int most, String... fetch) {
+            JpaSpecificationExecutor<T> table, Specification<T> filter, Sort.Order order, int most, String... fetch) {
+        Sort sort = Sort.by(order, order.withProperty("id"));
         return table.findBy(
-                cursor == null
-                        ? filter
-                        : filter.and(behind(cursor, sort.iterator().next())),
+                cursor == null ? filter : filter.and(behind(start(), order)),
                 query -> query.sortBy(sort).limit(most).project(fetch).all());
     }
 
@@ -135,8 +130,7 @@ public record Paging(
     }
 
     /** The first condition is implied by the second. It lets the database enter the index at the cursor. */
-    private static <T> Specification<T> behind(String cursor, Sort.Order order) {
-        Position position = Position.parse(cursor);
+    private static <T> Specification<T> behind(Position position, Sort.Order order) {
         Instant time = position.time();
         UUID id = position.id();
         return (row, query, criteria) -> {

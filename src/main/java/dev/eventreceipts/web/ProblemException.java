@@ -9,8 +9,6 @@ import org.springframework.web.ErrorResponseException;
 /** Ends a request with a problem response. */
 public class ProblemException extends ErrorResponseException {
 
-    private static final long serialVersionUID = 1;
-
     /** @param detail one sentence for people; quotes nothing that a stranger sent */
     public ProblemException(ProblemType type, String detail) {
         this(type, detail, null);
@@ -23,12 +21,15 @@ public class ProblemException extends ErrorResponseException {
         }
     }
 
+    /** @param kind such as {@code rejection} */
+    public static ProblemException notFound(String kind) {
+        return new ProblemException(ProblemType.NOT_FOUND, "There is no " + kind + " with this id.");
+    }
+
     /** Adds a {@code Retry-After} header in whole seconds, rounded up. */
     public final ProblemException retryAfter(Duration delay) {
-        getHeaders()
-                .set(
-                        HttpHeaders.RETRY_AFTER,
-                        Long.toString(Math.max(1, delay.plusMillis(999).toSeconds())));
+        long seconds = Math.max(1, delay.plusMillis(999).toSeconds());
+        getHeaders().set(HttpHeaders.RETRY_AFTER, Long.toString(seconds));
         return this;
     }
 }

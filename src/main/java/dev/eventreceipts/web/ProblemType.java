@@ -88,6 +88,13 @@ public enum ProblemType {
         return title;
     }
 
+    /** Ends the request with a {@link ProblemException} of this type if something is wrong. */
+    public void throwIf(boolean isWrong, String detail) {
+        if (isWrong) {
+            throw new ProblemException(this, detail);
+        }
+    }
+
     /** A problem whose reason is the type. */
     ProblemDetail problem(String detail) {
         return problem(detail, code);

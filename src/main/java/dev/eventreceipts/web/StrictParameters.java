@@ -3,7 +3,6 @@ package dev.eventreceipts.web;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
@@ -46,8 +45,7 @@ class StrictParameters implements HandlerInterceptor {
             } else if (parameter.getParameterType().isRecord()
                     && !parameter.hasParameterAnnotation(RequestBody.class)) {
                 Arrays.stream(parameter.getParameterType().getRecordComponents())
-                        .map(RecordComponent::getName)
-                        .forEach(names::add);
+                        .forEach(component -> names.add(component.getName()));
             }
         }
         return names;
@@ -57,23 +55,17 @@ class StrictParameters implements HandlerInterceptor {
         try {
             return request.getParameterMap();
         } catch (IllegalStateException e) { // Servlet 6.1 section 3.1
-            throw invalid("The query is not percent-encoded UTF-8, or has too many parameters.");
+            throw new ProblemException(
+                    ProblemType.INVALID_PARAMETER,
+                    "The query is not percent-encoded UTF-8, or has too many parameters.");
         }
     }
 
     private static void check(String name, String[] values, Set<String> known) {
-        if (!known.contains(name)) {
-            throw invalid(
-                    known.isEmpty()
-                            ? "This address takes no parameters."
-                            : "Unknown parameter; allowed are " + String.join(", ", known) + ".");
-        }
-        if (values.length > 1 || values[0].isEmpty() || values[0].indexOf('\0') >= 0) {
-            throw invalid(name + " must be given once, with a value.");
-        }
-    }
-
-    private static ProblemException invalid(String detail) {
-        return new ProblemException(ProblemType.INVALID_PARAMETER, detail);
+        ProblemType.INVALID_PARAMETER.throwIf(known.isEmpty(), "This address takes no parameters.");
+        ProblemType.INVALID_PARAMETER.throwIf(
+                !known.contains(name), "Unknown parameter; allowed are " + String.join(", ", known) + ".");
+        boolean hasOneValue = values.length == 1 && !values[0].isEmpty() && values[0].indexOf('\0') < 0;
+        ProblemType.INVALID_PARAMETER.throwIf(!hasOneValue, name + " must be given once, with a value.");
     }
 }
