@@ -52,6 +52,10 @@ public final class AttributeSyntax {
                         && (c & 0xFFFE) != 0xFFFE);
     }
 
+    public static boolean isNonEmptyText(String text) {
+        return !text.isEmpty() && isText(text);
+    }
+
     /** Like a stream of code points, but several times as fast. */
     private static boolean all(String text, IntPredicate isAllowed) {
         for (int i = 0; i < text.length(); i++) {
@@ -88,12 +92,11 @@ public final class AttributeSyntax {
     /** Whether a text is a time with seconds and offset (RFC 3339 section 5.6). */
     public static boolean isTimestamp(String text) {
         Matcher matcher = TIMESTAMP.matcher(text);
-        if (!matcher.matches()
-                || !YearMonth.of(Integer.parseInt(matcher.group(1)), Integer.parseInt(matcher.group(2)))
-                        .isValidDay(Integer.parseInt(matcher.group(3)))) {
-            return false;
-        }
-        return matcher.group(4) == null || isLeapSecond(text, matcher.group(5), matcher.group(6), matcher.group(7));
+        return matcher.matches()
+                && YearMonth.of(Integer.parseInt(matcher.group(1)), Integer.parseInt(matcher.group(2)))
+                        .isValidDay(Integer.parseInt(matcher.group(3)))
+                && (matcher.group(4) == null
+                        || isLeapSecond(text, matcher.group(5), matcher.group(6), matcher.group(7)));
     }
 
     /** The only place for a leap second is the end of a month in UTC (RFC 3339 section 5.7). */

@@ -46,14 +46,12 @@ public final class CloudEventReader {
         boolean binary = contentType == null || !isEventFormat(contentType);
         if (delivery.headers("Content-Encoding").stream()
                 .anyMatch(encoding -> !encoding.isEmpty() && !encoding.equalsIgnoreCase("identity"))) {
-            RawEvent event = binary ? readHeaders(delivery, contentType) : null;
+            EventSummary event = binary ? readHeaders(delivery, contentType).summary() : UNREADABLE;
             return new Invalid(
-                    List.of(new Violation(
-                            "unsupported-content-encoding", "The body must be sent without a content encoding.")),
-                    event == null ? UNREADABLE : event.summary());
+                    "unsupported-content-encoding", "The body must be sent without a content encoding.", event);
         }
         if (contentTypes.size() > 1) {
-            return unreadable("unsupported-content-type", "The Content-Type must be given once.");
+            return new Invalid("unsupported-content-type", "The Content-Type must be given once.", UNREADABLE);
         }
         if (contentType == null || binary) {
             RawEvent event = readHeaders(delivery, contentType);
@@ -65,18 +63,20 @@ public final class CloudEventReader {
         if ("application/cloudevents+json".equals(format)) {
             RawEvent event = StrictJson.parse(delivery.body(), CloudEventReader::readObject);
             return event == null
-                    ? unreadable("malformed-event", "The body must be one JSON object" + STRICTLY)
+                    ? new Invalid("malformed-event", "The body must be one JSON object" + STRICTLY, UNREADABLE)
                     : readSingle(event, delivery, versions);
         }
         if ("application/cloudevents-batch+json".equals(format)) {
             List<BatchItem> events = StrictJson.parse(delivery.body(), CloudEventReader::readArray);
             return events == null
-                    ? unreadable("malformed-event", "The body must be one JSON array of objects" + STRICTLY)
+                    ? new Invalid(
+                            "malformed-event", "The body must be one JSON array of objects" + STRICTLY, UNREADABLE)
                     : readBatch(events, delivery, versions);
         }
-        return unreadable(
+        return new Invalid(
                 "unsupported-content-type",
-                "The event format must be application/cloudevents+json or application/cloudevents-batch+json.");
+                "The event format must be application/cloudevents+json or application/cloudevents-batch+json.",
+                UNREADABLE);
     }
 
     /**
@@ -93,11 +93,6 @@ public final class CloudEventReader {
                 : new RawEvent(webhook.apply(delivery), false, true, contentType, delivery.body(), null, null);
     }
 
-    private EventValidator validator(RawEvent raw, Delivery delivery, KnownVersions versions) {
-        return new EventValidator(
-                rules, versions, raw, delivery.producer() != null && webhooks.containsKey(delivery.producer()));
-    }
-
     /** Null unless the body is a whole event or a batch. Dapr sends such events to Kafka without a content type. */
     private static @Nullable Invalid findUndeclaredFormat(Delivery delivery) {
         List<BatchItem> batch = StrictJson.parse(delivery.body(), CloudEventReader::readArray);
@@ -111,19 +106,12 @@ public final class CloudEventReader {
                 .formatted(EVENT_FORMATS, batch == null ? "" : "-batch");
         // any other content type declares binary mode (CloudEvents HTTP binding 1.0.2 section 3)
         String reason = delivery.headers("Content-Type").isEmpty() ? "unsupported-content-type" : "missing-id";
-        return new Invalid(List.of(new Violation(reason, detail)), event.summary());
-    }
-
-    private static Invalid unreadable(String reason, String detail) {
-        return new Invalid(List.of(new Violation(reason, detail)), UNREADABLE);
+        return new Invalid(reason, detail, event.summary());
     }
 
     private ReadResult readSingle(RawEvent raw, Delivery delivery, KnownVersions versions) {
-        EventValidator validator = validator(raw, delivery, versions);
-        CloudEvent event = validator.validate();
-        return event == null
-                ? new Invalid(validator.violations(), raw.summary())
-                : new Valid(List.of(new Item(event, delivery)), false);
+        boolean isWebhook = delivery.producer() != null && webhooks.containsKey(delivery.producer());
+        return new EventValidator(rules, versions, raw, isWebhook).validate(delivery);
     }
 
     /** One invalid event refuses the whole batch; each violation tells its event's place. */
@@ -132,26 +120,18 @@ public final class CloudEventReader {
         List<Violation> violations = new ArrayList<>();
         EventSummary firstInvalid = UNREADABLE;
         for (int i = 0; i < batch.size() && violations.size() < EventValidator.MAX_VIOLATIONS; i++) {
-            EventValidator validator = validator(batch.get(i).event(), delivery, versions);
-            CloudEvent event = validator.validate();
-            if (event != null) {
-                items.add(new Item(
-                        event,
-                        Delivery.structured(delivery.producer(), batch.get(i).json())));
-                continue;
-            }
-            if (violations.isEmpty()) {
-                firstInvalid = batch.get(i).event().summary();
-            }
-            for (Violation violation : validator.violations()) {
-                violations.add(new Violation(violation.reason(), violation.detail(), "/" + i));
+            BatchItem item = batch.get(i);
+            ReadResult read = readSingle(item.event(), Delivery.structured(delivery.producer(), item.json()), versions);
+            items.addAll(read.events());
+            if (read instanceof Invalid invalid) {
+                firstInvalid = violations.isEmpty() ? invalid.event() : firstInvalid;
+                String place = "/" + i;
+                invalid.violations().stream()
+                        .limit(EventValidator.MAX_VIOLATIONS - violations.size())
+                        .forEach(each -> violations.add(new Violation(each.reason(), each.detail(), place)));
             }
         }
-        return violations.isEmpty()
-                ? new Valid(items, true)
-                : new Invalid(
-                        violations.subList(0, Math.min(violations.size(), EventValidator.MAX_VIOLATIONS)),
-                        firstInvalid);
+        return violations.isEmpty() ? new Valid(items, true) : new Invalid(violations, firstInvalid);
     }
 
     /** @param json the event's own text */
@@ -166,15 +146,12 @@ public final class CloudEventReader {
             return null;
         }
         List<BatchItem> events = new ArrayList<>();
-        while (parser.nextToken() != JsonToken.END_ARRAY) {
+        while (parser.nextToken() == JsonToken.START_OBJECT) {
             int start = (int) parser.currentTokenLocation().getCharOffset();
-            RawEvent event = readObject(parser, text);
-            if (event == null) {
-                return null;
-            }
+            RawEvent event = RawEvent.fromJson(parser, text);
             int end = (int) parser.currentLocation().getCharOffset();
             events.add(new BatchItem(event, text.substring(start, end).getBytes(StandardCharsets.UTF_8)));
         }
-        return events;
+        return parser.currentToken() == JsonToken.END_ARRAY ? events : null;
     }
 }

@@ -48,9 +48,8 @@ final class EventValidator {
         this.raw = raw;
     }
 
-    /** The valid event, or null if there are {@link #violations()}. */
-    @Nullable
-    CloudEvent validate() {
+    /** The event with the delivery that carries it, or its violations in the validation order, each reason once. */
+    ReadResult validate(Delivery delivery) {
         for (String name : REQUIRED) {
             if (isMissing(name)) {
                 violate("missing-" + name, "The attribute " + name + " must be given as a non-empty string.");
@@ -61,11 +60,11 @@ final class EventValidator {
                 && !version.equals("1.0")) {
             violate("unsupported-context-version", "The attribute specversion must be exactly 1.0.");
         }
-        String id = read("id", EventValidator::isNonEmptyText, TEXT);
+        String id = read("id", AttributeSyntax::isNonEmptyText, TEXT);
         String source = read("source", AttributeSyntax::isUriReference, "must be a URI-reference (RFC 3986)");
-        String type = read("type", EventValidator::isNonEmptyText, TEXT);
-        String subject = read("subject", EventValidator::isNonEmptyText, TEXT);
-        read("specversion", EventValidator::isNonEmptyText, TEXT);
+        String type = read("type", AttributeSyntax::isNonEmptyText, TEXT);
+        String subject = read("subject", AttributeSyntax::isNonEmptyText, TEXT);
+        read("specversion", AttributeSyntax::isNonEmptyText, TEXT);
         String time = read("time", AttributeSyntax::isTimestamp, "must be an RFC 3339 time with seconds and an offset");
         String dataschema = read("dataschema", AttributeSyntax::isAbsoluteUri, "must be a URI with a scheme");
         String datacontenttype = readMediaType();
@@ -90,9 +89,9 @@ final class EventValidator {
                         ? readAvroVersion(data, type, dataschema)
                         : readSchemaVersion(data.json(), type, dataschema);
         if (!violations.isEmpty() || id == null || source == null || type == null || data == null) {
-            return null;
+            return new ReadResult.Invalid(violations, raw.summary());
         }
-        return new CloudEvent(
+        CloudEvent event = new CloudEvent(
                 id,
                 source,
                 type,
@@ -105,11 +104,7 @@ final class EventValidator {
                 data.json(),
                 schemaVersion,
                 rules.schemaVersion().defaultVersion());
-    }
-
-    /** In the validation order, each reason once. */
-    List<Violation> violations() {
-        return violations;
+        return new ReadResult.Valid(List.of(new ReadResult.Item(event, delivery)), false);
     }
 
     /** Whether the name is legal and not defined by the CloudEvents specification. */
@@ -119,10 +114,6 @@ final class EventValidator {
 
     private boolean isMissing(String name) {
         return REQUIRED.contains(name) && (rules.requireSubject() || !name.equals("subject")) && raw.isMissing(name);
-    }
-
-    private static boolean isNonEmptyText(String text) {
-        return !text.isEmpty() && AttributeSyntax.isText(text);
     }
 
     /** The attribute, or null if it is absent or invalid. */

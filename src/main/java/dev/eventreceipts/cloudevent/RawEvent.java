@@ -142,8 +142,6 @@ record RawEvent(
     }
 
     private @Nullable String legible(String name) {
-        return attributes.get(name) instanceof String text && !text.isEmpty() && AttributeSyntax.isText(text)
-                ? text
-                : null;
+        return attributes.get(name) instanceof String text && AttributeSyntax.isNonEmptyText(text) ? text : null;
     }
 }

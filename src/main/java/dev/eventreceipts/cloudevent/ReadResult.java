@@ -5,6 +5,11 @@ import java.util.List;
 /** What reading a delivery results in: its events, or why it is refused as a whole. */
 public sealed interface ReadResult {
 
+    /** Empty if the delivery is invalid. */
+    default List<Item> events() {
+        return List.of();
+    }
+
     /**
      * Valid events.
      *
@@ -27,5 +32,10 @@ public sealed interface ReadResult {
      * @param violations at least one, in the validation order
      * @param event the attributes that could be read; of a batch, those of the first invalid event
      */
-    record Invalid(List<Violation> violations, EventSummary event) implements ReadResult {}
+    record Invalid(List<Violation> violations, EventSummary event) implements ReadResult {
+
+        public Invalid(String reason, String detail, EventSummary event) {
+            this(List.of(new Violation(reason, detail)), event);
+        }
+    }
 }

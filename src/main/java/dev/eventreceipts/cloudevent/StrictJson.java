@@ -1,8 +1,7 @@
 package dev.eventreceipts.cloudevent;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
@@ -78,19 +77,9 @@ public final class StrictJson {
     }
 
     /** The text, or null if the bytes are not valid UTF-8. */
-    static @Nullable String decodeUtf8(byte[] bytes) {
+    public static @Nullable String decodeUtf8(byte[] bytes) {
         String text = new String(bytes, StandardCharsets.UTF_8);
-        if (text.indexOf('\uFFFD') < 0) {
-            return text;
-        }
-        // an invalid sequence, or a replacement character that was sent
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-        } catch (CharacterCodingException e) {
-            return null;
-        }
+        // a replacement character stands for an invalid sequence, unless it was sent
+        return text.indexOf('\uFFFD') < 0 || Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8)) ? text : null;
     }
 }
