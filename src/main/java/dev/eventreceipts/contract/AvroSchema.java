@@ -12,7 +12,6 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -27,7 +26,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.apache.avro.AvroRuntimeException;
 import org.apache.avro.Conversions;
 import org.apache.avro.LogicalType;
 import org.apache.avro.LogicalTypes;
@@ -196,7 +194,7 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Schem
             if (array.length > MAX_DIGITS
                     || number.precision() > MAX_DIGITS
                     || Math.abs((long) number.scale()) > MAX_DIGITS) {
-                throw new AvroRuntimeException("too many digits");
+                throw new ArithmeticException("too many digits");
             }
             return JSON.numberNode(number);
         }
@@ -205,11 +203,10 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Schem
                     case "uuid" -> new UUID(bytes.getLong(), bytes.getLong()).toString();
                     case "duration" -> {
                         bytes.order(ByteOrder.LITTLE_ENDIAN);
-                        yield "P%sM%sDT%sS"
-                                .formatted(
-                                        Integer.toUnsignedLong(bytes.getInt()),
-                                        Integer.toUnsignedLong(bytes.getInt()),
-                                        BigDecimal.valueOf(Integer.toUnsignedLong(bytes.getInt()), 3));
+                        long months = Integer.toUnsignedLong(bytes.getInt());
+                        long days = Integer.toUnsignedLong(bytes.getInt());
+                        long millis = Integer.toUnsignedLong(bytes.getInt());
+                        yield "P%sM%sDT%sS".formatted(months, days, BigDecimal.valueOf(millis, 3));
                     }
                     default -> Base64.getEncoder().encodeToString(array);
                 });
@@ -229,8 +226,8 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Schem
         } else if (name.startsWith("timestamp-")) {
             return JSON.stringNode(Instant.EPOCH.plus(number, unit).toString());
         } else if (name.startsWith("local-timestamp-")) {
-            LocalDateTime time = LocalDateTime.ofInstant(Instant.EPOCH.plus(number, unit), ZoneOffset.UTC);
-            return JSON.stringNode(DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(time));
+            Instant time = Instant.EPOCH.plus(number, unit);
+            return JSON.stringNode(DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(time.atOffset(ZoneOffset.UTC)));
         }
         return JSON.numberNode(number);
     }
@@ -268,11 +265,8 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Schem
             case BYTES, FIXED, INT, LONG -> {
                 LogicalType logical = schema.getLogicalType();
                 Integer scale = decimalScale(schema);
-                types.put(
-                        place,
-                        scale != null
-                                ? "a decimal with scale " + scale
-                                : logical == null ? "plain " + schema.getType().getName() : logical.getName());
+                String name = logical == null ? "plain " + schema.getType().getName() : logical.getName();
+                types.put(place, scale == null ? name : "a decimal with scale " + scale);
             }
             default -> {}
         }

@@ -51,22 +51,20 @@ public record ConsumerContract(
         Checks.distinct("/accepts", accepts, "/name", AcceptedVersion::name);
         Checks.distinct("/reads", reads, "/field", Field::name);
         for (int i = 0; i < accepts.size(); i++) {
-            for (int j = 0; j < accepts.get(i).adapt().size(); j++) {
-                checkAdapter(
-                        "/accepts/" + i + "/adapt/" + j,
-                        accepts.get(i),
-                        accepts.get(i).adapt().get(j),
-                        reads);
+            List<Adapter> adapters = accepts.get(i).adapt();
+            for (int j = 0; j < adapters.size(); j++) {
+                checkAdapter("/accepts/" + i + "/adapt/" + j, accepts.get(i), adapters.get(j), reads);
             }
         }
     }
 
     private static void checkAdapter(String place, AcceptedVersion version, Adapter adapter, List<Field> reads) {
-        Field field = reads.stream()
-                .filter(candidate -> candidate.name().equals(adapter.field()))
-                .findFirst()
-                .orElseThrow(() -> new InvalidContractException(
-                        place + "/field", "must be one of the fields that the consumer reads: " + names(reads)));
+        List<String> names = reads.stream().map(Field::name).toList();
+        Checks.require(
+                names.contains(adapter.field()),
+                place + "/field",
+                "must be one of the fields that the consumer reads: " + String.join(", ", names));
+        Field field = reads.get(names.indexOf(adapter.field()));
         for (int i = 0; i < adapter.values().size(); i++) {
             JsonNode to = adapter.values().get(i).to();
             Checks.require(
@@ -74,10 +72,6 @@ public record ConsumerContract(
                     place + "/values/" + i + "/to",
                     "must be %s, not %s".formatted(field.expectation(version.version()), to));
         }
-    }
-
-    private static String names(List<Field> reads) {
-        return reads.stream().map(Field::name).collect(Collectors.joining(", "));
     }
 
     /** Whether this consumer takes events of the type. */
@@ -105,36 +99,17 @@ public record ConsumerContract(
         AcceptedVersion accepted = find(event);
         boolean isAvro = AvroData.isAvro(event.datacontenttype());
         if (accepted == null || (isAvro && accepted.avro() == null && readsData())) {
-            return new Verdict.Refused(id, List.of(versionNotAccepted()));
+            String labels = accepts.stream().map(AcceptedVersion::label).collect(Collectors.joining(", "));
+            String detail =
+                    "%s accepts only schema version%s %s.".formatted(id, accepts.size() == 1 ? "" : "s", labels);
+            return new Verdict.Refused(id, List.of(new Violation("schema-version-not-accepted", detail)));
         }
         JsonNode data = accepted.read(event);
         if (data == null) {
-            return new Verdict.Refused(
-                    id,
-                    List.of(new Violation(
-                            "malformed-event",
-                            "The data do not match the Avro schema of version " + accepted.label() + ".")));
+            String detail = "The data do not match the Avro schema of version " + accepted.label() + ".";
+            return new Verdict.Refused(id, List.of(new Violation("malformed-event", detail)));
         }
-        ProjectionBuilder builder = new ProjectionBuilder(id, accepted, data);
-        List<Violation> violations = builder.violations();
-        if (accepted.dataschema() != null
-                && event.dataschema() != null
-                && !accepted.dataschema().equals(event.dataschema())) {
-            violations.add(new Violation(
-                    "dataschema-mismatch",
-                    "For schema version %s, %s accepts only the dataschema %s."
-                            .formatted(accepted.label(), id, accepted.dataschema())));
-        }
-        for (Field field : reads) {
-            builder.read(field);
-        }
-        if (accepted.schema() != null) {
-            violations.addAll(accepted.schema().violations(data, id, accepted.label()));
-        }
-        return violations.isEmpty()
-                ? new Verdict.Accepted(
-                        id, accepted.version(), resultVersion, builder.projection(), builder.adaptations(), deliverTo)
-                : new Verdict.Refused(id, violations);
+        return new ProjectionBuilder(id, accepted, data).build(this, event.dataschema());
     }
 
     /** The accepted version that an event has; null if there is none. */
@@ -166,16 +141,6 @@ public record ConsumerContract(
                 .filter(version -> dataschema.equals(version.dataschema()))
                 .toList();
         return found.size() == 1 ? found.get(0) : null;
-    }
-
-    private Violation versionNotAccepted() {
-        return new Violation(
-                "schema-version-not-accepted",
-                "%s accepts only schema version%s %s."
-                        .formatted(
-                                id,
-                                accepts.size() == 1 ? "" : "s",
-                                accepts.stream().map(AcceptedVersion::label).collect(Collectors.joining(", "))));
     }
 
     /** The contract as the text of a YAML file. */

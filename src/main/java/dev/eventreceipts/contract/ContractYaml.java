@@ -70,12 +70,9 @@ final class ContractYaml {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 JsonPointer pointer = parser.streamReadContext().pathAsPointer();
                 String place = place(parser.currentTokenLocation());
-                if (parser.isCurrentAlias()) {
-                    throw new InvalidContractException(place, "aliases (*name) are not supported; repeat the value");
-                }
-                if (token == JsonToken.VALUE_STRING && parser.getString().equals("~")) {
-                    throw new InvalidContractException(place, "~ is not null here; write null");
-                }
+                Checks.require(!parser.isCurrentAlias(), place, "aliases (*name) are not supported; repeat the value");
+                boolean isTilde = token == JsonToken.VALUE_STRING && "~".equals(parser.getString());
+                Checks.require(!isTilde, place, "~ is not null here; write null");
                 if (token == JsonToken.PROPERTY_NAME) {
                     checkKey(parser.currentName(), pointer, place);
                 } else if (!token.isStructEnd() && places.put(pointer.toString(), place) != null) {
@@ -88,9 +85,7 @@ final class ContractYaml {
     }
 
     private void checkKey(String key, JsonPointer pointer, String place) {
-        if (places.containsKey(pointer.toString())) {
-            throw new InvalidContractException(place, "the key %s appears twice".formatted(key));
-        }
+        Checks.require(!places.containsKey(pointer.toString()), place, "the key %s appears twice".formatted(key));
         List<String> allowed = keysAt(pointer.head().toString());
         if (!allowed.isEmpty() && !allowed.contains(key)) {
             throw new InvalidContractException(
@@ -107,9 +102,8 @@ final class ContractYaml {
         String problem = e.getOriginalMessage();
         if (e.getCause() instanceof MarkedYamlEngineException cause
                 && cause.getProblemMark().isPresent()) {
-            place = place(
-                    cause.getProblemMark().get().getLine() + 1,
-                    cause.getProblemMark().get().getColumn() + 1);
+            var mark = cause.getProblemMark().get();
+            place = place(mark.getLine() + 1, mark.getColumn() + 1);
             problem = cause.getProblem();
         }
         return new InvalidContractException(
@@ -137,7 +131,7 @@ final class ContractYaml {
                 pointer.append('/').append(step.getPropertyName() == null ? step.getIndex() : step.getPropertyName());
             }
             if (e.getCause() instanceof InvalidContractException cause) {
-                throw invalid(pointer + cause.place(), cause.problem());
+                throw invalid(pointer + cause.place, cause.problem);
             }
             throw invalid(pointer.toString(), problem(e, pointer.toString()));
         }
@@ -202,9 +196,8 @@ final class ContractYaml {
     static String write(ConsumerContract contract) {
         ObjectNode tree = MAPPER.valueToTree(contract);
         for (JsonNode field : tree.required("reads")) {
-            String usual =
-                    Field.pointerTo(field.required("field").stringValue()).toString();
-            if (field.required("pointer").stringValue().equals(usual)) {
+            JsonPointer usual = Field.pointerTo(field.required("field").stringValue());
+            if (field.required("pointer").stringValue().equals(usual.toString())) {
                 ((ObjectNode) field).remove("pointer");
             }
         }

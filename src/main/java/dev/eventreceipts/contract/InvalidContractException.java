@@ -3,10 +3,8 @@ package dev.eventreceipts.contract;
 /** A contract is wrong. The message is one line: where, what is wrong, and what is allowed. */
 public class InvalidContractException extends RuntimeException {
 
-    private static final long serialVersionUID = 1;
-
-    private final String place;
-    private final String problem;
+    final String place;
+    final String problem;
 
     /**
      * @param place a JSON Pointer into the contract; once the place in its text is known, file, line and column
@@ -16,13 +14,5 @@ public class InvalidContractException extends RuntimeException {
         super(place + ": " + problem);
         this.place = place;
         this.problem = problem;
-    }
-
-    String place() {
-        return place;
-    }
-
-    String problem() {
-        return problem;
     }
 }

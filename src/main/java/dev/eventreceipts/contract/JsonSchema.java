@@ -131,12 +131,7 @@ public record JsonSchema(@JsonValue String location, String text, Schema schema)
             return Math.abs((long) number.precision() - number.scale()) <= MAX_DIGITS
                     && Math.abs((long) number.scale()) <= MAX_DIGITS;
         }
-        for (JsonNode child : value) {
-            if (!isComputable(child)) {
-                return false;
-            }
-        }
-        return true;
+        return !value.isContainer() || value.valueStream().allMatch(JsonSchema::isComputable);
     }
 
     /** A {@link Schema} equals only itself. */

@@ -2,7 +2,6 @@ package dev.eventreceipts.contract;
 
 import dev.eventreceipts.cloudevent.StrictJson;
 import java.util.Arrays;
-import java.util.Map;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -34,13 +33,9 @@ public final class JsonValues {
             return true;
         }
         JsonNode others = parse(other);
-        for (Map.Entry<String, JsonNode> field : parse(one).properties()) {
-            JsonNode value = others.get(field.getKey());
-            if (value != null && !same(field.getValue(), value)) {
-                return false;
-            }
-        }
-        return true;
+        return parse(one)
+                .propertyStream()
+                .allMatch(field -> !others.has(field.getKey()) || same(field.getValue(), others.get(field.getKey())));
     }
 
     /** Whether two values have the same content: {@code 10}, {@code 10.0} and {@code 1e1} do. */
@@ -69,10 +64,8 @@ public final class JsonValues {
     }
 
     private static int compareMembers(JsonNode one, JsonNode other) {
-        String[] names = one.propertyNames().toArray(String[]::new);
-        String[] otherNames = other.propertyNames().toArray(String[]::new);
-        Arrays.sort(names);
-        Arrays.sort(otherNames);
+        String[] names = one.propertyNames().stream().sorted().toArray(String[]::new);
+        String[] otherNames = other.propertyNames().stream().sorted().toArray(String[]::new);
         int order = Arrays.compare(names, otherNames);
         for (int i = 0; order == 0 && i < names.length; i++) {
             order = compare(one.path(names[i]), other.path(names[i]));
@@ -85,20 +78,11 @@ public final class JsonValues {
      * lone surrogate.
      */
     static boolean isStorable(JsonNode value) {
-        if (value.isString()) {
-            return isStorable(value.stringValue());
+        if (value.isContainer()) {
+            return value.propertyNames().stream().allMatch(JsonValues::isStorable)
+                    && value.valueStream().allMatch(JsonValues::isStorable);
         }
-        for (Map.Entry<String, JsonNode> member : value.properties()) {
-            if (!isStorable(member.getKey())) {
-                return false;
-            }
-        }
-        for (JsonNode child : value) {
-            if (!isStorable(child)) {
-                return false;
-            }
-        }
-        return true;
+        return !value.isString() || isStorable(value.stringValue());
     }
 
     static boolean isStorable(String text) {

@@ -30,7 +30,25 @@ final class ProjectionBuilder {
         this.data = data;
     }
 
-    void read(Field field) {
+    Verdict build(ConsumerContract contract, @Nullable String dataschema) {
+        if (dataschema != null && accepted.dataschema() != null && !dataschema.equals(accepted.dataschema())) {
+            String detail = "For schema version %s, %s accepts only the dataschema %s."
+                    .formatted(accepted.label(), consumer, accepted.dataschema());
+            violations.add(new Violation("dataschema-mismatch", detail));
+        }
+        contract.reads().forEach(this::read);
+        if (accepted.schema() != null) {
+            violations.addAll(accepted.schema().violations(data, consumer, accepted.label()));
+        }
+        if (!violations.isEmpty()) {
+            return new Verdict.Refused(consumer, violations);
+        }
+        String values = projection.toString();
+        return new Verdict.Accepted(
+                consumer, accepted.version(), contract.resultVersion(), values, adaptations(), contract.deliverTo());
+    }
+
+    private void read(Field field) {
         Adapter adapter = accepted.adapter(field.name()).orElse(null);
         JsonPointer pointer = adapter == null || adapter.pointer() == null ? field.pointer() : adapter.pointer();
         JsonNode given = data.at(pointer);
@@ -42,14 +60,8 @@ final class ProjectionBuilder {
         JsonNode value = mapping != null ? mapping.map(given) : field.allows(given, accepted.version()) ? given : null;
         if (value == null) {
             String expectation = mapping != null ? mapping.expectation() : field.expectation(accepted.version());
-            violations.add(new Violation(
-                    "invalid-data-" + field.name(),
-                    "%s reads %s, which must be %s%s."
-                            .formatted(
-                                    consumer,
-                                    describe(pointer),
-                                    expectation,
-                                    JsonValues.isStorable(given) ? "" : ", without NUL and lone surrogates")));
+            String hint = JsonValues.isStorable(given) ? "" : ", without NUL and lone surrogates";
+            refuse("invalid-data-" + field.name(), pointer, "must be " + expectation + hint);
             return;
         }
         projection.set(field.name(), value);
@@ -65,37 +77,22 @@ final class ProjectionBuilder {
     private void readDefault(Field field, JsonPointer pointer) {
         JsonNode value = field.defaultFor(accepted.version());
         if (value == null) {
-            violations.add(new Violation(
-                    "missing-data-" + field.name(),
-                    "%s reads %s, which is absent and has no default.".formatted(consumer, describe(pointer))));
+            refuse("missing-data-" + field.name(), pointer, "is absent and has no default");
         } else {
             projection.set(field.name(), value);
             defaults.add(field.name());
         }
     }
 
-    private static String describe(JsonPointer pointer) {
-        return pointer.matches() ? "the whole data" : pointer.toString();
-    }
-
-    List<Violation> violations() {
-        return violations;
-    }
-
-    /** The text of a JSON object with the fields in the order in which they were read. */
-    String projection() {
-        return projection.toString();
+    private void refuse(String reason, JsonPointer pointer, String problem) {
+        String place = pointer.matches() ? "the whole data" : pointer.toString();
+        violations.add(new Violation(reason, "%s reads %s, which %s.".formatted(consumer, place, problem)));
     }
 
     /** See {@link Verdict.Accepted#adaptations}. */
-    @Nullable
-    String adaptations() {
+    private @Nullable String adaptations() {
         return adapters.isEmpty() && defaults.isEmpty()
                 ? null
-                : JsonNodeFactory.instance
-                        .objectNode()
-                        .set("adapters", adapters)
-                        .set("defaults", defaults)
-                        .toString();
+                : "{\"adapters\":" + adapters + ",\"defaults\":" + defaults + "}";
     }
 }

@@ -114,7 +114,7 @@ class JsonSchemaTests {
     void unusableSchemaIsRefused(String schema, String problem) {
         assertThatExceptionOfType(InvalidContractException.class)
                 .isThrownBy(() -> schema(schema))
-                .satisfies(e -> assertThat(e.problem()).startsWith(problem).doesNotContain("\n"));
+                .satisfies(e -> assertThat(e.problem).startsWith(problem).doesNotContain("\n"));
     }
 
     @ParameterizedTest
