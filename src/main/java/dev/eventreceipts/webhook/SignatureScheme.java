@@ -49,6 +49,9 @@ public record SignatureScheme(
         @DefaultValue("") String key) {
 
     private static final Duration TOLERANCE = Duration.ofMinutes(5);
+    private static final Failure EXPIRED = new Failure(
+            "expired-signature",
+            "The signature is older than 5 minutes, or from the future: check the sender's clock.");
 
     /** Each signature costs a pass over the whole body. */
     private static final int MAX_SIGNATURES = 10;
@@ -121,13 +124,11 @@ public record SignatureScheme(
         boolean isSecret = value.contains("{secret}") || value.contains("{basic}");
         String given = request.text(from);
         byte[] signed = isSecret ? new byte[0] : request.bytes(content, UnaryOperator.identity());
-        String expected = "Expected: %s as %s in %s."
-                .formatted(
-                        isSecret ? "the secret" : algorithm + " of " + content, value, header == null ? from : header);
+        String proof = isSecret ? "the secret" : algorithm + " of " + content;
+        String expected = "Expected: %s as %s in %s.".formatted(proof, value, header == null ? from : header);
         if (given == null || signed == null || (timestamp != null && request.text(timestamp) == null)) {
-            return new Failure(
-                    "no-credentials",
-                    "The %s is missing. %s".formatted(request.findMissing(from + content + timestamp), expected));
+            String missing = request.findMissing(from + content + timestamp);
+            return new Failure("no-credentials", "The %s is missing. %s".formatted(missing, expected));
         }
         if (keys.stream()
                 .noneMatch(each -> isSecret
@@ -135,11 +136,7 @@ public record SignatureScheme(
                         : signatures(given).anyMatch(signature -> hasSigned(each, signature, signed)))) {
             return new Failure("wrong-signature", "No configured secret matches. " + expected);
         }
-        return timestamp == null || isFresh(request.time(timestamp), now)
-                ? null
-                : new Failure(
-                        "expired-signature",
-                        "The signature is older than 5 minutes, or from the future: check the sender's clock.");
+        return timestamp == null || isFresh(request.time(timestamp), now) ? null : EXPIRED;
     }
 
     private static boolean isFresh(@Nullable String time, Instant now) {

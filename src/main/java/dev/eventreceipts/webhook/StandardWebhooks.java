@@ -31,9 +31,7 @@ public final class StandardWebhooks {
      */
     public static String sign(String secret, String prefix, byte[] body) {
         Key key = Objects.requireNonNull(DESCRIPTION.signature()).parseKey(secret);
-        return "v1,"
-                + Base64.getEncoder()
-                        .encodeToString(
-                                SignatureScheme.hmac(Objects.requireNonNull(key), prefix.getBytes(UTF_8), body));
+        byte[] signature = SignatureScheme.hmac(Objects.requireNonNull(key), prefix.getBytes(UTF_8), body);
+        return "v1," + Base64.getEncoder().encodeToString(signature);
     }
 }

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.eventreceipts.cloudevent.AttributeSyntax;
 import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.Delivery;
-import dev.eventreceipts.cloudevent.Header;
 import dev.eventreceipts.webhook.SignatureScheme.Failure;
 import java.security.Key;
 import java.security.MessageDigest;
@@ -60,6 +59,8 @@ public record Webhook(
     private static final Pattern LIKELY_ATTRIBUTE =
             Pattern.compile("(?i)(?!.*(auth|token|secret|sign|session|content)).*(-id|uuid|delivery|event|topic|type)");
 
+    private static final MapConfigurationPropertySource PROVIDERS = readProviders();
+
     public Webhook {
         Assert.isTrue(source == null || AttributeSyntax.isUriReference(source), "source must be a URI");
         Assert.isTrue(events == null || events.startsWith("/"), "events must be a JSON Pointer, such as /events");
@@ -77,15 +78,10 @@ public record Webhook(
                 "id must differ between the events of one request: use \"{/id}\" or \"{hash}\"");
     }
 
-    /** The descriptions in the jar, read when the first is needed. */
-    private static final class Known {
-        static final MapConfigurationPropertySource PROVIDERS = read();
-
-        private static MapConfigurationPropertySource read() {
-            YamlPropertiesFactoryBean yaml = new YamlPropertiesFactoryBean();
-            yaml.setResources(new ClassPathResource("providers.yaml", Webhook.class));
-            return new MapConfigurationPropertySource(Objects.requireNonNull(yaml.getObject()));
-        }
+    private static MapConfigurationPropertySource readProviders() {
+        YamlPropertiesFactoryBean yaml = new YamlPropertiesFactoryBean();
+        yaml.setResources(new ClassPathResource("providers.yaml", Webhook.class));
+        return new MapConfigurationPropertySource(Objects.requireNonNull(yaml.getObject()));
     }
 
     /**
@@ -97,11 +93,11 @@ public record Webhook(
         List<String> known = knownProviders();
         String name = provider.toLowerCase(Locale.ROOT);
         Assert.isTrue(known.contains(name), () -> "must be a description, or one of " + String.join(", ", known));
-        return new Binder(Known.PROVIDERS).bind(name, Webhook.class).get();
+        return new Binder(PROVIDERS).bind(name, Webhook.class).get();
     }
 
     static List<String> knownProviders() {
-        return Known.PROVIDERS.stream()
+        return PROVIDERS.stream()
                 .map(key -> key.chop(1).toString())
                 .distinct()
                 .sorted()
@@ -120,12 +116,10 @@ public record Webhook(
         Assert.isTrue(
                 secrets.stream().noneMatch(secret -> secret.matches("\\s*|\\$\\{.*}|<.*>|.*…")),
                 "secrets has a placeholder or a variable that is not set: write the real secret");
+        List<String> forms =
+                schemes().map(each -> each.key() + " for " + each.algorithm()).toList();
         Assert.isTrue(
-                secrets.stream().allMatch(this::isKey),
-                () -> "secrets must have the form "
-                        + schemes()
-                                .map(scheme -> scheme.key() + " for " + scheme.algorithm())
-                                .collect(Collectors.joining(" or ")));
+                secrets.stream().allMatch(this::isKey), "secrets must have the form " + String.join(" or ", forms));
         Assert.isTrue(
                 url != null || schemes().noneMatch(scheme -> scheme.content().contains("{url}")),
                 "url is missing: this provider signs the address, so write it exactly as the provider has it");
@@ -149,13 +143,11 @@ public record Webhook(
                     .toList();
             if (!keys.isEmpty()) {
                 // a signature in the body belongs to one event, as at Adyen
-                List<WebhookRequest> parts =
-                        scheme.from().contains("{/") && eventsIn(request).isArray() ? split(request) : List.of();
-                Failure failure = (parts.isEmpty() ? List.of(request) : parts)
-                        .stream()
-                                .flatMap(part -> Stream.ofNullable(scheme.check(part, keys, now)))
-                                .findFirst()
-                                .orElse(null);
+                JsonNode signed = scheme.from().contains("{/") ? eventsIn(request) : MissingNode.getInstance();
+                Failure failure = (signed.has(0) ? split(request) : Stream.of(request))
+                        .flatMap(part -> Stream.ofNullable(scheme.check(part, keys, now)))
+                        .findFirst()
+                        .orElse(null);
                 if (failure == null) {
                     return null;
                 }
@@ -169,12 +161,11 @@ public record Webhook(
         return events == null ? MissingNode.getInstance() : request.json().at(events.equals("/") ? "" : events);
     }
 
-    private List<WebhookRequest> split(WebhookRequest request) {
+    private Stream<WebhookRequest> split(WebhookRequest request) {
         JsonNode found = eventsIn(request);
-        if (found.isArray()) {
-            return found.valueStream().map(request::withBody).toList();
-        }
-        return List.of(found.isObject() ? request.withBody(found) : request);
+        return found.isArray()
+                ? found.valueStream().map(request::withBody)
+                : Stream.of(found.isObject() ? request.withBody(found) : request);
     }
 
     /**
@@ -186,15 +177,9 @@ public record Webhook(
         String likely = headerNames.stream()
                 .filter(LIKELY_ATTRIBUTE.asMatchPredicate())
                 .collect(Collectors.joining("|", "{", "}"));
-        return split(request).stream()
-                .map(event -> new Delivery(
-                        producer,
-                        Stream.concat(
-                                        Stream.of(new Header("Content-Type", "application/json")),
-                                        request.headersIn(
-                                                event.text(id + type) == null ? templates + likely : templates))
-                                .toList(),
-                        event.data()))
+        return split(request)
+                .map(event ->
+                        event.toDelivery(producer, event.text(id + type) == null ? templates + likely : templates))
                 .toList();
     }
 
@@ -208,7 +193,7 @@ public record Webhook(
         attributes.computeIfAbsent("time", name -> request.time(time));
         attributes.computeIfAbsent(CloudEvent.SCHEMA_VERSION, name -> request.text(schemaVersion));
         String about = request.text(subject);
-        if (about != null && !about.isEmpty() && AttributeSyntax.isText(about)) {
+        if (about != null && AttributeSyntax.isNonEmptyText(about)) {
             attributes.put("subject", about);
         }
         return attributes;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.eventreceipts.cloudevent.AttributeSyntax;
+import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.Fingerprint;
 import dev.eventreceipts.cloudevent.Header;
 import dev.eventreceipts.cloudevent.StrictJson;
@@ -45,6 +46,7 @@ public final class WebhookRequest {
     /** Null until needed: most signatures are checked without parsing. */
     private @Nullable JsonNode json;
 
+    /** The body as it came, or the JSON that a form becomes in {@link #json()}. */
     private byte[] data;
 
     /**
@@ -63,28 +65,23 @@ public final class WebhookRequest {
 
     /** The same request with one of its events as the body. */
     WebhookRequest withBody(JsonNode event) {
-        return new WebhookRequest(headers, query, url, event.toString().getBytes(UTF_8));
+        var part = new WebhookRequest(headers, query, url, event.toString().getBytes(UTF_8));
+        part.json = event;
+        return part;
     }
 
     /** The body as JSON; a missing node if it is neither JSON nor a form. */
     JsonNode json() {
         if (json == null) {
             JsonNode parsed = StrictJson.parse(body);
-            if (parsed == null
-                    && StringUtils.startsWithIgnoreCase(
-                            headers.apply("Content-Type"), "application/x-www-form-urlencoded")) {
+            String contentType = headers.apply("Content-Type");
+            if (parsed == null && StringUtils.startsWithIgnoreCase(contentType, "application/x-www-form-urlencoded")) {
                 data = formAsJson();
                 parsed = StrictJson.parse(data);
             }
             json = parsed == null ? MissingNode.getInstance() : parsed;
         }
         return json;
-    }
-
-    /** The body as it came, or the JSON that a form becomes. */
-    byte[] data() {
-        json();
-        return data;
     }
 
     /** Slack and GitHub put their JSON into the only field of a form. */
@@ -105,15 +102,10 @@ public final class WebhookRequest {
     /** The fields of a form or a query, sorted by name. A percent sign that encodes nothing stands for itself. */
     private static MultiValueMap<String, String> fields(@Nullable String encoded) {
         MultiValueMap<String, String> fields = MultiValueMap.fromMultiValue(new TreeMap<>());
-        for (String field : Objects.toString(encoded, "")
-                .replaceAll("%(?!\\p{XDigit}{2})", "%25")
-                .split("&")) {
+        String escaped = Objects.toString(encoded, "").replaceAll("%(?!\\p{XDigit}{2})", "%25");
+        for (String field : StringUtils.tokenizeToStringArray(escaped, "&", false, true)) {
             String[] parts = field.split("=", 2);
-            if (!field.isEmpty()) {
-                fields.add(
-                        URLDecoder.decode(parts[0], UTF_8),
-                        parts.length == 1 ? "" : URLDecoder.decode(parts[1], UTF_8));
-            }
+            fields.add(URLDecoder.decode(parts[0], UTF_8), parts.length == 1 ? "" : URLDecoder.decode(parts[1], UTF_8));
         }
         return fields;
     }
@@ -229,13 +221,16 @@ public final class WebhookRequest {
                 .orElse(null);
     }
 
-    /** The headers that a template reads. */
-    Stream<Header> headersIn(String template) {
-        return placeholders(template)
+    /** A delivery of the body as JSON, with the headers that a template reads. */
+    Delivery toDelivery(String producer, String template) {
+        json();
+        Stream<Header> contentType = Stream.of(new Header("Content-Type", "application/json"));
+        Stream<Header> read = placeholders(template)
                 .flatMap(names -> Stream.of(names.split("\\|")))
                 .map(name -> name.split(":")[0])
                 .distinct()
                 .flatMap(name -> Stream.ofNullable(headers.apply(name)).map(value -> new Header(name, value)));
+        return new Delivery(producer, Stream.concat(contentType, read).toList(), data);
     }
 
     private static Stream<String> placeholders(String template) {
