@@ -2,7 +2,6 @@ package dev.eventreceipts.ledger;
 
 import java.util.Optional;
 import java.util.UUID;
-import org.springframework.data.jpa.repository.EntityGraph;
 import org.springframework.data.jpa.repository.JpaSpecificationExecutor;
 import org.springframework.data.jpa.repository.Query;
 import org.springframework.data.repository.Repository;
@@ -13,8 +12,4 @@ public interface Events extends Repository<RecordedEvent, UUID>, JpaSpecificatio
     /** The key of the event so many places after this one; empty if there are fewer. */
     @Query("select e.id from RecordedEvent e where e.id > ?1 order by e.id limit 1 offset ?2")
     Optional<UUID> findKeyAfter(UUID key, int places);
-
-    /** An event with its data. */
-    @EntityGraph(attributePaths = "content")
-    Optional<RecordedEvent> findById(UUID id);
 }

@@ -7,8 +7,6 @@ import org.jspecify.annotations.Nullable;
 /** Nothing is known to be committed; the producer must send the same delivery again. Answered with 503. */
 public class LedgerUnavailableException extends ProblemException {
 
-    private static final long serialVersionUID = 1;
-
     private final boolean overloaded;
 
     /** @param overloaded whether the database works and has too much to do */

@@ -5,6 +5,7 @@ import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.cloudevent.ReadResult;
 import dev.eventreceipts.cloudevent.Violation;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -21,19 +22,15 @@ public record Outcome(EventSummary event, List<Entry> receipts, List<Refusal> re
     /** The four states in which a delivery can end. */
     public enum State {
         /** First delivery: a receipt was recorded. */
-        EFFECT_RECORDED("effect-recorded"),
+        EFFECT_RECORDED,
         /** The event was recorded before; only its counters changed. */
-        DUPLICATE_OR_REPLAY_SUPPRESSED("duplicate-or-replay-suppressed"),
+        DUPLICATE_OR_REPLAY_SUPPRESSED,
         /** A contract does not cover the event; no effect. */
-        CONTRACT_UPDATE_REQUIRED("contract-update-required"),
+        CONTRACT_UPDATE_REQUIRED,
         /** The event is invalid or conflicts with a recorded one; no effect. */
-        REJECTED("rejected");
+        REJECTED;
 
-        private final String text;
-
-        State(String text) {
-            this.text = text;
-        }
+        private final String text = name().toLowerCase(Locale.ROOT).replace('_', '-');
 
         /** The state as responses, queries and tables show it. */
         @JsonValue

@@ -8,6 +8,7 @@ import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.cloudevent.StrictJson;
+import dev.eventreceipts.contract.JsonValues;
 import dev.eventreceipts.web.Conditions;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
@@ -27,7 +28,6 @@ import org.hibernate.annotations.Immutable;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.jpa.domain.Specification;
 import tools.jackson.core.type.TypeReference;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
 
@@ -46,6 +46,7 @@ import tools.jackson.databind.node.MissingNode;
 })
 public class RecordedEvent {
 
+    /** Not for parsing: producers could make the names of members collide in its symbol table. */
     private static final JsonMapper JSON = JsonMapper.shared();
 
     @Id
@@ -112,8 +113,7 @@ public class RecordedEvent {
         this.dataschema = event.dataschema();
         this.datacontenttype = event.datacontenttype();
         this.extensions = event.extensions().isEmpty() ? null : JSON.writeValueAsString(event.extensions());
-        this.schemaVersion =
-                event.schemaVersion() == null ? null : event.schemaVersion().toString();
+        this.schemaVersion = Objects.toString(event.schemaVersion(), null);
         this.producer = producer;
         this.content = new Data(id, event.data());
     }
@@ -282,15 +282,10 @@ public class RecordedEvent {
                 time,
                 dataschema,
                 datacontenttype,
-                JSON.treeToValue(parse(extensions().getBytes(StandardCharsets.UTF_8)), new TypeReference<>() {}),
+                JSON.treeToValue(JsonValues.parse(extensions()), new TypeReference<>() {}),
                 data,
-                data != null && dataIsJson ? parse(data) : MissingNode.getInstance(),
-                schemaVersion == null ? null : parse(schemaVersion.getBytes(StandardCharsets.UTF_8)),
+                data != null && dataIsJson ? Objects.requireNonNull(StrictJson.parse(data)) : MissingNode.getInstance(),
+                schemaVersion == null ? null : JsonValues.parse(schemaVersion),
                 null);
-    }
-
-    /** Names of members come from producers, who could make them collide in the symbol table of {@link #JSON}. */
-    private static JsonNode parse(byte[] json) {
-        return Objects.requireNonNull(StrictJson.parse(json));
     }
 }

@@ -1,5 +1,7 @@
 package dev.eventreceipts.ledger;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
@@ -7,6 +9,7 @@ import com.fasterxml.jackson.annotation.JsonRawValue;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.cloudevent.Header;
+import dev.eventreceipts.cloudevent.StrictJson;
 import dev.eventreceipts.web.Links;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
@@ -16,7 +19,6 @@ import jakarta.persistence.JoinColumn;
 import jakarta.persistence.OneToOne;
 import jakarta.persistence.Table;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -28,7 +30,6 @@ import org.hibernate.Hibernate;
 import org.hibernate.annotations.Immutable;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.DigestUtils;
-import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A refused delivery with its reason. The same input that is refused for the same reason again is only counted. */
@@ -41,6 +42,9 @@ import tools.jackson.databind.json.JsonMapper;
     "producer", "firstSeenAt", "lastSeenAt", "count", "resolution", "closedAt",
     "receipts", "tries", "lastTriedAt", "lastTryReason", "href", "input"
 })
+@JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.ANY)
+@JsonIgnoreProperties({"source", "eventId", "type", "subject", "schemaVersion", "cause", "sourceHash"})
+@SuppressWarnings("UnusedVariable") // Jackson and queries read the fields
 public class Rejection {
 
     @Id
@@ -62,14 +66,14 @@ public class Rejection {
     private @Nullable String subject;
     private @Nullable String schemaVersion;
     private @Nullable String producer;
-
-    @SuppressWarnings("UnusedVariable") // queries use them
     private long cause, sourceHash;
-
     private String resolution;
     private @Nullable Instant closedAt;
     private UUID @Nullable [] receipts;
+
+    /** How often a replay was refused. */
     private long tries;
+
     private @Nullable Instant lastTriedAt;
     private @Nullable String lastTryReason;
 
@@ -83,8 +87,6 @@ public class Rejection {
     @Table(name = "event_receipts_rejection")
     static class Input {
 
-        private static final TypeReference<List<Header>> HEADERS = new TypeReference<>() {};
-
         @Id
         private UUID id;
 
@@ -96,26 +98,13 @@ public class Rejection {
         protected Input() {}
 
         Delivery delivery() {
-            return new Delivery(producer, JsonMapper.shared().readValue(headers, HEADERS), body);
+            return new Delivery(producer, List.of(JsonMapper.shared().readValue(headers, Header[].class)), body);
         }
     }
 
     /** The input as JSON: the body as text where it is UTF-8, else in Base64. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
-    record InputView(List<Header> headers, @Nullable String body, byte @Nullable [] bodyBase64) {
-
-        static InputView of(Delivery delivery) {
-            try {
-                String text = StandardCharsets.UTF_8
-                        .newDecoder()
-                        .decode(ByteBuffer.wrap(delivery.body()))
-                        .toString();
-                return new InputView(delivery.headers(), text, null);
-            } catch (CharacterCodingException e) {
-                return new InputView(delivery.headers(), null, delivery.body());
-            }
-        }
-    }
+    record InputView(List<Header> headers, @Nullable String body, byte @Nullable [] bodyBase64) {}
 
     @SuppressWarnings("NullAway.Init")
     protected Rejection() {}
@@ -127,25 +116,21 @@ public class Rejection {
                 .getLong();
     }
 
-    @JsonProperty
     public UUID id() {
         return id;
     }
 
     /** {@code rejected} or {@code contract-update-required}. */
-    @JsonProperty
     public String state() {
         return state;
     }
 
     /** The first violation's reason. */
-    @JsonProperty
     public String reason() {
         return reason;
     }
 
     /** The consumer that refuses the event; null where the event is invalid or no consumer takes its type. */
-    @JsonProperty
     public @Nullable String consumer() {
         return consumer;
     }
@@ -168,35 +153,25 @@ public class Rejection {
     }
 
     /** Who delivered the input first; null where no producers are configured. */
-    @JsonProperty
     public @Nullable String producer() {
         return producer;
     }
 
-    @JsonProperty
     public Instant firstSeenAt() {
         return firstSeenAt;
     }
 
-    @JsonProperty
     public Instant lastSeenAt() {
         return lastSeenAt;
     }
 
-    @JsonProperty
     public long count() {
         return count;
     }
 
     /** {@code open}, {@code resolved} or {@code dismissed}. */
-    @JsonProperty
     public String resolution() {
         return resolution;
-    }
-
-    @JsonProperty
-    public @Nullable Instant closedAt() {
-        return closedAt;
     }
 
     /** The receipts that resolved it. */
@@ -212,18 +187,10 @@ public class Rejection {
                 .toList();
     }
 
-    /** How often a replay was refused. */
-    @JsonProperty
-    public long tries() {
-        return tries;
-    }
-
-    @JsonProperty
     public @Nullable Instant lastTriedAt() {
         return lastTriedAt;
     }
 
-    @JsonProperty
     public @Nullable String lastTryReason() {
         return lastTryReason;
     }
@@ -241,6 +208,11 @@ public class Rejection {
     @JsonProperty("input")
     @Nullable
     InputView loadedInput() {
-        return Hibernate.isInitialized(input) ? InputView.of(input.delivery()) : null;
+        if (!Hibernate.isInitialized(input)) {
+            return null;
+        }
+        Delivery delivery = delivery();
+        String text = StrictJson.decodeUtf8(delivery.body());
+        return new InputView(delivery.headers(), text, text == null ? delivery.body() : null);
     }
 }
