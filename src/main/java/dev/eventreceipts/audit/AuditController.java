@@ -22,7 +22,15 @@ class AuditController {
     /** What operators did, newest first. */
     @GetMapping("/audit")
     Page<AuditEntry> list(Filter filter, Paging paging) {
-        return paging.newestFirst(entries, filter.specification(), "at");
+        String prefix = Links.to("");
+        String link = filter.target;
+        String path = link != null && link.startsWith(prefix) ? link.substring(prefix.length()) : link;
+        Specification<AuditEntry> conditions = Specification.allOf(
+                Conditions.equal("operator", filter.operator),
+                Conditions.equal("action", filter.action),
+                Conditions.equal("target", path),
+                Conditions.between("at", filter.from, filter.to));
+        return paging.newestFirst(entries, conditions, "at");
     }
 
     /**
@@ -35,19 +43,5 @@ class AuditController {
             @Nullable String action,
             @Nullable String target,
             @Nullable Instant from,
-            @Nullable Instant to) {
-
-        Specification<AuditEntry> specification() {
-            return Specification.allOf(
-                    Conditions.equal("operator", operator),
-                    Conditions.equal("action", action),
-                    Conditions.equal("target", target == null ? null : withoutPrefix(target)),
-                    Conditions.between("at", from, to));
-        }
-
-        private static String withoutPrefix(String target) {
-            String prefix = Links.to("");
-            return target.startsWith(prefix) ? target.substring(prefix.length()) : target;
-        }
-    }
+            @Nullable Instant to) {}
 }

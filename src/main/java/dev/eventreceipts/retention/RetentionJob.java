@@ -170,7 +170,7 @@ class RetentionJob implements SchedulingConfigurer {
                     order by keeps_data, state limit ?)""", Row::new, BATCH);
         jdbc.update(
                 "update event_receipts_outbox set keeps_data = false where receipt = any(?) and not " + UNFINISHED,
-                array(rows.stream().map(Row::receipt)));
+                array(rows.stream().map(Row::receipt).toList()));
         emptyEvents(rows);
         return rows;
     }
@@ -192,12 +192,9 @@ class RetentionJob implements SchedulingConfigurer {
                 where recorded_at < ? and coalesce(last_repeated_at, recorded_at) < ?
                     and (select %s from event_receipts_outbox m where m.receipt = event_receipts_receipt.id) is not true
                 order by recorded_at limit ? for update skip locked""".formatted(UNFINISHED), Row::new, before, before, BATCH);
-        jdbc.update(
-                "delete from event_receipts_receipt where id = any(?)",
-                array(rows.stream().map(Row::receipt)));
-        jdbc.update(
-                "delete from event_receipts_outbox where receipt = any(?)",
-                array(rows.stream().map(Row::receipt)));
+        List<UUID> ids = rows.stream().map(Row::receipt).toList();
+        jdbc.update("delete from event_receipts_receipt where id = any(?)", array(ids));
+        jdbc.update("delete from event_receipts_outbox where receipt = any(?)", array(ids));
         jdbc.batchUpdate(
                 "delete from event_receipts_event where id = ? and (select bool_or(event = ?) from event_receipts_receipt where id between ? and ?) is not true",
                 rows.stream()
@@ -214,12 +211,9 @@ class RetentionJob implements SchedulingConfigurer {
 
     /** Removes the oldest rows that nobody else has locked. */
     private List<UUID> remove(String table, String time, OffsetDateTime before) {
-        List<UUID> old = jdbc.queryForList(
-                "select id from %1$s where %2$s < ? order by %2$s limit %3$s for update skip locked"
-                        .formatted(table, time, BATCH),
-                UUID.class,
-                before);
-        jdbc.update("delete from %s where id = any(?)".formatted(table), array(old.stream()));
+        String oldest = "select id from %1$s where %2$s < ? order by %2$s limit %3$s for update skip locked";
+        List<UUID> old = jdbc.queryForList(oldest.formatted(table, time, BATCH), UUID.class, before);
+        jdbc.update("delete from %s where id = any(?)".formatted(table), array(old));
         return old;
     }
 
@@ -227,7 +221,7 @@ class RetentionJob implements SchedulingConfigurer {
         return (age == null ? Instant.EPOCH : now.minus(age)).atOffset(ZoneOffset.UTC);
     }
 
-    private static SqlArrayValue array(Stream<UUID> ids) {
+    private static SqlArrayValue array(List<UUID> ids) {
         return new SqlArrayValue("uuid", ids.toArray());
     }
 }

@@ -49,10 +49,8 @@ class OperatorPasswords extends BCryptPasswordEncoder {
         String address = RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes request
                 ? request.getRequest().getRemoteAddr()
                 : "";
-        return matches(
-                address,
-                Fingerprint.sha256((hash + password).getBytes(UTF_8)),
-                () -> super.matchesNonNull(password, hash));
+        String digest = Fingerprint.sha256((hash + password).getBytes(UTF_8));
+        return matches(address, digest, () -> super.matchesNonNull(password, hash));
     }
 
     /** @param digest of the password, salted with the hash that it should match */
@@ -62,10 +60,8 @@ class OperatorPasswords extends BCryptPasswordEncoder {
         }
         Client client = clients.get(address);
         try {
-            if (waiting.incrementAndGet()
-                            <= (client.hasGuessed && client.turn.availablePermits() == 0
-                                    ? MAX_WAITING_GUESSES
-                                    : MAX_WAITING)
+            boolean keepsGuessing = client.hasGuessed && client.turn.availablePermits() == 0;
+            if (waiting.incrementAndGet() <= (keepsGuessing ? MAX_WAITING_GUESSES : MAX_WAITING)
                     && holding(client.turn, () -> known.contains(digest) || holding(processor, comparison))) {
                 known.add(digest);
                 return true;

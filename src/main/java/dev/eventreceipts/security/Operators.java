@@ -41,17 +41,12 @@ public final class Operators {
         if (operator == null) {
             return current == null ? "anonymous" : current;
         }
-        if (current != null && !current.equals(operator)) {
-            throw new ProblemException(
-                    ProblemType.INVALID_PARAMETER, "Leave operator out: it is the operator who is logged in.");
-        }
-        if (operator.isBlank()
-                || operator.length() > MAX_LENGTH
-                || operator.codePoints().anyMatch(Character::isISOControl)) {
-            throw new ProblemException(
-                    ProblemType.INVALID_PARAMETER,
-                    "operator must be a name of up to " + MAX_LENGTH + " printable characters.");
-        }
+        ProblemType.INVALID_PARAMETER.throwIf(
+                current != null && !current.equals(operator),
+                "Leave operator out: it is the operator who is logged in.");
+        ProblemType.INVALID_PARAMETER.throwIf(
+                operator.isBlank() || operator.length() > MAX_LENGTH || !operator.matches("\\P{Cc}+"),
+                "operator must be a name of up to " + MAX_LENGTH + " printable characters.");
         return operator;
     }
 }

@@ -246,15 +246,11 @@ public class ProducerAuthentication {
         }
         ConsumptionProbe probe = account.events().tryConsumeAndReturnRemaining(1);
         if (!probe.isConsumed()) {
-            metrics.counter(
-                            "receiver.deliveries.throttled",
-                            "producer",
-                            account.producer().name())
+            Producer sender = account.producer();
+            metrics.counter("receiver.deliveries.throttled", "producer", sender.name())
                     .increment();
-            throw new ProblemException(
-                            ProblemType.TOO_MANY_REQUESTS,
-                            "%s may send %s events a minute."
-                                    .formatted(producer, account.producer().rate()))
+            String detail = "%s may send %s events a minute.".formatted(producer, sender.rate());
+            throw new ProblemException(ProblemType.TOO_MANY_REQUESTS, detail)
                     .retryAfter(Duration.ofNanos(probe.getNanosToWaitForRefill()));
         }
         if (events > 1) {

@@ -1,5 +1,6 @@
 package dev.eventreceipts.security;
 
+import dev.eventreceipts.cloudevent.Fingerprint;
 import dev.eventreceipts.webhook.StandardWebhooks;
 import dev.eventreceipts.webhook.Webhook;
 import java.util.HashSet;
@@ -30,17 +31,13 @@ public record SecurityProperties(
 
     public SecurityProperties {
         requireDistinct("receiver.producers", producers.stream().map(Producer::name));
-        requireDistinct(
-                "receiver.producers",
-                producers.stream()
-                        .flatMap(producer -> Stream.concat(producer.tokens.stream(), producer.signingKeys.stream())));
+        requireDistinct("receiver.producers", producers.stream().flatMap(producer -> producer.tokens.stream()));
+        requireDistinct("receiver.producers", producers.stream().flatMap(producer -> producer.signingKeys.stream()));
         requireDistinct("receiver.operators", operators.stream().map(Operator::name));
         Set<String> names = producers.stream().map(Producer::name).collect(Collectors.toSet());
         Set<String> withTopic = topics.stream().map(Topic::producer).collect(Collectors.toSet());
         Assert.isTrue(
-                topics.stream()
-                        .allMatch(
-                                topic -> names.isEmpty() ? topic.producer() == null : names.contains(topic.producer())),
+                withTopic.stream().allMatch(name -> names.isEmpty() ? name == null : names.contains(name)),
                 "receiver.topics must name a producer of receiver.producers, if there are any");
         Assert.isTrue(
                 producers.stream()
@@ -107,8 +104,7 @@ public record SecurityProperties(
             @Nullable String verifyToken) {
 
         /** What the documented command makes of a shell variable that is not set. */
-        private static final String SHA_256_OF_NOTHING =
-                "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
+        private static final String SHA_256_OF_NOTHING = Fingerprint.sha256(new byte[0]);
 
         public Producer {
             tokens =
