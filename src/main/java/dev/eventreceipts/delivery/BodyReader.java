@@ -13,7 +13,10 @@ import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.stereotype.Component;
+import org.springframework.util.unit.DataSize;
 
 /**
  * Reads the bodies of deliveries up to a limit, and bounds the memory that all of them take together to a quarter of
@@ -38,7 +41,18 @@ final class BodyReader {
     private final int units;
     private final Semaphore free;
 
-    BodyReader(DeliveryProperties properties) {
+    /** @param maxEventSize the largest body of a delivery, 64KB to 64MB */
+    @ConfigurationProperties("receiver")
+    record Properties(@DefaultValue("256KB") DataSize maxEventSize) {
+
+        Properties {
+            if (maxEventSize.toKilobytes() < 64 || maxEventSize.toMegabytes() > 64) {
+                throw new IllegalArgumentException("receiver.max-event-size must be between 64KB and 64MB");
+            }
+        }
+    }
+
+    BodyReader(Properties properties) {
         this.limit = Math.toIntExact(properties.maxEventSize().toBytes());
         this.units = (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 4 / UNIT);
         this.free = new Semaphore(units);

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Enumeration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -39,7 +39,6 @@ class DeliveryController {
     private final ProducerAuthentication producers;
     private final DeliveryService deliveries;
     private final BodyReader bodies;
-
     private final JsonMapper mapper;
 
     DeliveryController(
@@ -92,10 +91,8 @@ class DeliveryController {
             response.header("WebHook-Allowed-Origin", origin);
             response.header("WebHook-Allowed-Rate", producer.rate() == null ? "*" : String.valueOf(producer.rate()));
             if (callback != null && "https".equals(callback.getScheme())) {
-                log.info(
-                        "{} asks for permission to deliver; open {} to give it",
-                        producer.name(),
-                        callback.toASCIIString());
+                String address = callback.toASCIIString();
+                log.info("{} asks for permission to deliver; open {} to give it", producer.name(), address);
             }
         }
         return response.build();
@@ -103,8 +100,7 @@ class DeliveryController {
 
     private static List<Header> eventHeaders(HttpServletRequest request) {
         List<Header> headers = new ArrayList<>();
-        for (Enumeration<String> names = request.getHeaderNames(); names.hasMoreElements(); ) {
-            String name = names.nextElement();
+        for (String name : Collections.list(request.getHeaderNames())) {
             if (name.regionMatches(true, 0, "ce-", 0, 3)
                     || name.equalsIgnoreCase("Content-Type")
                     || name.equalsIgnoreCase("Content-Encoding")) {

@@ -27,65 +27,48 @@ import java.lang.annotation.Target;
                 "Send the event as JSON (structured mode), several events as a JSON array (batched mode), or the data"
                         + " as the body and the attributes as headers (binary mode). 2xx and 4xx are final; after 503 or 429,"
                         + " send the same event again.",
-        security = @SecurityRequirement(name = "producer"),
-        parameters = {
-            @Parameter(
-                    in = HEADER,
-                    name = "ce-specversion",
-                    schema = @Schema(type = "string", allowableValues = "1.0")),
-            @Parameter(in = HEADER, name = "ce-id", schema = @Schema(type = "string"), example = "evt-104"),
-            @Parameter(
-                    in = HEADER,
-                    name = "ce-source",
-                    schema = @Schema(type = "string"),
-                    example = "urn:checkout:orders"),
-            @Parameter(
-                    in = HEADER,
-                    name = "ce-type",
-                    schema = @Schema(type = "string"),
-                    example = "com.example.order.status.changed"),
-            @Parameter(in = HEADER, name = "ce-subject", schema = @Schema(type = "string"), example = "order-104")
-        },
-        requestBody =
-                @RequestBody(
-                        required = true,
-                        content = {
-                            @Content(
-                                    mediaType = "application/cloudevents+json",
-                                    examples = @ExampleObject(DeliveryOperation.EVENT)),
-                            @Content(
-                                    mediaType = "application/cloudevents-batch+json",
-                                    examples = @ExampleObject("[" + DeliveryOperation.EVENT + "]")),
-                            @Content(mediaType = "application/json", examples = @ExampleObject(DeliveryOperation.DATA))
-                        }),
-        responses = {
-            @ApiResponse(
-                    responseCode = "201",
-                    description = "First delivery: recorded",
-                    headers = @Header(name = "Location", description = "the receipt"),
-                    content = @Content(schema = @Schema(implementation = Recorded.class))),
-            @ApiResponse(
-                    responseCode = "200",
-                    description = "Duplicate, or a batch without refusals",
-                    content = @Content(schema = @Schema(oneOf = {Recorded.class, Batch.class}))),
-            @ApiResponse(
-                    responseCode = "207",
-                    description = "Batch with refusals",
-                    content = @Content(schema = @Schema(implementation = Batch.class))),
-            @ApiResponse(responseCode = "400", description = "The event is invalid"),
-            @ApiResponse(responseCode = "401", description = "Credentials are missing or wrong"),
-            @ApiResponse(responseCode = "403", description = "The source belongs to another producer"),
-            @ApiResponse(responseCode = "409", description = "Another event has this source and id"),
-            @ApiResponse(responseCode = "413", description = "The event is too large"),
-            @ApiResponse(responseCode = "415", description = "The media type or encoding is not supported"),
-            @ApiResponse(responseCode = "422", description = "No contract covers the event"),
-            @ApiResponse(responseCode = "429", description = "Too many events: send it again later"),
-            @ApiResponse(
-                    responseCode = "503",
-                    description = "The database is unavailable or overloaded: send the event again later")
+        security = @SecurityRequirement(name = "producer"))
+@Parameter(in = HEADER, name = "ce-specversion", schema = @Schema(type = "string", allowableValues = "1.0"))
+@Parameter(in = HEADER, name = "ce-id", schema = @Schema(type = "string"), example = "evt-104")
+@Parameter(in = HEADER, name = "ce-source", schema = @Schema(type = "string"), example = "urn:checkout:orders")
+@Parameter(in = HEADER, name = "ce-type", schema = @Schema(type = "string"), example = DeliveryOperation.TYPE)
+@Parameter(in = HEADER, name = "ce-subject", schema = @Schema(type = "string"), example = "order-104")
+@RequestBody(
+        required = true,
+        content = {
+            @Content(mediaType = "application/cloudevents+json", examples = @ExampleObject(DeliveryOperation.EVENT)),
+            @Content(
+                    mediaType = "application/cloudevents-batch+json",
+                    examples = @ExampleObject("[" + DeliveryOperation.EVENT + "]")),
+            @Content(mediaType = "application/json", examples = @ExampleObject(DeliveryOperation.DATA))
         })
+@ApiResponse(
+        responseCode = "201",
+        description = "First delivery: recorded",
+        headers = @Header(name = "Location", description = "the receipt", schema = @Schema(type = "string")),
+        content = @Content(schema = @Schema(implementation = Recorded.class)))
+@ApiResponse(
+        responseCode = "200",
+        description = "Duplicate, or a batch without refusals",
+        content = @Content(schema = @Schema(oneOf = {Recorded.class, Batch.class})))
+@ApiResponse(
+        responseCode = "207",
+        description = "Batch with refusals",
+        content = @Content(schema = @Schema(implementation = Batch.class)))
+@ApiResponse(responseCode = "400", description = "The event is invalid")
+@ApiResponse(responseCode = "401", description = "Credentials are missing or wrong")
+@ApiResponse(responseCode = "403", description = "The source belongs to another producer")
+@ApiResponse(responseCode = "409", description = "Another event has this source and id")
+@ApiResponse(responseCode = "413", description = "The event is too large")
+@ApiResponse(responseCode = "415", description = "The media type or encoding is not supported")
+@ApiResponse(responseCode = "422", description = "No contract covers the event")
+@ApiResponse(responseCode = "429", description = "Too many events: send it again later")
+@ApiResponse(
+        responseCode = "503",
+        description = "The database is unavailable or overloaded: send the event again later")
 @interface DeliveryOperation {
 
+    String TYPE = "com.example.order.status.changed";
     String DATA = """
             {"schemaVersion": 1, "orderId": "order-104", "status": "paid"}""";
 

@@ -51,16 +51,14 @@ public final class DeliveryResponses {
 
     /** The response to a delivery or a replay. */
     public static ResponseEntity<Object> respond(DeliveryService.Result result) {
-        return result.batch()
-                ? batch(result.outcomes())
-                : single(result.outcomes().get(0));
+        List<Outcome> outcomes = result.outcomes();
+        return result.batch() ? batch(outcomes) : single(outcomes.get(0));
     }
 
     /** Always 200. Several events are items as in a batch, with the worst of their states. */
     static ResponseEntity<Object> respondToWebhook(List<Outcome> outcomes) {
-        List<Object> items = outcomes.stream()
-                .map(outcome -> outcome.refusals().isEmpty() ? (Object) recorded(outcome, null) : problem(outcome))
-                .toList();
+        List<Object> items =
+                outcomes.stream().map(outcome -> body(outcome, null)).toList();
         if (items.size() == 1 && items.get(0) instanceof ProblemDetail problem) {
             problem.setStatus(200);
         }
@@ -68,25 +66,29 @@ public final class DeliveryResponses {
                 .map(Outcome::state)
                 .max(Comparator.naturalOrder())
                 .orElse(State.DUPLICATE_OR_REPLAY_SUPPRESSED);
-        return ResponseEntity.ok()
-                .contentType(MediaType.APPLICATION_JSON)
-                .body(items.size() == 1 ? items.get(0) : Map.of("state", state, "items", items));
+        return json(200).body(items.size() == 1 ? items.get(0) : Map.of("state", state, "items", items));
     }
 
     private static ResponseEntity<Object> single(Outcome outcome) {
-        if (!outcome.refusals().isEmpty()) {
-            return problem(problem(outcome));
+        Object body = body(outcome, null);
+        if (body instanceof ProblemDetail problem) {
+            return refuse(problem);
         }
-        ResponseEntity.BodyBuilder response = ResponseEntity.status(status(outcome));
-        if (outcome.hasEffect()) {
-            response.header(HttpHeaders.LOCATION, Links.to("/receipts/" + firstRecorded(outcome)));
+        for (Outcome.Entry entry : outcome.receipts()) {
+            if (!entry.duplicate()) {
+                return json(201)
+                        .header(HttpHeaders.LOCATION, entry.receipt().href())
+                        .body(body);
+            }
         }
-        return response.contentType(MediaType.APPLICATION_JSON).body(recorded(outcome, null));
+        return json(200).body(body);
     }
 
     /** 200 if every event is recorded, 207 if some are refused, or their common status if all are. */
     private static ResponseEntity<Object> batch(List<Outcome> outcomes) {
-        List<Object> items = outcomes.stream().map(DeliveryResponses::item).toList();
+        List<Object> items = outcomes.stream()
+                .map(outcome -> body(outcome, outcome.hasEffect() ? 201 : 200))
+                .toList();
         Set<Integer> statuses = items.stream()
                 .map(item -> item instanceof ProblemDetail problem ? problem.getStatus() : 200)
                 .collect(Collectors.toSet());
@@ -97,26 +99,18 @@ public final class DeliveryResponses {
             problem.setProperty("state", first.state());
             problem.setProperty("effect", outcomes.stream().anyMatch(Outcome::hasEffect));
             problem.setProperty("items", items);
-            return problem(problem);
+            return refuse(problem);
         }
-        return ResponseEntity.status(statuses.size() > 1 ? 207 : 200)
-                .contentType(MediaType.APPLICATION_JSON)
-                .body(new Batch(items));
+        return json(statuses.size() > 1 ? 207 : 200).body(new Batch(items));
     }
 
-    private static Object item(Outcome outcome) {
-        return outcome.refusals().isEmpty() ? recorded(outcome, status(outcome)) : problem(outcome);
-    }
-
-    private static int status(Outcome outcome) {
-        return outcome.hasEffect() ? 201 : 200;
-    }
-
-    private static Recorded recorded(Outcome outcome, @Nullable Integer status) {
-        return new Recorded(status, outcome.state(), outcome.hasEffect(), outcome.event(), receipts(outcome));
-    }
-
-    private static ProblemDetail problem(Outcome outcome) {
+    /** A {@link Recorded} with this status, or the problem of the first refusal. */
+    private static Object body(Outcome outcome, @Nullable Integer status) {
+        List<Receipt> receipts =
+                outcome.receipts().stream().map(Outcome.Entry::receipt).toList();
+        if (outcome.refusals().isEmpty()) {
+            return new Recorded(status, outcome.state(), outcome.hasEffect(), outcome.event(), receipts);
+        }
         Outcome.Refusal refusal = outcome.refusals().get(0);
         ProblemDetail problem = problem(refusal.violations());
         problem.setProperty("state", refusal.state());
@@ -126,8 +120,8 @@ public final class DeliveryResponses {
         if (refusal.rejection() != null) {
             problem.setProperty("rejection", Links.to("/rejections/" + refusal.rejection()));
         }
-        if (!outcome.receipts().isEmpty()) {
-            problem.setProperty("receipts", receipts(outcome));
+        if (!receipts.isEmpty()) {
+            problem.setProperty("receipts", receipts);
         }
         return problem;
     }
@@ -137,21 +131,13 @@ public final class DeliveryResponses {
         return ProblemType.forReason(first.reason()).problem(first.detail(), first.reason());
     }
 
-    private static ResponseEntity<Object> problem(ProblemDetail problem) {
+    private static ResponseEntity<Object> refuse(ProblemDetail problem) {
         return ResponseEntity.status(problem.getStatus())
                 .contentType(MediaType.APPLICATION_PROBLEM_JSON)
                 .body(problem);
     }
 
-    private static List<Receipt> receipts(Outcome outcome) {
-        return outcome.receipts().stream().map(Outcome.Entry::receipt).toList();
-    }
-
-    private static Object firstRecorded(Outcome outcome) {
-        return outcome.receipts().stream()
-                .filter(entry -> !entry.duplicate())
-                .map(entry -> entry.receipt().id())
-                .findFirst()
-                .orElseThrow();
+    private static ResponseEntity.BodyBuilder json(int status) {
+        return ResponseEntity.status(status).contentType(MediaType.APPLICATION_JSON);
     }
 }

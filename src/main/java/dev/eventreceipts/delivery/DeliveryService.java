@@ -4,7 +4,6 @@ import dev.eventreceipts.cloudevent.CloudEventReader;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.cloudevent.ReadResult;
-import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.contract.ContractFiles;
 import dev.eventreceipts.contract.Contracts;
 import dev.eventreceipts.ledger.Candidate;
@@ -15,7 +14,6 @@ import dev.eventreceipts.security.ProducerAuthentication;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.springframework.stereotype.Component;
 
@@ -58,9 +56,7 @@ public class DeliveryService {
     public Result process(Delivery delivery) {
         Contracts snapshot = contracts.current();
         ReadResult read = read(delivery, snapshot);
-        producers.countEvents(
-                delivery.producer(),
-                read instanceof ReadResult.Valid several ? several.events().size() : 1);
+        producers.countEvents(delivery.producer(), Math.max(1, read.events().size()));
         if (read instanceof ReadResult.Invalid invalid
                 && invalid.violations().get(0).reason().equals(ProblemType.SOURCE_NOT_ALLOWED.code())) {
             // not kept: the source may belong to another producer, who would find it there
@@ -94,10 +90,14 @@ public class DeliveryService {
         return outcomes;
     }
 
+    /** Step 6: each event gets the verdicts of its consumers. */
     private static List<? extends Candidate> candidates(Delivery delivery, ReadResult read, Contracts snapshot) {
         return read instanceof ReadResult.Invalid invalid
                 ? List.of(new Candidate.Invalid(delivery, invalid))
-                : requests((ReadResult.Valid) read, snapshot);
+                : read.events().stream()
+                        .map(item ->
+                                new Candidate.Valid(item.event(), item.delivery(), snapshot.verdicts(item.event())))
+                        .toList();
     }
 
     private List<Outcome> record(List<? extends Candidate> candidates, Duration timeout) {
@@ -115,12 +115,11 @@ public class DeliveryService {
     /** Steps 1 to 5 of the validation order, and whether the producer may use the source. */
     public ReadResult read(Delivery delivery, Contracts snapshot) {
         ReadResult read = reader.read(delivery, snapshot);
-        if (read instanceof ReadResult.Invalid invalid) {
-            return producers.maySend(delivery.producer(), invalid.event().source())
-                    ? invalid
-                    : foreignSource(invalid.event());
+        if (read instanceof ReadResult.Invalid invalid
+                && !producers.maySend(delivery.producer(), invalid.event().source())) {
+            return foreignSource(invalid.event());
         }
-        for (ReadResult.Item item : ((ReadResult.Valid) read).events()) {
+        for (ReadResult.Item item : read.events()) {
             if (!producers.maySend(delivery.producer(), item.event().source())) {
                 return foreignSource(item.event().summary());
             }
@@ -128,19 +127,8 @@ public class DeliveryService {
         return read;
     }
 
-    /** Step 6: each event with the verdicts of its consumers. */
-    public static List<Candidate.Valid> requests(ReadResult.Valid valid, Contracts snapshot) {
-        List<Candidate.Valid> requests = new ArrayList<>(valid.events().size());
-        for (ReadResult.Item item : valid.events()) {
-            requests.add(new Candidate.Valid(item.event(), item.delivery(), snapshot.verdicts(item.event())));
-        }
-        return requests;
-    }
-
     private static ReadResult.Invalid foreignSource(EventSummary event) {
         return new ReadResult.Invalid(
-                List.of(new Violation(
-                        ProblemType.SOURCE_NOT_ALLOWED.code(), "This producer may not send events of this source.")),
-                event);
+                ProblemType.SOURCE_NOT_ALLOWED.code(), "This producer may not send events of this source.", event);
     }
 }

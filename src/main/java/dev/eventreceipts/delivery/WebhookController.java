@@ -85,9 +85,7 @@ class WebhookController {
                         .body(answer);
             }
             authentication.authenticate(producer, request, received);
-            if (!request.getMethod().equals("POST")) {
-                throw new ProblemException(ProblemType.NOT_FOUND, "Send webhooks with POST.");
-            }
+            ProblemType.NOT_FOUND.throwIf(!request.getMethod().equals("POST"), "Send webhooks with POST.");
             List<Delivery> events = webhook.toDeliveries(name, received, Collections.list(request.getHeaderNames()));
             authentication.countEvents(name, events.size());
             return DeliveryResponses.respondToWebhook(deliveries.keepAll(events, TIMEOUT));

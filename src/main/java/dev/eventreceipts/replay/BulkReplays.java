@@ -8,6 +8,7 @@ import dev.eventreceipts.delivery.DeliveryService.Result;
 import dev.eventreceipts.ledger.DatabaseClock;
 import dev.eventreceipts.ledger.Events;
 import dev.eventreceipts.ledger.Ledger;
+import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejections;
 import dev.eventreceipts.replay.RejectionReplays.Input;
 import dev.eventreceipts.replay.Replay.State;
@@ -94,7 +95,8 @@ public class BulkReplays implements SchedulingConfigurer {
     }
 
     /**
-     * How many inputs a replay would process.
+     * How many inputs a replay would process. Of many events, it is an upper estimate from the traffic of whole months
+     * and all schema versions.
      *
      * @throws ProblemException with 400 if no contract declares the consumer
      */
@@ -103,16 +105,10 @@ public class BulkReplays implements SchedulingConfigurer {
         if (filter == null) {
             return inputReplays.count(selection.openRejections());
         }
-        return contracts
-                .current()
-                .find(filter.consumer())
-                .map(consumer -> count(filter, consumer))
-                .orElseThrow(
-                        () -> new ProblemException(ProblemType.INVALID_PARAMETER, "consumer must have a contract."));
-    }
-
-    /** Of many events, it is an upper estimate from the traffic of whole months and all schema versions. */
-    private long count(EventFilter filter, ConsumerContract consumer) {
+        ConsumerContract consumer = contracts.current().find(filter.consumer()).orElse(null);
+        if (consumer == null) {
+            throw new ProblemException(ProblemType.INVALID_PARAMETER, "consumer must have a contract.");
+        }
         if (findEndOfWindow(filter, filter.firstKey()) == null) {
             return events.count(filter.conditions(consumer));
         }
@@ -153,15 +149,11 @@ public class BulkReplays implements SchedulingConfigurer {
      */
     public Replay change(UUID id, State to, String operator, @Nullable String reason) {
         return transactions.execute(status -> {
-            Replay replay = replays.findLockedById(id).orElseThrow(BulkReplays::notFound);
+            Replay replay = replays.findLockedById(id).orElseThrow(() -> ProblemException.notFound("replay"));
             replay.change(to, clock.instant());
             audit.add(operator, "replay-change", replay.path(), reason, to.text());
             return replay;
         });
-    }
-
-    static ProblemException notFound() {
-        return new ProblemException(ProblemType.NOT_FOUND, "There is no replay with this id.");
     }
 
     @Override
@@ -208,10 +200,8 @@ public class BulkReplays implements SchedulingConfigurer {
         Selection selection = replay.selection();
         EventFilter filter = selection.events();
         if (filter == null) {
-            advance(
-                    replay,
-                    next(replay, rejections, selection.openRejections(), Input::of),
-                    page -> inputReplays.replayRejections(page, snapshot));
+            List<Input> inputs = next(replay, rejections, selection.openRejections(), Input::of);
+            advance(replay, inputs, page -> inputReplays.replayRejections(page, snapshot));
             return;
         }
         ConsumerContract consumer = snapshot.find(filter.consumer()).orElse(null);
@@ -220,13 +210,10 @@ public class BulkReplays implements SchedulingConfigurer {
             return;
         }
         UUID end = findEndOfWindow(filter, Objects.requireNonNullElse(replay.position(), filter.firstKey()));
+        Specification<RecordedEvent> inWindow =
+                (event, query, criteria) -> end == null ? null : criteria.lessThanOrEqualTo(event.get("id"), end);
         List<Input> inputs = next(
-                replay,
-                events,
-                filter.conditions(consumer)
-                        .and((event, query, criteria) ->
-                                end == null ? null : criteria.lessThanOrEqualTo(event.get("id"), end)),
-                event -> Input.of(event, consumer.id()));
+                replay, events, filter.conditions(consumer).and(inWindow), event -> Input.of(event, consumer.id()));
         if (inputs.isEmpty() && end != null) {
             replay.advance(List.of(end), List.of(), clock.instant());
             return;
@@ -241,10 +228,8 @@ public class BulkReplays implements SchedulingConfigurer {
             log.warn("Replay {} skips {}", replay.id(), ids);
             replay.advance(ids, List.of(Replay.SKIPPED), start);
         } else {
-            replay.advance(
-                    ids,
-                    process.apply(page).stream().map(RejectionReplays::outcome).toList(),
-                    start);
+            List<Result> results = process.apply(page);
+            replay.advance(ids, results.stream().map(RejectionReplays::outcome).toList(), start);
         }
     }
 
@@ -253,8 +238,10 @@ public class BulkReplays implements SchedulingConfigurer {
             Replay replay, JpaSpecificationExecutor<T> rows, Specification<T> filter, Function<T, Input> toInput) {
         List<Input> page = new ArrayList<>();
         int bytes = 0;
+        UUID last = replay.position();
         for (T row : rows.findBy(
-                filter.and(replay.remaining()),
+                filter.and(
+                        (input, query, criteria) -> last == null ? null : criteria.greaterThan(input.get("id"), last)),
                 query -> query.sortBy(Sort.by("id")).limit(replay.pageSize()).all())) {
             if (bytes < MAX_BYTES) {
                 Input input = toInput.apply(row);

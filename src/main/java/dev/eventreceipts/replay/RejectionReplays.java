@@ -187,22 +187,18 @@ public class RejectionReplays {
         for (Input input : inputs) {
             ReadResult result = deliveries.read(input.delivery, snapshot);
             read.add(result);
-            if (result instanceof ReadResult.Valid valid) {
-                for (Candidate.Valid request : DeliveryService.requests(valid, snapshot)) {
-                    requests.add(forConsumer(input.consumer, request));
-                }
-            }
+            result.events().forEach(item -> requests.add(forConsumer(input.consumer, item, snapshot)));
         }
         Iterator<Outcome> outcomes = ledger.replay(requests, deliver).iterator();
         return read.stream().map(result -> result(result, outcomes)).toList();
     }
 
     /** Other consumers have rejections of their own. They only count if this one takes no part any more. */
-    private static Candidate.Valid forConsumer(@Nullable String consumer, Candidate.Valid request) {
-        List<Verdict> own = request.verdicts().stream()
-                .filter(verdict -> verdict.consumer().equals(consumer))
-                .toList();
-        return own.isEmpty() ? request : new Candidate.Valid(request.event(), request.delivery(), own);
+    private static Candidate.Valid forConsumer(@Nullable String consumer, ReadResult.Item item, Contracts snapshot) {
+        List<Verdict> all = snapshot.verdicts(item.event());
+        List<Verdict> own =
+                all.stream().filter(each -> each.consumer().equals(consumer)).toList();
+        return new Candidate.Valid(item.event(), item.delivery(), own.isEmpty() ? all : own);
     }
 
     private static Result result(ReadResult read, Iterator<Outcome> outcomes) {
@@ -222,9 +218,7 @@ public class RejectionReplays {
     }
 
     private Rejection find(UUID rejection) {
-        return rejections
-                .findById(rejection)
-                .orElseThrow(() -> new ProblemException(ProblemType.NOT_FOUND, "There is no rejection with this id."));
+        return rejections.findById(rejection).orElseThrow(() -> ProblemException.notFound("rejection"));
     }
 
     private static ProblemException closed() {

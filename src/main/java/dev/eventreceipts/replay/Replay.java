@@ -25,7 +25,6 @@ import java.util.UUID;
 import org.hibernate.annotations.JdbcTypeCode;
 import org.hibernate.type.SqlTypes;
 import org.jspecify.annotations.Nullable;
-import org.springframework.data.jpa.domain.Specification;
 
 /** A replay of many inputs in the background, and its progress. Changes in transactions that have locked its row. */
 @Entity
@@ -158,9 +157,7 @@ public class Replay {
 
     /** @throws ProblemException with 409 if the replay has ended */
     void change(State to, Instant now) {
-        if (endedAt != null) {
-            throw new ProblemException(ProblemType.REPLAY_ENDED, "Start a new one.");
-        }
+        ProblemType.REPLAY_ENDED.throwIf(endedAt != null, "Start a new one.");
         state = to;
         endedAt = to == State.RUNNING || to == State.PAUSED ? null : now;
     }
@@ -193,11 +190,6 @@ public class Replay {
     @Nullable
     UUID position() {
         return position;
-    }
-
-    /** The inputs behind the last one that was processed. */
-    <T> Specification<T> remaining() {
-        return (row, query, criteria) -> position == null ? null : criteria.greaterThan(row.get("id"), position);
     }
 
     /** Ten pages a second make for steady progress. */

@@ -88,10 +88,7 @@ class ReplayController {
     ResponseEntity<Object> start(@RequestBody ReplayRequest request) {
         Selection selection = new Selection(request.rejections, request.events, request.deliver);
         int rate = request.rate == null ? DEFAULT_RATE : request.rate;
-        if (rate < 1 || rate > MAX_RATE) {
-            throw new ProblemException(
-                    ProblemType.INVALID_PARAMETER, "rate must be from 1 to %,d.".formatted(MAX_RATE));
-        }
+        ProblemType.INVALID_PARAMETER.throwIf(rate < 1 || rate > MAX_RATE, "rate must be from 1 to 10,000.");
         if (Boolean.TRUE.equals(request.preview)) {
             return ResponseEntity.ok(Map.of("total", bulk.count(selection)));
         }
@@ -108,7 +105,7 @@ class ReplayController {
     @Operation(summary = "A replay and its progress")
     @GetMapping("/replays/{id}")
     Replay find(@PathVariable UUID id) {
-        return replays.findById(id).orElseThrow(BulkReplays::notFound);
+        return replays.findById(id).orElseThrow(() -> ProblemException.notFound("replay"));
     }
 
     @Operation(summary = "Pauses a replay after its current page")

@@ -7,7 +7,6 @@ import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.query.RejectionFilter;
 import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Position;
-import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
 import java.time.Instant;
 import java.util.Objects;
@@ -28,9 +27,8 @@ public record Selection(
         @Nullable Boolean deliver) {
 
     public Selection {
-        if ((rejections == null) == (events == null)) {
-            throw new ProblemException(ProblemType.INVALID_PARAMETER, "Name either rejections or events.");
-        }
+        ProblemType.INVALID_PARAMETER.throwIf(
+                (rejections == null) == (events == null), "Name either rejections or events.");
     }
 
     /** @throws NullPointerException if this selects recorded events */
@@ -71,10 +69,8 @@ public record Selection(
                     Conditions.equal("type", type),
                     (event, query, criteria) -> criteria.between(event.get("id"), firstKey(), lastKey()),
                     (event, query, criteria) -> criteria.or(contract.types().stream()
-                            .map(taken -> criteria.like(
-                                    event.get("type"),
-                                    taken.replaceAll("[!%_]", "!$0").replace('*', '%'),
-                                    '!'))
+                            .map(taken -> taken.replaceAll("[!%_]", "!$0").replace('*', '%'))
+                            .map(pattern -> criteria.like(event.get("type"), pattern, '!'))
                             .toList()),
                     // stored as JSON: an integer or a text
                     (event, query, criteria) -> schemaVersion == null
