@@ -60,8 +60,8 @@ final class Comparison {
         String read = now instanceof Verdict.Accepted accepted ? accepted.projection() : null;
         Sample sample = sample(event, href, read);
         if (sample.then() == null) {
-            newlyRefused.add(
-                    sample, weight); // also if only others accept it now: one refusal makes the response a refusal
+            // also if only others accept it now: one refusal makes the response a refusal
+            newlyRefused.add(sample, weight);
         } else if (read != null && !(readsAllFields && JsonValues.sameContent(read, sample.then()))) {
             readDifferently.add(sample, weight);
         } else {
@@ -76,14 +76,13 @@ final class Comparison {
      * @param href where it can be found
      */
     void addRefused(ReadResult input, String href) {
-        if (input instanceof ReadResult.Valid valid) {
-            for (ReadResult.Item item : valid.events()) {
-                if (isConcerned(item.event().type())) {
-                    Sample sample = sample(item.event(), href, null);
-                    (sample.then() == null ? stillRefused : newlyAccepted).add(sample, 1);
-                }
+        for (ReadResult.Item item : input.events()) {
+            if (isConcerned(item.event().type())) {
+                Sample sample = sample(item.event(), href, null);
+                (sample.then() == null ? stillRefused : newlyAccepted).add(sample, 1);
             }
-        } else if (input instanceof ReadResult.Invalid invalid) {
+        }
+        if (input instanceof ReadResult.Invalid invalid) {
             EventSummary event = invalid.event();
             boolean couldBeNamed = invalid.violations().get(0).reason().equals("missing-schema-version");
             if (couldBeNamed && event.type() != null && isConcerned(event.type())) {
@@ -126,21 +125,20 @@ final class Comparison {
             verdict = Result.STILL_REFUSES;
         }
         String summary = "Of %,d refused events, %s and %s. Of %,d accepted events, %s and %s."
-                        .formatted(
-                                refused,
-                                newlyAccepted.describe("would be accepted"),
-                                stillRefused.describe("would still be refused"),
-                                accepted,
-                                newlyRefused.describe("would be refused"),
-                                readDifferently.describe("would be read differently"))
-                + (complete
-                        ? ""
-                        : " These are estimates from a sample of %,d accepted events and the newest refused ones."
-                                .formatted(tried))
-                + changesOfMeaning();
+                .formatted(
+                        refused,
+                        newlyAccepted.describe("would be accepted"),
+                        stillRefused.describe("would still be refused"),
+                        accepted,
+                        newlyRefused.describe("would be refused"),
+                        readDifferently.describe("would be read differently"));
+        if (!complete) {
+            summary += " These are estimates from a sample of %,d accepted events and the newest refused ones."
+                    .formatted(tried);
+        }
         return new CompatibilityReport(
                 verdict,
-                summary,
+                summary + changesOfMeaning(),
                 newlyAccepted,
                 stillRefused,
                 newlyRefused,
@@ -169,12 +167,10 @@ final class Comparison {
 
     /** The Avro schema of the highest version in a range. */
     private static Optional<AvroSchema> avro(@Nullable ConsumerContract contract, long from, long to) {
-        return contract == null
-                ? Optional.empty()
-                : contract.accepts().stream()
-                        .filter(version ->
-                                version.avro() != null && version.version() >= from && version.version() <= to)
-                        .max(Comparator.comparing(AcceptedVersion::version))
-                        .map(AcceptedVersion::avro);
+        List<AcceptedVersion> versions = contract == null ? List.of() : contract.accepts();
+        return versions.stream()
+                .filter(version -> version.avro() != null && version.version() >= from && version.version() <= to)
+                .max(Comparator.comparing(AcceptedVersion::version))
+                .map(AcceptedVersion::avro);
     }
 }

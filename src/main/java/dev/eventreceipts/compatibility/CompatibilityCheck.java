@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.jpa.domain.Specification;
@@ -90,10 +89,8 @@ public class CompatibilityCheck {
             for (Receipt receipt : page) {
                 RecordedEvent event = receipt.event();
                 if (!event.dataRemoved() && tried.add(event.contentHash())) {
-                    comparison.addAccepted(
-                            event.toCloudEvent(),
-                            Links.toEvent(event.source(), event.eventId()),
-                            weights.getOrDefault(receipt.id(), 1L));
+                    String href = Links.toEvent(event.source(), event.eventId());
+                    comparison.addAccepted(event.toCloudEvent(), href, weights.getOrDefault(receipt.id(), 1L));
                 }
             }
         }
@@ -102,9 +99,7 @@ public class CompatibilityCheck {
         String cursor = null;
         for (int i = 0; i == 0 || (cursor != null && i < MAX_REJECTIONS); i += PAGE) {
             Page<Rejection> page = new Paging(PAGE, cursor).newestFirst(rejections, open, "firstSeenAt", "input");
-            page.items()
-                    .forEach(rejection ->
-                            comparison.addRefused(reader.read(rejection.delivery(), next), rejection.href()));
+            page.items().forEach(each -> comparison.addRefused(reader.read(each.delivery(), next), each.href()));
             cursor = page.next();
         }
         if (cursor != null) {
@@ -117,21 +112,19 @@ public class CompatibilityCheck {
     private Map<UUID, Long> choose(List<Traffic.Row> rows, Filter filter, Comparison comparison) {
         boolean few = rows.stream().mapToLong(Traffic.Row::events).sum() <= MAX_EVENTS;
         int each = few ? MAX_EVENTS : Math.min(PAGE, MAX_EVENTS / 2 / Math.min(rows.size(), MAX_KINDS));
-        Set<List<Object>> seen = new HashSet<>();
-        Map<Boolean, List<Traffic.Row>> byNewShape = rows.stream()
-                .collect(Collectors.partitioningBy(row -> seen.add(List.of(
-                        row.kind().type(),
-                        row.kind().schemaVersion(),
-                        row.kind().shape()))));
+        Set<List<Object>> shapes = new HashSet<>();
+        List<Traffic.Row> newShapesFirst = new ArrayList<>();
+        for (Traffic.Row row : rows) {
+            Kind kind = row.kind();
+            boolean isNew = shapes.add(List.of(kind.type(), kind.schemaVersion(), kind.shape()));
+            newShapesFirst.add(isNew ? shapes.size() - 1 : newShapesFirst.size(), row);
+        }
         if (rows.size() > MAX_KINDS) {
             comparison.markIncomplete();
         }
         Set<Kind> counted = new HashSet<>();
         Map<UUID, Long> weights = new LinkedHashMap<>();
-        for (Traffic.Row row : Stream.of(true, false)
-                .flatMap(isNew -> byNewShape.getOrDefault(isNew, List.of()).stream())
-                .limit(MAX_KINDS)
-                .toList()) {
+        for (Traffic.Row row : newShapesFirst.subList(0, Math.min(rows.size(), MAX_KINDS))) {
             List<Position> newest = traffic.newest(row, filter.from, Position.END.before(filter.to), each + 1);
             newest.forEach(position -> weights.put(position.id(), 1L));
             if (newest.size() > each) {
@@ -160,14 +153,11 @@ public class CompatibilityCheck {
 
     /** Open rejections by this consumer, and of events that reach none. A new consumer may replace any other. */
     private static Specification<Rejection> solvableBy(@Nullable ConsumerContract current) {
-        return (rejection, query, criteria) -> criteria.and(
-                criteria.equal(rejection.get("resolution"), "open"),
-                criteria.notEqual(rejection.get("reason"), "identity-conflict"),
-                current == null
-                        ? criteria.conjunction()
-                        : criteria.or(
-                                criteria.isNull(rejection.get("consumer")),
-                                criteria.equal(rejection.get("consumer"), current.id())));
+        Specification<Rejection> ofNone = Conditions.equal("consumer", "");
+        return Specification.allOf(
+                Conditions.equal("resolution", "open"),
+                (rejection, query, criteria) -> criteria.notEqual(rejection.get("reason"), "identity-conflict"),
+                current == null ? Specification.unrestricted() : ofNone.or(Conditions.equal("consumer", current.id())));
     }
 
     /**

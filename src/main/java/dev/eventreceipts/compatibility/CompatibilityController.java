@@ -9,7 +9,6 @@ import dev.eventreceipts.contract.ContractFiles;
 import dev.eventreceipts.security.Operators;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
-import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.parameters.RequestBody;
@@ -49,11 +48,7 @@ class CompatibilityController {
      * @param failOnBreaking whether a breaking contract is an error (409), so that a pipeline can stop
      */
     @PostMapping("/contracts/check")
-    @Operation(
-            requestBody =
-                    @RequestBody(
-                            required = true,
-                            content = @Content(mediaType = "application/yaml", schema = @Schema(type = "string"))))
+    @RequestBody(required = true, content = @Content(mediaType = "application/yaml", schema = @Schema(type = "string")))
     CompatibilityReport checkContract(
             InputStream body, // whatever media type curl gives it
             CompatibilityCheck.Filter filter,
@@ -87,20 +82,15 @@ class CompatibilityController {
             throw new ProblemException(
                     ProblemType.INVALID_PARAMETER, invalid.violations().get(0).detail());
         }
-        List<CloudEvent> events = ((ReadResult.Valid) samples)
-                .events().stream().map(ReadResult.Item::event).toList();
-        if (events.isEmpty()) {
-            throw new ProblemException(ProblemType.INVALID_PARAMETER, "Send at least one event.");
+        List<CloudEvent> events =
+                samples.events().stream().map(ReadResult.Item::event).toList();
+        ProblemType.INVALID_PARAMETER.throwIf(events.isEmpty(), "Send at least one event.");
+        if (consumer == null) {
+            return draft.create(events);
         }
-        return consumer == null
-                ? draft.create(events)
-                : contracts
-                        .current()
-                        .find(consumer)
-                        .map(contract ->
-                                draft.extend(contract, events.get(0), draft.questions(contract, events), Map.of()))
-                        .orElseThrow(() ->
-                                new ProblemException(ProblemType.NOT_FOUND, "There is no consumer with this id."));
+        ConsumerContract contract =
+                contracts.current().find(consumer).orElseThrow(() -> ProblemException.notFound("consumer"));
+        return draft.extend(contract, events.get(0), draft.questions(contract, events), Map.of());
     }
 
     /**
@@ -109,17 +99,12 @@ class CompatibilityController {
      * @param reason for the audit log
      */
     @PutMapping("/consumers/{id}")
-    @Operation(
-            requestBody =
-                    @RequestBody(
-                            required = true,
-                            content = @Content(mediaType = "application/yaml", schema = @Schema(type = "string"))))
+    @RequestBody(required = true, content = @Content(mediaType = "application/yaml", schema = @Schema(type = "string")))
     ConsumerContract applyContract(@PathVariable String id, InputStream body, @RequestParam String reason)
             throws IOException {
         String yaml = new String(body.readAllBytes(), StandardCharsets.UTF_8);
-        if (!editor.parse(yaml).id().equals(id)) {
-            throw new ProblemException(ProblemType.INVALID_CONTRACT, "The id must be the one in the address.");
-        }
+        ProblemType.INVALID_CONTRACT.throwIf(
+                !editor.parse(yaml).id().equals(id), "The id must be the one in the address.");
         return editor.apply(yaml, Operators.actingAs(null), reason);
     }
 }

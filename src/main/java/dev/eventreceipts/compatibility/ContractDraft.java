@@ -30,6 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
+import org.springframework.util.MultiValueMap;
 import org.springframework.util.StringUtils;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
@@ -79,13 +80,11 @@ public class ContractDraft {
 
     /** A contract for a new consumer of these events. */
     public String create(List<CloudEvent> samples) {
-        Map<JsonPointer, List<JsonNode>> places = new LinkedHashMap<>();
+        MultiValueMap<JsonPointer, JsonNode> places = MultiValueMap.fromMultiValue(new LinkedHashMap<>());
         Map<String, CloudEvent> versions =
                 new TreeMap<>(Comparator.comparing(String::length).thenComparing(Comparator.naturalOrder()));
         for (CloudEvent event : samples) {
-            values(event, false)
-                    .forEach((place, value) -> places.computeIfAbsent(place, each -> new ArrayList<>())
-                            .add(value));
+            values(event, false).forEach(places::add);
             versions.putIfAbsent(Objects.toString(event.schemaVersion(), event.dataschema()), event);
         }
         List<String> types = samples.stream().map(CloudEvent::type).distinct().toList();
@@ -183,12 +182,10 @@ public class ContractDraft {
      */
     public String extend(
             ConsumerContract contract, CloudEvent event, List<Question> questions, Map<String, JsonPointer> places) {
-        if (accepted(contract, event) != null) {
-            return places.isEmpty()
-                    ? contracts.text(contract)
-                    : with(contract, event, places).toYaml();
-        }
         String text = contracts.text(contract);
+        if (accepted(contract, event) != null) {
+            return places.isEmpty() ? text : with(contract, event, places).toYaml();
+        }
         Matcher accepts = ACCEPTS.matcher(text);
         if (!accepts.find()) { // it is written in another style
             text = contract.toYaml();
@@ -220,33 +217,15 @@ public class ContractDraft {
 
     /** The contract with the version of the event, and with adapters for it. */
     private static ConsumerContract with(ConsumerContract contract, CloudEvent event, Map<String, JsonPointer> places) {
-        AcceptedVersion before = accepted(contract, event);
-        List<Adapter> adapters = new ArrayList<>(before == null ? List.of() : before.adapt());
+        AcceptedVersion old =
+                Objects.requireNonNullElseGet(accepted(contract, event), () -> newVersion(contract, event));
+        List<Adapter> adapters = new ArrayList<>(old.adapt());
         adapters.removeIf(adapter -> places.containsKey(adapter.field()));
         places.forEach((field, place) -> adapters.add(new Adapter(field, place, List.of())));
-        JsonNode named = event.schemaVersion();
-        AcceptedVersion after = before == null
-                ? new AcceptedVersion(
-                        named != null && named.isNumber() && named.canConvertToLong()
-                                ? named.longValue()
-                                : highest(contract) + 1,
-                        named != null && named.isString() ? named.stringValue() : null,
-                        named == null ? event.dataschema() : null,
-                        null,
-                        null,
-                        null,
-                        adapters)
-                : new AcceptedVersion(
-                        before.version(),
-                        before.name(),
-                        before.dataschema(),
-                        before.schema(),
-                        before.avro(),
-                        before.avroId(),
-                        adapters);
         List<AcceptedVersion> accepts = new ArrayList<>(contract.accepts());
-        accepts.remove(before);
-        accepts.add(after);
+        accepts.remove(old);
+        accepts.add(new AcceptedVersion(
+                old.version(), old.name(), old.dataschema(), old.schema(), old.avro(), old.avroId(), adapters));
         accepts.sort(Comparator.comparing(AcceptedVersion::version));
         return new ConsumerContract(
                 contract.id(),
@@ -255,6 +234,14 @@ public class ContractDraft {
                 accepts,
                 contract.reads(),
                 contract.deliverTo());
+    }
+
+    private static AcceptedVersion newVersion(ConsumerContract contract, CloudEvent event) {
+        JsonNode named = event.schemaVersion();
+        long number = named != null && named.canConvertToLong() ? named.longValue() : highest(contract) + 1;
+        String name = named == null ? null : named.stringValue(null);
+        return new AcceptedVersion(
+                number, name, named == null ? event.dataschema() : null, null, null, null, List.of());
     }
 
     /** How the contract accepts the version of an event; null if it does not. */
@@ -299,9 +286,7 @@ public class ContractDraft {
 
     private static void collect(JsonNode node, JsonPointer place, boolean inLists, Map<JsonPointer, JsonNode> values) {
         if (node.isObject() && !node.isEmpty()) {
-            node.properties()
-                    .forEach(member ->
-                            collect(member.getValue(), place.appendProperty(member.getKey()), inLists, values));
+            node.forEachEntry((name, value) -> collect(value, place.appendProperty(name), inLists, values));
         } else if (!place.matches() && values.size() < MAX_FIELDS) {
             values.put(place, node);
             if (inLists && node.has(0)) {
