@@ -49,6 +49,7 @@
     <nullaway.version>0.13.8</nullaway.version>
     <spotless.version>3.11.0</spotless.version>
     <palantir-java-format.version>2.89.0</palantir-java-format.version>
+    <axe.version>4.10.1</axe.version>
     <jmh.version>1.37</jmh.version>
     <exec.version>3.6.2</exec.version>
     <!-- for the JVMs of tests, which end before a second compiler would pay -->
@@ -279,6 +280,19 @@
       <scope>runtime</scope>
     </dependency>
 
+    <dependency>
+      <!-- only for its axe.min.js -->
+      <groupId>com.deque.html.axe-core</groupId>
+      <artifactId>selenium</artifactId>
+      <version>${axe.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>org.htmlunit</groupId>
       <artifactId>htmlunit</artifactId>

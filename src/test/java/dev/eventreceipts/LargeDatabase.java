@@ -65,6 +65,15 @@ public final class LargeDatabase {
                 /console/events
                 /console/rejections
                 /console/find?id=old-77
+                /console/find?id=old-order-77
+                /console/find?id=order-77
+                /console/find?id=00000000-0000-8000-8000-000000000000
+                /console/rejections?subject=order-77&export=csv
+                /console/events?source=urn:checkout:partner&export=jsonl
+                /console/types
+                /console/types?type=com.example.order.status.changed
+                /types
+                /types/versions?type=com.example.order.status.changed
                 /console/event?source=urn:checkout:orders&id=old-77
                 /console/consumer?id=orders-projection@1&usage=true
                 /console/outbox

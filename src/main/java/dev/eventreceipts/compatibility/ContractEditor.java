@@ -1,5 +1,6 @@
 package dev.eventreceipts.compatibility;
 
+import dev.eventreceipts.audit.AuditEntry;
 import dev.eventreceipts.audit.AuditLog;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractFiles;
@@ -8,9 +9,12 @@ import dev.eventreceipts.host.Host;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.data.domain.Limit;
 import org.springframework.stereotype.Component;
 
 /** Reads contracts that operators write, and puts them in force. */
@@ -58,13 +62,16 @@ public class ContractEditor {
      * @throws ProblemException with 400 if the contract is invalid, and 403 if this receiver does not write contract
      *     files, or cannot
      */
-    public ConsumerContract apply(String yaml, String operator, String reason) {
+    public synchronized ConsumerContract apply(String yaml, String operator, String reason) {
         if (!editable) {
             throw new ProblemException(
                     ProblemType.FORBIDDEN,
                     "This receiver does not write contract files (receiver.contracts-editable).");
         }
         ConsumerContract contract = parse(yaml);
+        if (findApplied(yaml).isPresent()) { // saving it again would replace the previous version
+            return contract;
+        }
         try {
             contracts.save(contract, yaml);
         } catch (InvalidContractException e) {
@@ -75,6 +82,20 @@ public class ContractEditor {
         }
         audit.add(operator, "apply-contract", "/consumers/" + contract.id(), reason, "in force");
         return contract;
+    }
+
+    /** Who applied the contract last, if this text is in force. */
+    public Optional<AuditEntry> findApplied(String yaml) {
+        return contracts.current().find(parse(yaml).id()).stream()
+                .filter(inForce -> contracts.problem().isEmpty()
+                        && lines(contracts.text(inForce)).equals(lines(yaml)))
+                .flatMap(same ->
+                        audit.findByTargetInOrderByAtDesc(List.of("/consumers/" + same.id()), Limit.of(1)).stream())
+                .findFirst();
+    }
+
+    private static List<String> lines(String text) {
+        return text.strip().lines().toList();
     }
 
     private static ProblemException invalid(InvalidContractException e) {

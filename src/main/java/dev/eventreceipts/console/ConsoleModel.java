@@ -3,13 +3,15 @@ package dev.eventreceipts.console;
 import dev.eventreceipts.contract.ContractFiles;
 import dev.eventreceipts.security.Operators;
 import dev.eventreceipts.web.ProblemException;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import java.util.Collections;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.TypeMismatchException;
-import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.propertyeditors.StringTrimmerEditor;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.annotation.Order;
+import org.springframework.core.env.Environment;
 import org.springframework.dao.DataAccessException;
 import org.springframework.http.CacheControl;
 import org.springframework.http.HttpStatus;
@@ -22,23 +24,34 @@ import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.InitBinder;
 import org.springframework.web.bind.annotation.ModelAttribute;
+import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.ModelAndView;
+import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
 import org.springframework.web.servlet.config.annotation.ResourceHandlerRegistry;
 import org.springframework.web.servlet.config.annotation.ViewControllerRegistration;
 import org.springframework.web.servlet.config.annotation.ViewControllerRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
+import tools.jackson.databind.json.JsonMapper;
 
 /** What all pages have in common: the files they load, who looks at them, how forms are read, how errors are shown. */
 @ControllerAdvice(basePackageClasses = ConsoleModel.class)
 @Order(0) // before the advice that answers errors of the REST API
-class ConsoleModel implements WebMvcConfigurer {
+record ConsoleModel(ContractFiles contracts, Environment environment, JsonMapper json)
+        implements WebMvcConfigurer, HandlerInterceptor {
 
-    private final ContractFiles contracts;
-    private final String version;
+    @Override
+    public void addInterceptors(InterceptorRegistry registry) {
+        registry.addInterceptor(this).addPathPatterns("/console/**");
+    }
 
-    ConsoleModel(ContractFiles contracts, @Value("${spring.application.version}") String version) {
-        this.contracts = contracts;
-        this.version = version;
+    @Override
+    public void postHandle(
+            HttpServletRequest request, HttpServletResponse response, Object handler, @Nullable ModelAndView page) {
+        String format = request.getParameter("export");
+        if (format != null && page != null && page.getModel().get("listing") instanceof Listing<?> listing) {
+            String name = String.valueOf(page.getViewName());
+            page.setView((model, in, out) -> listing.export(name, format.equals("csv"), json, out));
+        }
     }
 
     @Override
@@ -63,7 +76,7 @@ class ConsoleModel implements WebMvcConfigurer {
     void addAttributes(Model model) {
         model.addAttribute("operator", Operators.currentName())
                 .addAttribute("mayAct", Operators.mayAct())
-                .addAttribute("version", version)
+                .addAttribute("version", environment.getProperty("spring.application.version"))
                 .addAttribute("contracts", contracts.current().all())
                 .addAttribute("contractProblem", contracts.problem().orElse(null));
     }

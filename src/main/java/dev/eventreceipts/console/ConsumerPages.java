@@ -3,10 +3,10 @@ package dev.eventreceipts.console;
 import dev.eventreceipts.compatibility.CompatibilityCheck;
 import dev.eventreceipts.compatibility.ContractEditor;
 import dev.eventreceipts.contract.AcceptedVersion;
-import dev.eventreceipts.contract.AcceptedVersion.Adapter;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractFiles;
 import dev.eventreceipts.contract.Field;
+import dev.eventreceipts.query.EventTypes;
 import dev.eventreceipts.query.Incidents;
 import dev.eventreceipts.query.Usages;
 import dev.eventreceipts.query.Usages.Usage;
@@ -21,50 +21,43 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.Limit;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
-import org.springframework.web.util.UriComponentsBuilder;
-import tools.jackson.core.JsonPointer;
+import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
 /** The consumers with their contracts, and who sends them what. */
 @Controller
-class ConsumerPages {
+record ConsumerPages(
+        ContractFiles contracts,
+        Usages usages,
+        Traffic traffic,
+        Incidents incidents,
+        ContractEditor editor,
+        CompatibilityCheck check,
+        EventTypes types) {
 
     /** Producers can name any number of versions that no contract accepts. */
     private static final int MAX_VERSIONS = 6;
 
     private static final int MAX_INCIDENTS = 50;
 
-    private final ContractFiles contracts;
-    private final Usages usages;
-    private final Traffic traffic;
-    private final Incidents incidents;
-    private final ContractEditor editor;
-    private final CompatibilityCheck check;
-
-    ConsumerPages(
-            ContractFiles contracts,
-            Usages usages,
-            Traffic traffic,
-            Incidents incidents,
-            ContractEditor editor,
-            CompatibilityCheck check) {
-        this.contracts = contracts;
-        this.usages = usages;
-        this.traffic = traffic;
-        this.incidents = incidents;
-        this.editor = editor;
-        this.check = check;
-    }
-
     @GetMapping("/console/consumers")
     String list(Model model) {
         model.addAttribute("origin", contracts.origin());
         return "consumers";
+    }
+
+    @GetMapping("/console/types")
+    String types(@RequestParam(required = false) @Nullable String type, Model model) {
+        model.addAttribute("name", type)
+                .addAttribute("types", types.find(type))
+                .addAttribute("versions", type == null ? null : types.findVersions(type));
+        return type == null ? "types" : "type";
     }
 
     /** @param usage whether to count what the consumer got, which takes a while in a large database */
@@ -76,21 +69,14 @@ class ConsumerPages {
                 .orElseThrow(() -> new ProblemException(ProblemType.NOT_FOUND, "There is no consumer with this id."));
         Map<Field, List<Place>> fields = new LinkedHashMap<>();
         for (Field field : contract.reads()) {
-            fields.put(
-                    field,
-                    contract.accepts().stream()
-                            .map(version -> place(field, version))
-                            .toList());
+            var places = contract.accepts().stream().map(version -> place(field, version));
+            fields.put(field, places.toList());
         }
         model.addAttribute("contract", contract)
                 .addAttribute("fields", fields)
                 .addAttribute("text", contracts.text(contract))
                 .addAttribute("editable", editor.isEditable())
-                .addAttribute(
-                        "incidents",
-                        incidents.findOpen(Limit.of(MAX_INCIDENTS)).stream()
-                                .filter(incident -> id.equals(incident.consumer()))
-                                .toList());
+                .addAttribute("incidents", incidents.findOpen(Limit.of(MAX_INCIDENTS)));
         if (usage) {
             addUsage(contract, model);
         }
@@ -101,10 +87,8 @@ class ConsumerPages {
     @PostMapping("/console/consumer/check")
     String check(@RequestParam String id, @RequestParam String yaml, Model model) {
         try {
-            model.addAttribute(
-                    "answer",
-                    check.check(editor.parse(yaml), new CompatibilityCheck.Filter(null, null, null, null, null))
-                            .summary());
+            var report = check.check(editor.parse(yaml), new CompatibilityCheck.Filter(null, null, null, null, null));
+            model.addAttribute("answer", report.summary());
         } catch (ProblemException e) {
             model.addAttribute("mistake", e.getBody().getDetail());
         }
@@ -113,15 +97,16 @@ class ConsumerPages {
     }
 
     @PostMapping("/console/consumer")
-    String apply(@RequestParam String id, @RequestParam String yaml, @RequestParam String why, Model model) {
+    String apply(
+            @RequestParam String id,
+            @RequestParam String yaml,
+            @RequestParam String why,
+            Model model,
+            RedirectAttributes next) {
         try {
-            return "redirect:"
-                    + UriComponentsBuilder.fromPath("/console/consumer")
-                            .queryParam("id", "{id}")
-                            .encode()
-                            .buildAndExpand(editor.apply(yaml, Operators.actingAs(null), why)
-                                    .id())
-                            .toUriString();
+            ConsumerContract applied = editor.apply(yaml, Operators.actingAs(null), why);
+            next.addAttribute("id", applied.id());
+            return "redirect:/console/consumer";
         } catch (ProblemException e) {
             model.addAttribute("mistake", e.getBody().getDetail()).addAttribute("yaml", yaml);
             return contract(id, false, model);
@@ -142,11 +127,7 @@ class ConsumerPages {
         if (field.defaultFor(version.version()) != null) {
             notes.add(field.defaultValue() + " if absent");
         }
-        return new Place(version.version(), pointer(field, version).toString(), String.join(", ", notes));
-    }
-
-    static JsonPointer pointer(Field field, AcceptedVersion version) {
-        return version.adapter(field.name()).map(Adapter::pointer).orElse(field.pointer());
+        return new Place(version.version(), EventTypes.pointer(field, version) + "", String.join(", ", notes));
     }
 
     /** How many events of one source and schema version were recorded and refused. */

@@ -2,10 +2,11 @@ package dev.eventreceipts.console;
 
 import dev.eventreceipts.audit.AuditEntry;
 import dev.eventreceipts.audit.AuditLog;
-import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.CloudEventWriter;
 import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.ledger.Receipt;
+import dev.eventreceipts.ledger.Receipts;
+import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
 import dev.eventreceipts.query.EventHistories;
@@ -15,21 +16,25 @@ import dev.eventreceipts.query.ReceiptSearch;
 import dev.eventreceipts.query.RejectionFilter;
 import dev.eventreceipts.replay.RejectionReplays;
 import dev.eventreceipts.security.Operators;
+import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.Limit;
 import org.springframework.stereotype.Controller;
@@ -44,64 +49,45 @@ import org.springframework.web.servlet.support.ServletUriComponentsBuilder;
 
 /** Lists of accepted and refused events, one event with its history, and what an operator can do about a refusal. */
 @Controller
-class EventPages {
+record EventPages(
+        ReceiptSearch search,
+        Rejections rejections,
+        EventHistories histories,
+        AuditLog audit,
+        RejectionReplays replays,
+        Texts texts,
+        Receipts receipts) {
 
     private static final Limit MAX_ACTIONS = Limit.of(50);
-
-    private static final int MAX_FOUND = 50;
-
-    private final ReceiptSearch search;
-    private final Rejections rejections;
-    private final EventHistories histories;
-    private final AuditLog audit;
-    private final RejectionReplays replays;
-    private final Texts texts;
-
-    EventPages(
-            ReceiptSearch search,
-            Rejections rejections,
-            EventHistories histories,
-            AuditLog audit,
-            RejectionReplays replays,
-            Texts texts) {
-        this.search = search;
-        this.rejections = rejections;
-        this.histories = histories;
-        this.audit = audit;
-        this.replays = replays;
-        this.texts = texts;
-    }
+    private static final Paging FOUND = new Paging(50, null);
+    private static final String EVENT = "event/source,event/id,event/type,event/subject,producer,consumer";
 
     @GetMapping("/console/events")
     String accepted(ReceiptFilter filter, Paging paging, WebRequest request, Model model) {
-        Page<Receipt> page = search.find(filter, paging);
-        model.addAttribute("filter", filter).addAttribute("accepted", byEvent(page.items()));
-        return list(page, request, model);
+        var listing = new Listing<>(
+                "recordedAt," + EVENT + ",inputSchemaVersion,repeats,projection,id", page -> search.find(filter, page));
+        return list(filter, request, model.addAttribute("accepted", byEvent(listing.show(paging, model))));
     }
 
     @GetMapping("/console/rejections")
     String refused(RejectionFilter filter, Paging paging, WebRequest request, Model model) {
-        Page<Rejection> page = paging.newestFirst(rejections, filter.conditions(), "firstSeenAt");
-        model.addAttribute("filter", filter)
-                .addAttribute(
-                        "refused",
-                        groups(
-                                page.items(),
-                                rejection -> rejection.event().id() == null ? rejection.id() : rejection.event()));
-        return list(page, request, model);
+        var listing = new Listing<>(
+                "firstSeenAt," + EVENT + ",reason,count,resolution,id",
+                page -> page.newestFirst(rejections, filter.conditions(), "firstSeenAt"));
+        return list(filter, request, model.addAttribute("refused", byInput(listing.show(paging, model))));
     }
 
     /** A filter of the current list, and the address of the list without it. */
     record Chip(String name, String value, String without) {}
 
-    private static String list(Page<?> page, WebRequest request, Model model) {
+    private static String list(Object filter, WebRequest request, Model model) {
         List<Chip> chips = new ArrayList<>();
         request.getParameterMap().forEach((name, values) -> {
             if (!values[0].isEmpty() && !Set.of("cursor", "limit").contains(name)) {
                 chips.add(new Chip(name, values[0], address(name)));
             }
         });
-        model.addAttribute("chips", chips).addAttribute("older", older(page));
+        model.addAttribute("chips", chips).addAttribute("filter", filter);
         return "events";
     }
 
@@ -110,22 +96,19 @@ class EventPages {
         return page.next() == null ? null : address("cursor", page.next());
     }
 
-    /**
-     * The current address with other values of a parameter, or without it; on the first page unless it says another.
-     */
-    private static String address(String parameter, Object... values) {
-        return "?"
-                + Objects.toString(
-                        ServletUriComponentsBuilder.fromCurrentRequest()
-                                .replaceQueryParam("cursor")
-                                .replaceQueryParam(parameter, values)
-                                .build()
-                                .getQuery(),
-                        "");
+    /** The first page of the current list, with other values of a parameter or without it. */
+    static String address(String parameter, Object... values) {
+        var address = ServletUriComponentsBuilder.fromCurrentRequest().replaceQueryParam("cursor");
+        address.replaceQueryParam(parameter, values);
+        return "?" + Objects.toString(address.build().getQuery(), "");
     }
 
     static List<List<Receipt>> byEvent(List<Receipt> receipts) {
         return groups(receipts, receipt -> receipt.event().id());
+    }
+
+    private static List<List<Rejection>> byInput(List<Rejection> refused) {
+        return groups(refused, rejection -> rejection.event().id() == null ? rejection.id() : rejection.event());
     }
 
     private static <T> List<List<T>> groups(List<T> rows, Function<T, Object> key) {
@@ -134,21 +117,40 @@ class EventPages {
                 .values());
     }
 
-    /** Leads to the event with this id, or to a list if there are several or none. */
+    /** Leads to the event with this id, subject or receipt, or lists them if there are several. */
     @GetMapping("/console/find")
-    String find(@RequestParam String id, RedirectAttributes parameters) {
-        Page<Receipt> page = search.find(
-                new ReceiptFilter(null, null, null, id, null, null, null, null, null), new Paging(MAX_FOUND, null));
-        List<EventSummary> found = page.items().stream()
-                .map(receipt -> receipt.event().summary())
+    String find(@RequestParam("id") String text, Model model, RedirectAttributes parameters) {
+        var byId = search.find(new ReceiptFilter(null, null, null, text, null, null, null, null, null), FOUND);
+        var bySubject = search.find(new ReceiptFilter(null, null, null, null, null, text, null, null, null), FOUND);
+        var refusedById = FOUND.newestFirst(rejections, Conditions.equal("eventId", text), "firstSeenAt");
+        var refusedBySubject = FOUND.newestFirst(rejections, RejectionFilter.hasSubject(text), "firstSeenAt");
+        List<Receipt> accepted = union(byId, bySubject, Receipt::id);
+        List<Rejection> refused = union(refusedById, refusedBySubject, Rejection::id);
+        if (text.matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}")) {
+            receipts.findById(UUID.fromString(text)).ifPresent(accepted::add);
+        }
+        List<List<@Nullable String>> found = Stream.concat(
+                        accepted.stream().map(each -> each.event().summary()),
+                        refused.stream().map(Rejection::event))
+                .map(event -> Arrays.<@Nullable String>asList(event.source(), event.id()))
                 .distinct()
                 .toList();
-        parameters.addAttribute("id", id);
-        if (found.size() == 1) {
-            parameters.addAttribute("source", found.get(0).source());
+        if (found.size() == 1 && !found.get(0).contains(null) && bySubject.next() == null) {
+            List<@Nullable String> event = found.get(0);
+            parameters.addAttribute("source", event.get(0)).addAttribute("id", event.get(1));
             return "redirect:/console/event";
         }
-        return found.isEmpty() && page.next() == null ? "redirect:/console/rejections" : "redirect:/console/events";
+        model.addAttribute("text", text)
+                .addAttribute("accepted", byEvent(accepted))
+                .addAttribute("refused", byInput(refused))
+                .addAttribute("searches", List.of(byId, bySubject, refusedById, refusedBySubject));
+        return "found";
+    }
+
+    private static <T> List<T> union(Page<T> one, Page<T> other, Function<T, UUID> id) {
+        Map<UUID, T> rows = new LinkedHashMap<>();
+        Stream.concat(one.items().stream(), other.items().stream()).forEach(row -> rows.put(id.apply(row), row));
+        return new ArrayList<>(rows.values());
     }
 
     @GetMapping("/console/event")
@@ -159,9 +161,9 @@ class EventPages {
             return "redirect:/console/rejections/"
                     + refused.get(refused.size() - 1).id();
         }
-        CloudEvent event = history.events().get(0).toCloudEvent();
+        RecordedEvent event = history.events().get(0);
         model.addAttribute("payload", texts.pretty(event.data()))
-                .addAttribute("curl", texts.curl(CloudEventWriter.toDelivery(event, null)));
+                .addAttribute("curl", texts.curl(CloudEventWriter.toDelivery(event.toCloudEvent(), event.producer())));
         return show(history, model);
     }
 
@@ -230,10 +232,8 @@ class EventPages {
             last = rejection.count() > 1 && rejection.lastSeenAt().isAfter(last) ? rejection.lastSeenAt() : last;
         }
         for (Receipt receipt : history.receipts()) {
-            String id = receipt.id().toString();
-            String note = "Receipt " + id.substring(0, 4) + "…" + id.substring(id.length() - 4);
-            steps.add(new Step(
-                    receipt.recordedAt(), "accepted", receipt.consumer(), "accepted it", note, "/receipts/" + id));
+            String note = "Receipt " + receipt.id();
+            steps.add(new Step(receipt.recordedAt(), "accepted", receipt.consumer(), "accepted it", note));
             producer = Objects.requireNonNullElse(receipt.producer(), producer);
             repeats = Math.max(repeats, receipt.repeats()); // each consumer counts all of them
             Instant repeated = receipt.lastRepeatedAt();
@@ -242,7 +242,7 @@ class EventPages {
         Instant first = Collections.min(steps, Comparator.comparing(Step::at)).at();
         steps.add(0, new Step(first, "sent", producer, "sent it", null));
         if (repeats > 0) {
-            String times = repeats == 1 ? "once more" : "%,d times more".formatted(repeats);
+            String times = repeats == 1 ? "once more" : repeats + " times more";
             steps.add(new Step(last, "sent", producer, "sent it " + times, "Repeats have no effect"));
         }
         for (AuditEntry action : audit.findByTargetInOrderByAtDesc(targets, MAX_ACTIONS)) {

@@ -1,5 +1,6 @@
 package dev.eventreceipts.console;
 
+import dev.eventreceipts.audit.AuditEntry;
 import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.CloudEventReader;
 import dev.eventreceipts.cloudevent.ReadResult;
@@ -16,6 +17,7 @@ import dev.eventreceipts.contract.Field;
 import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
+import dev.eventreceipts.query.EventTypes;
 import dev.eventreceipts.query.Incidents;
 import dev.eventreceipts.query.Incidents.Incident;
 import dev.eventreceipts.query.RejectionFilter;
@@ -32,6 +34,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -55,78 +58,39 @@ import tools.jackson.databind.node.MissingNode;
 /** One incident: what changed, the contract that would accept it, and the replay of what was refused. */
 @Controller
 @RequestMapping("/console/incident")
-class IncidentPages {
+record IncidentPages(
+        Incidents incidents,
+        Rejections rejections,
+        ContractFiles contracts,
+        ContractDraft draft,
+        ContractEditor editor,
+        CompatibilityCheck check,
+        BulkReplays bulk,
+        RejectionReplays single,
+        Replays replays,
+        Texts texts,
+        CloudEventReader reader,
+        Refusals refusals) {
 
     private static final Paging NEWEST = new Paging(10, null);
     private static final int MAX_PREVIEW = 1000;
     private static final int REPLAY_RATE = 500;
 
-    private final Incidents incidents;
-    private final Rejections rejections;
-    private final ContractFiles contracts;
-    private final ContractDraft draft;
-    private final ContractEditor editor;
-    private final CompatibilityCheck check;
-    private final BulkReplays bulk;
-    private final RejectionReplays single;
-    private final Replays replays;
-    private final Texts texts;
-    private final PayloadDiff diff;
-
-    IncidentPages(
-            Incidents incidents,
-            Rejections rejections,
-            ContractFiles contracts,
-            ContractDraft draft,
-            ContractEditor editor,
-            CompatibilityCheck check,
-            BulkReplays bulk,
-            RejectionReplays single,
-            Replays replays,
-            Texts texts,
-            CloudEventReader reader) {
-        this.texts = texts;
-        this.incidents = incidents;
-        this.rejections = rejections;
-        this.contracts = contracts;
-        this.draft = draft;
-        this.editor = editor;
-        this.check = check;
-        this.bulk = bulk;
-        this.single = single;
-        this.replays = replays;
-        this.diff = new PayloadDiff(reader.schemaVersion());
-    }
-
     /** What the rejections of an incident have in common. */
-    record Cause(
-            String reason,
-            @Nullable String consumer,
-            @Nullable String type,
-            @Nullable String schemaVersion,
-            @Nullable String producer) {
-
-        Selection selection() {
-            return new Selection(
-                    new RejectionFilter(
-                            null,
-                            null,
-                            reason,
-                            orNone(consumer),
-                            orNone(producer),
-                            null,
-                            null,
-                            orNone(type),
-                            orNone(schemaVersion),
-                            null,
-                            null),
-                    null,
-                    null);
-        }
+    record Cause(String reason, String consumer, String type, String schemaVersion, String producer) {
 
         /** What is null in an incident is null in all its rejections; in a filter, null is any value. */
-        private static String orNone(@Nullable String value) {
-            return value == null ? "" : value;
+        Cause {
+            consumer = Objects.toString(consumer, "");
+            type = Objects.toString(type, "");
+            schemaVersion = Objects.toString(schemaVersion, "");
+            producer = Objects.toString(producer, "");
+        }
+
+        Selection selection() {
+            var filter = new RejectionFilter(
+                    null, null, reason, consumer, producer, null, null, type, null, schemaVersion, null, null);
+            return new Selection(filter, null, null);
         }
 
         /** The address of the page, relative to the context path. */
@@ -151,25 +115,33 @@ class IncidentPages {
     String check(Cause cause, @RequestParam String yaml, Model model) {
         try {
             ConsumerContract candidate = editor.parse(yaml);
-            model.addAttribute("now", preview(candidate, cause))
-                    .addAttribute(
-                            "report",
-                            check.check(candidate, new CompatibilityCheck.Filter(null, cause.type, null, null, null)));
+            var report = check.check(candidate, new CompatibilityCheck.Filter(null, cause.type, null, null, null));
+            model.addAttribute("now", preview(candidate, cause)).addAttribute("report", report);
         } catch (ProblemException e) {
             model.addAttribute("mistake", e.getBody().getDetail());
         }
         return show(cause, Map.of(), yaml, model);
     }
 
+    /** @param anyway whether to apply a contract that accepts none of the refused events */
     @PostMapping("/apply")
-    String apply(Cause cause, @RequestParam String yaml, @RequestParam String why, Model model) {
+    String apply(Cause cause, @RequestParam String yaml, @RequestParam String why, boolean anyway, Model model) {
         try {
-            editor.apply(yaml, Operators.actingAs(null), why);
+            AuditEntry applied = editor.findApplied(yaml).orElse(null);
+            if (applied == null
+                    && (anyway
+                            || preview(editor.parse(yaml), cause)
+                                            .newlyAccepted()
+                                            .count()
+                                    > 0)) {
+                editor.apply(yaml, Operators.actingAs(null), why);
+                return "redirect:" + cause.address("");
+            }
+            model.addAttribute("applied", applied).addAttribute("doubtful", applied == null ? yaml : null);
         } catch (ProblemException e) {
             model.addAttribute("mistake", e.getBody().getDetail());
-            return show(cause, Map.of(), yaml, model);
         }
-        return "redirect:" + cause.address("");
+        return show(cause, Map.of(), yaml, model.addAttribute("typedReason", why));
     }
 
     @PostMapping("/file")
@@ -251,8 +223,8 @@ class IncidentPages {
     /** The contract that refuses the events, or another one that takes their type. */
     private Optional<ConsumerContract> contract(Cause cause) {
         return contracts.current().all().stream()
-                .filter(each -> cause.consumer == null
-                        ? cause.type != null && each.takes(cause.type)
+                .filter(each -> cause.consumer.isEmpty()
+                        ? !cause.type.isEmpty() && each.takes(cause.type)
                         : each.id().equals(cause.consumer))
                 .findFirst();
     }
@@ -268,7 +240,17 @@ class IncidentPages {
                 .filter(event -> event.type().equals(cause.type))
                 .toList();
         ConsumerContract contract = contract(cause).orElse(null);
-        if (samples.isEmpty() || cause.reason.equals("identity-conflict")) {
+        boolean isConflict = cause.reason.equals("identity-conflict");
+        if (newest.stream().anyMatch(refusals::isFixed)) {
+            model.addAttribute("isFixed", true);
+            if (contract != null && !samples.isEmpty() && !isConflict) {
+                boolean mayUndo =
+                        editor.isEditable() && contracts.previousText(contract).isPresent();
+                model.addAttribute("now", preview(contract, cause)).addAttribute("mayUndo", mayUndo);
+            }
+            return;
+        }
+        if (samples.isEmpty() || isConflict) {
             return;
         }
         if (contract == null) {
@@ -276,15 +258,6 @@ class IncidentPages {
             return;
         }
         CompatibilityReport now = check.check(contract, newest.stream());
-        if (now.newlyAccepted().count() > 0) {
-            model.addAttribute("isFixed", true)
-                    .addAttribute("now", preview(contract, cause))
-                    .addAttribute(
-                            "mayUndo",
-                            editor.isEditable()
-                                    && contracts.previousText(contract).isPresent());
-            return;
-        }
         CloudEvent event = samples.get(0);
         Map<String, JsonPointer> places = new LinkedHashMap<>();
         parameters.forEach((name, value) -> {
@@ -324,16 +297,16 @@ class IncidentPages {
                 .forEach(place -> similar.put(place, question.field().name())));
         Map<JsonPointer, String> readNow = read(contract, ContractDraft.accepted(contract, event));
         readNow.keySet().removeIf(place -> event.json().at(place).isMissingNode());
-        model.addAttribute("accepted", accepted)
-                .addAttribute(
-                        "difference", diff.compare(before, event.json(), read(contract, version), readNow, similar));
+        var lines = new PayloadDiff(reader.schemaVersion())
+                .compare(before, event.json(), read(contract, version), readNow, similar);
+        model.addAttribute("accepted", accepted).addAttribute("difference", lines);
     }
 
     /** The fields that a contract reads from a version, by their place. */
-    private static Map<JsonPointer, String> read(ConsumerContract contract, @Nullable AcceptedVersion version) {
+    static Map<JsonPointer, String> read(ConsumerContract contract, @Nullable AcceptedVersion version) {
         Map<JsonPointer, String> fields = new HashMap<>();
         for (Field field : contract.reads()) {
-            fields.put(version == null ? field.pointer() : ConsumerPages.pointer(field, version), field.name());
+            fields.put(version == null ? field.pointer() : EventTypes.pointer(field, version), field.name());
         }
         return fields;
     }

@@ -1,13 +1,11 @@
 package dev.eventreceipts.console;
 
-import dev.eventreceipts.audit.AuditEntry;
 import dev.eventreceipts.audit.AuditLog;
 import dev.eventreceipts.outbox.OutboxMessage;
 import dev.eventreceipts.outbox.OutboxMessages;
 import dev.eventreceipts.outbox.OutboxStore;
 import dev.eventreceipts.outbox.OutboxStore.Decision;
 import dev.eventreceipts.security.Operators;
-import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
 import java.util.List;
 import java.util.Map;
@@ -44,11 +42,16 @@ class OutboxPages {
         List<String> states = STATES.getOrDefault(show, List.of());
         Specification<OutboxMessage> inStates =
                 (message, query, criteria) -> message.get("state").in(states);
-        Page<OutboxMessage> page = paging.merge(
-                messages, messages.findRanges(states, null), paging.size() + 1, inStates, "changedAt", "receipt.event");
-        model.addAttribute("show", show)
-                .addAttribute("messages", page.items())
-                .addAttribute("older", EventPages.older(page));
+        var listing = new Listing<>(
+                "changedAt,event/source,event/id,event/type,event/subject,target,state,attempts,result,id",
+                page -> page.merge(
+                        messages,
+                        messages.findRanges(states, null),
+                        page.size() + 1,
+                        inStates,
+                        "changedAt",
+                        "receipt.event"));
+        model.addAttribute("show", show).addAttribute("messages", listing.show(paging, model));
         return "outbox";
     }
 
@@ -60,8 +63,10 @@ class OutboxPages {
 
     @GetMapping("/console/activity")
     String activity(Paging paging, Model model) {
-        Page<AuditEntry> page = paging.newestFirst(audit, Specification.unrestricted(), "at");
-        model.addAttribute("entries", page.items()).addAttribute("older", EventPages.older(page));
+        var listing = new Listing<>(
+                "at,operator,action,target,reason,outcome",
+                page -> page.newestFirst(audit, Specification.unrestricted(), "at"));
+        model.addAttribute("entries", listing.show(paging, model));
         return "activity";
     }
 }

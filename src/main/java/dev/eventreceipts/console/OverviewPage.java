@@ -67,13 +67,9 @@ class OverviewPage {
         if (open.isEmpty()) {
             title = latest.isEmpty() ? "Waiting for the first event" : "No open incidents";
         }
-        long refused = open.stream()
-                .filter(incident -> !incident.trend().isEmpty())
-                .mapToLong(Incident::count)
-                .sum();
         model.addAttribute("title", title)
                 .addAttribute("incidents", open)
-                .addAttribute("refused", refused)
+                .addAttribute("refused", incidents.countEvents(open))
                 .addAttribute("database", database.health())
                 .addAttribute("spaceTaken", ledger.rejectionSpaceTaken())
                 .addAttribute("targets", outbox.status())
@@ -92,7 +88,7 @@ class OverviewPage {
         model.addAttribute("bars", bars)
                 .addAttribute("hours", shown)
                 .addAttribute("start", start)
-                .addAttribute("top", bars.stream().mapToLong(Bar::total).max().orElse(1));
+                .addAttribute("top", bars.stream().mapToLong(Bar::total).reduce(1, Math::max));
         return "chart";
     }
 }

@@ -1,15 +1,22 @@
 package dev.eventreceipts.console;
 
+import dev.eventreceipts.audit.AuditEntry;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.Header;
 import dev.eventreceipts.cloudevent.StrictJson;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.ledger.Rejection;
+import dev.eventreceipts.query.Incidents;
+import dev.eventreceipts.replay.Replay;
+import dev.eventreceipts.replay.Replays;
 import dev.eventreceipts.security.Operators;
+import dev.eventreceipts.web.Links;
 import java.nio.charset.StandardCharsets;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import org.springframework.web.servlet.support.ServletUriComponentsBuilder;
+import org.springframework.web.util.UriUtils;
 import tools.jackson.core.util.DefaultIndenter;
 import tools.jackson.core.util.DefaultPrettyPrinter;
 import tools.jackson.core.util.Separators;
@@ -18,17 +25,11 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Turns what the ledger keeps into text for people. Templates call it {@code @texts}. */
 @Component
-class Texts {
+record Texts(JsonMapper json, Incidents incidents, Replays replays) {
 
     private static final DefaultPrettyPrinter LINES = new DefaultPrettyPrinter(
                     Separators.createDefaultInstance().withObjectNameValueSpacing(Separators.Spacing.AFTER))
             .withArrayIndenter(DefaultIndenter.SYSTEM_LINEFEED_INSTANCE);
-
-    private final JsonMapper json;
-
-    Texts(JsonMapper json) {
-        this.json = json;
-    }
 
     /** Of a URL only the host and the last segment. */
     public String shorten(String source) {
@@ -40,15 +41,35 @@ class Texts {
         return json.readValue(rejection.violations(), Violation[].class)[0];
     }
 
-    /** Where producers send events. */
-    public String address() {
-        return ServletUriComponentsBuilder.fromCurrentContextPath()
-                .path("/events")
-                .toUriString();
+    /** The replay that an action was about; null if there is none, or retention has removed it. */
+    public @Nullable Replay replay(AuditEntry action) {
+        String id = action.target().replaceFirst(".*/", "");
+        return action.action().startsWith("replay-")
+                ? replays.findById(UUID.fromString(id)).orElse(null)
+                : null;
     }
 
-    /** The command that sends a delivery again. */
+    /** The page about what an action changed. */
+    public String page(AuditEntry action) {
+        String path = action.target().substring(Links.to("").length());
+        String id = UriUtils.encode(path.replaceFirst("/[^/]*/", ""), StandardCharsets.UTF_8);
+        return Links.to("/console")
+                + path.replaceFirst("^/consumers/.*", "/consumer?id=" + id)
+                        .replaceFirst("^/outbox/.*", "/find?id=" + id)
+                        .replaceFirst("^/replays/.*", "/rejections");
+    }
+
+    /** Where producers send events. */
+    public String address() {
+        return ServletUriComponentsBuilder.fromCurrentContextPath().toUriString() + "/events";
+    }
+
+    /** The command that sends a delivery again; null for a provider's webhook, which needs its signature. */
+    @Nullable
     String curl(Delivery delivery) {
+        if (incidents.isProvider(delivery.producer())) {
+            return null;
+        }
         StringBuilder command = new StringBuilder("curl -i ").append(address());
         if (Operators.currentName() != null) {
             command.append(" \\\n  -H \"Authorization: Bearer $TOKEN\"");
@@ -56,9 +77,7 @@ class Texts {
         for (Header header : delivery.headers()) {
             command.append(" \\\n  -H ").append(quote(header.name() + ": " + header.value()));
         }
-        return command.append(" \\\n  --data-raw ")
-                .append(quote(pretty(delivery.body())))
-                .toString();
+        return command + " \\\n  --data-raw " + quote(pretty(delivery.body()));
     }
 
     private static String quote(String text) {

@@ -11,6 +11,7 @@ import dev.eventreceipts.ledger.LedgerSql.RefusedInput;
 import dev.eventreceipts.ledger.Outcome.State;
 import dev.eventreceipts.traffic.Kind;
 import dev.eventreceipts.traffic.TrafficCounter;
+import dev.eventreceipts.traffic.TrafficCounter.Minute;
 import dev.eventreceipts.traffic.TrafficCounter.Tally;
 import dev.eventreceipts.web.ProblemType;
 import java.time.Instant;
@@ -200,19 +201,19 @@ final class GroupTransaction {
     /** Counts outcomes as traffic, once they are committed. */
     List<Outcome> count(List<Outcome> outcomes) {
         Map<UUID, Tally> recorded = new HashMap<>();
+        long accepted = 0;
         long repeats = 0;
-        long refused = 0;
         for (Outcome outcome : outcomes) {
-            refused += outcome.refusals().size();
+            accepted += outcome.state() == State.EFFECT_RECORDED ? 1 : 0;
+            repeats += outcome.state() == State.DUPLICATE_OR_REPLAY_SUPPRESSED ? 1 : 0;
             for (Outcome.Entry entry : outcome.receipts()) {
-                if (entry.duplicate()) {
-                    repeats++;
-                } else {
+                if (!entry.duplicate()) {
                     recorded.computeIfAbsent(entry.receipt().id(), tallies::get);
                 }
             }
         }
-        traffic.count(recorded, store == null ? 0 : repeats, store == null ? 0 : refused, now);
+        long refused = outcomes.size() - accepted - repeats;
+        traffic.count(recorded, store == null ? new Minute(0, 0, 0) : new Minute(accepted, repeats, refused), now);
         return outcomes;
     }
 

@@ -19,19 +19,10 @@ import org.springframework.stereotype.Service;
 
 /** Finds everything about one event. */
 @Service
-public class EventHistories {
+public record EventHistories(Receipts receipts, Rejections rejections) {
 
     /** A producer can have thousands of contents refused under one id. */
     private static final Paging MOST = new Paging(200, null);
-
-    private final Receipts receipts;
-    private final Rejections rejections;
-
-    EventHistories(Receipts receipts, Rejections rejections) {
-
-        this.receipts = receipts;
-        this.rejections = rejections;
-    }
 
     /**
      * What is known of an event, each list oldest first.
@@ -56,22 +47,18 @@ public class EventHistories {
         if (recorded.isEmpty() && refused.isEmpty()) {
             throw new ProblemException(ProblemType.NOT_FOUND, "No event with this source and id was delivered.");
         }
-        return new History(
-                recorded.isEmpty()
-                        ? refused.get(0).event()
-                        : recorded.get(0).event().summary(),
-                contents(source, id),
-                reverse(recorded),
-                reverse(refused));
+        EventSummary event = recorded.isEmpty()
+                ? refused.get(0).event()
+                : recorded.get(0).event().summary();
+        return new History(event, contents(source, id), reverse(recorded), reverse(refused));
     }
 
     /** The recorded contents of an event, oldest first; empty if none was recorded. */
     List<RecordedEvent> contents(String source, String id) {
         Set<Long> seen = new HashSet<>();
-        return reverse(MOST.newestFirst(
-                                receipts, RecordedEvent.isAbout("event.", source, id), "recordedAt", "event.content")
-                        .items())
-                .stream()
+        var page =
+                MOST.newestFirst(receipts, RecordedEvent.isAbout("event.", source, id), "recordedAt", "event.content");
+        return reverse(page.items()).stream()
                 .map(Receipt::event)
                 .sorted(Comparator.comparing(RecordedEvent::dataRemoved))
                 .filter(event -> seen.add(event.contentHash()))

@@ -1,12 +1,14 @@
 package dev.eventreceipts.query;
 
 import dev.eventreceipts.security.ProducerAuthentication;
+import dev.eventreceipts.security.SecurityProperties;
 import dev.eventreceipts.web.ProblemType;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -22,6 +24,8 @@ public class Incidents {
     /** The trend has this many numbers, one for each five minutes. */
     private static final int TREND = 24;
 
+    private static final int MAX_COMPARED = 20_000;
+
     /** Counting ranges of the index is faster than rounding each time. */
     private static final String TREND_COUNTS = IntStream.range(0, TREND)
             .mapToObj(part -> """
@@ -30,9 +34,11 @@ public class Incidents {
             .collect(Collectors.joining(", "));
 
     private final JdbcClient jdbc;
+    private final SecurityProperties security;
 
-    Incidents(JdbcClient jdbc) {
+    Incidents(JdbcClient jdbc, SecurityProperties security) {
         this.jdbc = jdbc;
+        this.security = security;
     }
 
     /**
@@ -60,7 +66,7 @@ public class Incidents {
             Instant lastSeenAt,
             List<Long> trend) {
 
-        private static Incident fromRow(ResultSet row) throws SQLException {
+        private static Incident fromRow(ResultSet row, Incidents incidents) throws SQLException {
             String consumer = row.getString("consumer");
             String reason = row.getString("reason");
             String type = row.getString("type");
@@ -68,7 +74,7 @@ public class Incidents {
             String producer = row.getString("producer");
             return new Incident(
                     title(consumer, reason, type, schemaVersion) + (producer == null ? "" : " from " + producer),
-                    fixedBy(reason),
+                    incidents.fixedBy(reason, producer),
                     consumer,
                     reason,
                     type,
@@ -103,14 +109,6 @@ public class Incidents {
             };
         }
 
-        private static String fixedBy(String reason) {
-            return switch (ProblemType.forReason(reason)) {
-                case SCHEMA_VERSION_NOT_ACCEPTED, TYPE_NOT_IN_CONTRACT, DATASCHEMA_MISMATCH -> "contract";
-                case SOURCE_OUTSIDE_BOUNDARY -> "configuration";
-                default -> "producer";
-            };
-        }
-
         private static Incident of(ProducerAuthentication.Failures failures) {
             return new Incident(
                     "Not authenticated: " + failures.detail(),
@@ -125,6 +123,38 @@ public class Incidents {
                     failures.lastSeenAt(),
                     List.of());
         }
+    }
+
+    /** Who can fix a refusal. The attributes of a provider's webhook come from its description. */
+    public String fixedBy(String reason, @Nullable String producer) {
+        return switch (ProblemType.forReason(reason)) {
+            case SCHEMA_VERSION_NOT_ACCEPTED, TYPE_NOT_IN_CONTRACT, DATASCHEMA_MISMATCH -> "contract";
+            case SOURCE_OUTSIDE_BOUNDARY -> "configuration";
+            case MISSING_ATTRIBUTE, INVALID_ATTRIBUTE, IDENTITY_CONFLICT ->
+                isProvider(producer) ? "configuration" : "producer";
+            default -> "producer";
+        };
+    }
+
+    /** Whether a producer sends webhooks in its own form. */
+    public boolean isProvider(@Nullable String producer) {
+        return security.producers().stream().anyMatch(each -> each.name().equals(producer) && each.webhook() != null);
+    }
+
+    /** The number of events that these open incidents keep; empty if there are too many to compare. */
+    public OptionalLong countEvents(List<Incident> open) {
+        long inputs = open.stream()
+                .mapToLong(each -> each.trend.isEmpty() ? 0 : each.count)
+                .sum();
+        var consumers = open.stream().flatMap(each -> Stream.ofNullable(each.consumer));
+        if (consumers.distinct().count() < 2) {
+            return OptionalLong.of(inputs);
+        }
+        // all ids about one event begin with the same 18 characters
+        var events = jdbc.sql("""
+                select count(distinct left(cast(id as varchar), case when consumer is null then 36 else 18 end))
+                from event_receipts_rejection where resolution = 'open'""").query(Long.class);
+        return inputs > MAX_COMPARED ? OptionalLong.empty() : OptionalLong.of(events.single());
     }
 
     /** The open incidents, the largest first, and then the failed authentications. */
@@ -159,7 +189,7 @@ public class Incidents {
         }
         return query.param("resolutions", resolutions)
                 .param("cause", cause)
-                .query((row, number) -> Incident.fromRow(row))
+                .query((row, number) -> Incident.fromRow(row, this))
                 .list();
     }
 }

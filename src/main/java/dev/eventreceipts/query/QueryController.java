@@ -32,40 +32,19 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Read-only endpoints over the ledger and the contracts. */
 @RestController
-class QueryController {
+record QueryController(
+        EventHistories histories,
+        Receipts receipts,
+        ReceiptSearch search,
+        Traffic traffic,
+        Rejections rejections,
+        Incidents incidents,
+        ProducerAuthentication producers,
+        ContractFiles contracts,
+        Usages usages,
+        EventTypes types) {
 
     private static final Limit MAX_INCIDENTS = Limit.of(200);
-
-    private final EventHistories histories;
-    private final Receipts receipts;
-    private final ReceiptSearch search;
-    private final Traffic traffic;
-    private final Rejections rejections;
-    private final Incidents incidents;
-    private final ProducerAuthentication producers;
-    private final ContractFiles contracts;
-    private final Usages usages;
-
-    QueryController(
-            EventHistories histories,
-            Receipts receipts,
-            ReceiptSearch search,
-            Traffic traffic,
-            Rejections rejections,
-            Incidents incidents,
-            ProducerAuthentication producers,
-            ContractFiles contracts,
-            Usages usages) {
-        this.histories = histories;
-        this.receipts = receipts;
-        this.search = search;
-        this.traffic = traffic;
-        this.rejections = rejections;
-        this.incidents = incidents;
-        this.producers = producers;
-        this.contracts = contracts;
-        this.usages = usages;
-    }
 
     /** Receipts, newest first. */
     @GetMapping("/receipts")
@@ -112,21 +91,10 @@ class QueryController {
     void exportEvents(Filter filter, HttpServletResponse response) throws IOException {
         response.setContentType("application/jsonl");
         OutputStream lines = response.getOutputStream();
-        search.forEachEvent(
-                new ReceiptFilter(
-                        null,
-                        null,
-                        filter.source,
-                        null,
-                        filter.type,
-                        null,
-                        filter.schemaVersion,
-                        filter.from,
-                        filter.to),
-                event -> {
-                    lines.write(CloudEventWriter.toJson(event.toCloudEvent()));
-                    lines.write('\n');
-                });
+        search.forEachEvent(filter.receipts(), event -> {
+            lines.write(CloudEventWriter.toJson(event.toCloudEvent()));
+            lines.write('\n');
+        });
     }
 
     /**
@@ -140,7 +108,11 @@ class QueryController {
             @Nullable String type,
             @Nullable Long schemaVersion,
             @Nullable Instant from,
-            @Nullable Instant to) {}
+            @Nullable Instant to) {
+        ReceiptFilter receipts() {
+            return new ReceiptFilter(null, null, source, null, type, null, schemaVersion, from, to);
+        }
+    }
 
     /** Rejections, newest first. */
     @GetMapping("/rejections")
@@ -160,6 +132,18 @@ class QueryController {
     @GetMapping("/incidents")
     Page<Incidents.Incident> listIncidents() {
         return new Page<>(incidents.findOpen(MAX_INCIDENTS, producers), null);
+    }
+
+    /** Event types: who sends each in which schema version, and which consumers take it. */
+    @GetMapping("/types")
+    Page<EventTypes.EventType> listTypes(@RequestParam(required = false) @Nullable String type) {
+        return new Page<>(types.find(type), null);
+    }
+
+    /** The fields in each schema version of an event type, oldest first. */
+    @GetMapping("/types/versions")
+    Page<EventTypes.Version> listVersions(@RequestParam String type) {
+        return new Page<>(types.findVersions(type), null);
     }
 
     /** The contracts in force. */

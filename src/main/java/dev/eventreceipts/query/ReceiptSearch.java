@@ -28,7 +28,7 @@ import org.springframework.util.function.ThrowingConsumer;
 
 /** Finds receipts in a time that does not grow with their number. */
 @Service
-public class ReceiptSearch {
+public record ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, JdbcClient jdbc) {
 
     /** Each kind takes a query of its own. */
     private static final int MAX_KINDS = 1_000;
@@ -40,18 +40,6 @@ public class ReceiptSearch {
     private static final int SLICE = 10_000;
 
     private static final Duration MAX_SCAN = Duration.ofMillis(500);
-
-    private final Receipts receipts;
-    private final Traffic traffic;
-    private final Ledger ledger;
-    private final JdbcClient jdbc;
-
-    ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, JdbcClient jdbc) {
-        this.receipts = receipts;
-        this.traffic = traffic;
-        this.ledger = ledger;
-        this.jdbc = jdbc;
-    }
 
     /**
      * Receipts with their events, newest first. Where no index helps, a page may be short or empty and still have a
@@ -72,13 +60,9 @@ public class ReceiptSearch {
             Instant end = findTime("< ? order by recorded_at desc", start.time())
                     .filter(time -> filter.from() == null || time.isAfter(filter.from()))
                     .orElse(null);
-            Page<Receipt> page = paging.newestFirst(
-                    receipts,
-                    filter.conditions()
-                            .and(Conditions.between(
-                                    "recordedAt", end, start.time().plusNanos(1_000))),
-                    "recordedAt",
-                    "event");
+            var slice =
+                    Conditions.<Receipt>between("recordedAt", end, start.time().plusNanos(1_000));
+            Page<Receipt> page = paging.newestFirst(receipts, slice.and(filter.conditions()), "recordedAt", "event");
             if (end == null || page.next() != null) {
                 return page;
             }
@@ -169,11 +153,8 @@ public class ReceiptSearch {
         AtomicLong previous = new AtomicLong(); // several consumers may have recorded an event at once
         while (start != null && start.isBefore(last.time())) {
             Instant end = findTime("> ? order by recorded_at", start).orElse(null);
-            Paging.all(
-                            receipts,
-                            filter.conditions().and(Conditions.between("recordedAt", start, end)),
-                            "recordedAt",
-                            "event.content")
+            var slice = filter.conditions().and(Conditions.between("recordedAt", start, end));
+            Paging.all(receipts, slice, "recordedAt", "event.content")
                     .filter(receipt ->
                             receipt.recordedAt().equals(receipt.event().receivedAt()))
                     .map(Receipt::event)

@@ -5,6 +5,7 @@ import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.web.Conditions;
 import java.time.Instant;
+import org.hibernate.query.criteria.HibernateCriteriaBuilder;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.jpa.domain.Specification;
 
@@ -27,6 +28,7 @@ public record RejectionFilter(
         @Nullable String source,
         @Nullable String id,
         @Nullable String type,
+        @Nullable String subject,
         @Nullable String schemaVersion,
         @Nullable Instant from,
         @Nullable Instant to) {
@@ -38,7 +40,16 @@ public record RejectionFilter(
                 Conditions.equal("state", state),
                 Conditions.equal("resolution", resolution),
                 Conditions.between("firstSeenAt", from, to),
+                subject == null ? Specification.unrestricted() : hasSubject(subject),
                 cause());
+    }
+
+    /** PostgreSQL has an index for the beginning of the subject, H2 for all of it. */
+    public static Specification<Rejection> hasSubject(String subject) {
+        return Conditions.<Rejection>equal("subject", subject)
+                .and((row, query, criteria) -> criteria.equal(
+                        criteria.left(row.get("subject"), criteria.literal(200)),
+                        criteria.left(((HibernateCriteriaBuilder) criteria).value(subject), criteria.literal(200))));
     }
 
     private Specification<Rejection> cause() {

@@ -36,13 +36,9 @@ public interface Usages extends Repository<Receipt, UUID> {
             Instant lastSeenAt) {
 
         private Usage plus(Usage more) {
-            return new Usage(
-                    source,
-                    schemaVersion,
-                    reason,
-                    count + more.count,
-                    Collections.min(List.of(firstSeenAt, more.firstSeenAt)),
-                    Collections.max(List.of(lastSeenAt, more.lastSeenAt)));
+            Instant first = Collections.min(List.of(firstSeenAt, more.firstSeenAt));
+            Instant last = Collections.max(List.of(lastSeenAt, more.lastSeenAt));
+            return new Usage(source, schemaVersion, reason, count + more.count, first, last);
         }
     }
 
@@ -55,23 +51,15 @@ public interface Usages extends Repository<Receipt, UUID> {
         Map<List<Object>, Usage> recorded = new HashMap<>();
         for (Traffic.Row row : traffic.count(new Traffic.Filter(consumer, null, source, null, null, null, null))) {
             Kind kind = row.kind();
-            recorded.merge(
-                    List.of(kind.source(), kind.schemaVersion()),
-                    new Usage(
-                            kind.isRest() ? "(other sources)" : kind.source(),
-                            kind.isRest() ? null : Long.toString(kind.schemaVersion()),
-                            null,
-                            row.events(),
-                            row.first(),
-                            row.last()),
-                    Usage::plus);
+            String sender = kind.isRest() ? "(other sources)" : kind.source();
+            String version = kind.isRest() ? null : Long.toString(kind.schemaVersion());
+            Usage usage = new Usage(sender, version, null, row.events(), row.first(), row.last());
+            recorded.merge(List.of(sender, kind.schemaVersion()), usage, Usage::plus);
         }
-        List<Usage> mostFrequent = recorded.values().stream()
+        Stream<Usage> mostFrequent = recorded.values().stream()
                 .sorted(Comparator.comparing(Usage::count).reversed())
-                .limit(MAX_ROWS.max())
-                .toList();
-        return Stream.of(mostFrequent, countRefused(consumer, source, MAX_ROWS))
-                .flatMap(List::stream)
+                .limit(MAX_ROWS.max());
+        return Stream.concat(mostFrequent, countRefused(consumer, source, MAX_ROWS).stream())
                 .sorted(Comparator.comparing(Usage::source))
                 .toList();
     }

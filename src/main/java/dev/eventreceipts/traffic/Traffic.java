@@ -115,7 +115,7 @@ public class Traffic {
     }
 
     /**
-     * The results of consumers in a part of the last day.
+     * The events that were delivered in a part of the last day.
      *
      * @param part from 0, the oldest
      */

@@ -104,7 +104,8 @@ public class TrafficCounter implements AutoCloseable {
         }
     }
 
-    private record Minute(long accepted, long repeats, long refused) {
+    /** Events that were delivered, however many consumers take each. */
+    public record Minute(long accepted, long repeats, long refused) {
         Minute plus(Minute more) {
             return new Minute(accepted + more.accepted, repeats + more.repeats, refused + more.refused);
         }
@@ -194,7 +195,7 @@ public class TrafficCounter implements AutoCloseable {
      *
      * @param receipts the new ones, by id
      */
-    public synchronized void count(Map<UUID, Tally> receipts, long repeats, long refused, Instant now) {
+    public synchronized void count(Map<UUID, Tally> receipts, Minute events, Instant now) {
         receipts.forEach((receipt, registered) -> {
             registered.stored = true;
             Tally tally = changed.computeIfAbsent(registered.id, id -> new Tally(registered.kind, now));
@@ -202,7 +203,7 @@ public class TrafficCounter implements AutoCloseable {
             tally.last = now;
             tally.addToSample(receipt);
         });
-        minutes.merge(now.getEpochSecond() / 60, new Minute(receipts.size(), repeats, refused), Minute::plus);
+        minutes.merge(now.getEpochSecond() / 60, events, Minute::plus);
     }
 
     /** Adds the counts to the tables. If that fails, they stay for the next time. */

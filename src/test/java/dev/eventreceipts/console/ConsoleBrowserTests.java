@@ -8,8 +8,10 @@ import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,12 +24,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
+import org.springframework.core.io.ClassPathResource;
 
 /**
  * The pages in Chromium: {@code ./mvnw -Pbrowser verify}. Debian has it in the packages chromium and chromium-driver.
@@ -98,6 +103,17 @@ class ConsoleBrowserTests {
         PAGES.put(
                 "unreadable",
                 receiver.get("/rejections?limit=1").at("/items/0/href").replaceFirst("", "/console"));
+        receiver.binary("rich", """
+                {"schemaVersion":2,"orderId":"o","status":"paid","note":"%s","items":[{"sku":"A-1","price":9.5}]}""".formatted(SCRIPT + LONG));
+        Map<String, String> badTime = Receiver.headers("bad-time");
+        badTime.put("ce-time", "2026-12-24 18:36");
+        receiver.post("/events", badTime, Receiver.data(1, "paid"));
+        PAGES.put("incident-of-producer", "/console/incident?reason=invalid-time&type=" + Receiver.TYPE);
+        PAGES.put("types", "/console/types");
+        PAGES.put("type", "/console/types?type=" + Receiver.TYPE);
+        PAGES.put("found", "/console/find?id=order-104");
+        PAGES.put("chart", "/console/chart");
+        PAGES.put("outbox-waiting", "/console/outbox?show=waiting");
         browser = new ChromeDriver(
                 new ChromeDriverService.Builder()
                         .usingDriverExecutable(new File("/usr/bin/chromedriver"))
@@ -135,6 +151,7 @@ class ConsoleBrowserTests {
                 "Emulation.setEmulatedMedia",
                 Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", colours))));
         browser.executeCdpCommand("Emulation.setTimezoneOverride", Map.of("timezoneId", "UTC"));
+        List<String> findings = new ArrayList<>();
         for (Map.Entry<String, String> page : PAGES.entrySet()) {
             open(page.getValue());
             Files.write(SCREENSHOTS.resolve(page.getKey() + "-" + width + "-" + colours + ".png"), wholePage());
@@ -148,7 +165,139 @@ class ConsoleBrowserTests {
                     .as("log of %s", page)
                     .extracting(LogEntry::getMessage)
                     .isEmpty();
+            findings.addAll(axeFindings());
         }
+        open("/console/nothing");
+        findings.addAll(axeFindings());
+        browser.manage().logs().get(LogType.BROWSER); // forgets its 404
+        assertThat(findings).isEmpty();
+
+        browser.executeScript("document.querySelector('h1').remove()");
+        assertThat(axeFindings()).containsExactly("/console/nothing,page-has-heading-one,html");
+    }
+
+    /** What axe-core finds with its default rules, also in parts that are folded away. */
+    private static List<String> axeFindings() throws IOException {
+        String axe = new ClassPathResource("axe.min.js").getContentAsString(StandardCharsets.UTF_8);
+        browser.executeCdpCommand("Runtime.evaluate", Map.of("expression", axe));
+        return String.valueOf(browser.executeScript("""
+                const folded = [...document.querySelectorAll('details:not([open])')];
+                folded.forEach(details => details.open = true);
+                return axe.run({ resultTypes: ['violations'], preload: false }).then(result => {
+                  folded.forEach(details => details.open = false);
+                  return result.violations.map(rule => [location.pathname, rule.id, rule.nodes[0].target]).join('\\n');
+                });""")).lines().toList();
+    }
+
+    @Test
+    void tabReachesEveryControlAndShowsWhereItIs() {
+        browser.executeCdpCommand("Emulation.setFocusEmulationEnabled", Map.of("enabled", true));
+        for (String page : PAGES.values()) {
+            open(page);
+            await().until(() -> browser.findElements(By.cssSelector("[autofocus]:not(:focus)"))
+                    .isEmpty());
+            Object controls = browser.executeScript("""
+                    document.querySelectorAll('details').forEach(details => details.open = true);
+                    window.unreached = new Set([...document.querySelectorAll('a, button, input, select, textarea, summary')]
+                      .filter(control => control.checkVisibility() && !control.disabled));
+                    const reach = control => [null, '::after'].some(part => getComputedStyle(control, part).outlineStyle !== 'none')
+                      && unreached.delete(control);
+                    addEventListener('keydown', event => reach(event.target));
+                    addEventListener('keyup', event => reach(event.target));
+                    return unreached.size + 8 * document.querySelectorAll('pre, [type=datetime-local]').length""");
+            press(Keys.TAB.toString().repeat(Integer.parseInt(String.valueOf(controls))));
+            assertThat(browser.executeScript(
+                            "return [...unreached].filter(each => each.isConnected).map(each => each.outerHTML)"))
+                    .as(page)
+                    .isEqualTo(List.of());
+        }
+    }
+
+    @Test
+    void incidentIsFixedWithTheKeyboardAloneAndSurvivesExpiredSessions(@TempDir Path own) throws IOException {
+        Files.writeString(own.resolve("payments.yaml"), PAYMENTS.replaceFirst("deliver-to.*", ""));
+        try (RunningReceiver secured = RunningReceiver.start(
+                OnH2.Database.newDatabase(),
+                "--receiver.contracts=" + own,
+                "--spring.config.additional-location=classpath:secured.yaml")) {
+            Map<String, String> headers = Receiver.headers("by-keys");
+            headers.putAll(Map.of("ce-type", "payment.succeeded", "ce-source", "urn:checkout:shop:1"));
+            secured.client()
+                    .as("Bearer shop-token")
+                    .post("/events", headers, "{\"schemaVersion\":2,\"amount\":1,\"payer\":{\"id\":\"c\"}}");
+            browser.get("http://127.0.0.1:" + secured.port() + "/console");
+            typeLogin();
+            tabTo("a.row", Keys.ENTER);
+            awaitText("#check", "0\nof 1 refused");
+            tabTo("#apply button", Keys.ENTER);
+            awaitText("main", "Apply it anyway", "0\nof 1 refused");
+            assertThat(axeFindings()).isEmpty();
+            Files.write(SCREENSHOTS.resolve("incident-asks.png"), wholePage());
+
+            browser.manage().deleteCookieNamed("JSESSIONID");
+            tabTo("[type=radio]", Keys.SPACE);
+            typeLogin();
+            awaitText("main", "Your session had expired", "1\nof 1 refused");
+
+            browser.manage().deleteCookieNamed("JSESSIONID");
+            tabTo("#apply input", "payer is new", Keys.ENTER);
+            typeLogin();
+            awaitText("main", "Your session had expired", "1\nof 1 refused");
+            tabTo("#apply button", Keys.ENTER);
+            awaitText("main", "will be accepted");
+            assertThat(axeFindings()).isEmpty();
+            tabTo("button.primary", Keys.ENTER);
+            awaitText("main", "Replay finished: 1 of 1");
+            assertThat(axeFindings()).isEmpty();
+            tabTo("[href$=activity]", Keys.ENTER);
+            awaitText("main", "ada applied a contract: “payer is new”");
+            assertThat(axeFindings()).isEmpty();
+            tabTo("[type=search]", "order-104", Keys.ENTER);
+            awaitText("h1", "by-keys");
+        }
+    }
+
+    private static void typeLogin() {
+        awaitText("h1", "Sign in");
+        tabTo("[name=username]", "ada", Keys.TAB, "ada-password", Keys.ENTER);
+        awaitText("footer", "Signed in as ada");
+    }
+
+    private static void tabTo(String selector, CharSequence... keys) {
+        for (int i = 0;
+                !Boolean.TRUE.equals(
+                        browser.executeScript("return document.activeElement.matches(arguments[0])", selector));
+                i++) {
+            assertThat(i).as("tabs to %s", selector).isLessThan(60);
+            press(Keys.TAB);
+        }
+        press(keys);
+    }
+
+    private static void press(CharSequence... keys) {
+        new Actions(browser).sendKeys(keys).perform();
+    }
+
+    @Test
+    void checkThatIsOvertakenIsDropped() {
+        running.client().binary("overtaken", "{\"schemaVersion\":4,\"orderId\":\"o\",\"state\":\"paid\"}");
+        browser.executeCdpCommand("Fetch.enable", Map.of("patterns", List.of(Map.of("urlPattern", "*/check?*"))));
+        try { // the browser holds all checks back
+            open(
+                    "/console/incident?reason=schema-version-not-accepted&consumer=orders-projection%401&schemaVersion=4&type="
+                            + Receiver.TYPE);
+            browser.executeScript("""
+                    document.getElementById('yaml').addEventListener('htmx:afterRequest', () => document.querySelector('footer').append('answered'));
+                    window.shown = [];
+                    addEventListener('htmx:afterSwap', () => shown.push(document.getElementById('check').innerText));""");
+            tabTo("[type=radio]", Keys.SPACE);
+            awaitText("#contract:has(.htmx-request) pre", "/state");
+        } finally {
+            browser.executeCdpCommand("Fetch.disable", Map.of());
+        }
+        awaitText("main", "would accept 1 of the 1", "1\nof 1 refused");
+        awaitText("footer", "answered");
+        assertThat(browser.executeScript("return shown.join()")).asString().doesNotContain("0\nof 1 refused");
     }
 
     @Test

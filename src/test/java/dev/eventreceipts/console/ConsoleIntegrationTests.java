@@ -16,9 +16,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.htmlunit.Page;
 import org.htmlunit.WebClient;
 import org.htmlunit.html.DomNode;
+import org.htmlunit.html.HtmlAnchor;
 import org.htmlunit.html.HtmlButton;
 import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
@@ -52,6 +56,13 @@ class ConsoleIntegrationTests {
     static void start() throws IOException {
         declare("orders@1", Receiver.TYPE, 1);
         declare("refunds@1", REFUND, 1);
+        declare("seats@1", "seat.booked", 1);
+        declare("rooms@1", "room.booked", 1);
+        for (String consumer : List.of("fares@1", "trips@1")) {
+            Files.writeString(
+                    contracts.resolve(consumer + ".yaml"),
+                    CONTRACT.formatted(consumer, "trip.*", 1).replace("1 }]", "1 }, { version: 2 }]"));
+        }
         declare("letters@1", "letter.sent", 1);
         declare("parcels@1", "parcel.sent", 1);
         Files.writeString(contracts.resolve("parcels@1.yaml"), "deliver-to: parcels\n", StandardOpenOption.APPEND);
@@ -173,7 +184,11 @@ class ConsoleIntegrationTests {
                             () -> browser.<HtmlPage>getPage(replaying.getUrl()).asNormalizedText(),
                             text -> text.contains("Replay finished: 1 of 1 events accepted"));
             assertThat(open(browser, "/console/activity").asNormalizedText())
-                    .contains("anonymous applied a contract: “billing wants them”", "started a replay");
+                    .contains(
+                            "anonymous applied a contract: “billing wants them”",
+                            "started a replay",
+                            "finished: 1 of 1 accepted");
+            assertActivityLeadsToPages(browser);
         }
     }
 
@@ -321,6 +336,11 @@ class ConsoleIntegrationTests {
             assertThat(decided.asNormalizedText()).contains("Nothing needs a decision");
             assertThat(open(browser, "/console/activity").asNormalizedText())
                     .contains("dismissed messages: “a test parcel”");
+            assertActivityLeadsToPages(browser);
+            assertThat(export(open(browser, "/console/outbox?show=done"), "CSV"))
+                    .contains("\"parcels\",\"dismissed\"");
+            assertThat(export(open(browser, "/console/activity"), "JSON lines"))
+                    .contains("\"reason\":\"a test parcel\"");
         }
     }
 
@@ -412,6 +432,237 @@ class ConsoleIntegrationTests {
 
             HtmlPage signedOut = button(list, "Sign out").click();
             assertThat(signedOut.asNormalizedText()).contains("You are signed out");
+        }
+    }
+
+    private static void assertActivityLeadsToPages(WebClient browser) throws IOException {
+        for (DomNode link : open(browser, "/console/activity").querySelectorAll(".timeline a")) {
+            var response = open(browser, ((HtmlAnchor) link).getHrefAttribute().replaceFirst("^/shop", ""))
+                    .getWebResponse();
+            assertThat(response.getStatusCode()).as(link.asXml()).isEqualTo(200);
+        }
+    }
+
+    private static String export(HtmlPage list, String format) {
+        return receiver.get(
+                        list.getUrl().getPath() + list.getAnchorByText(format).getHrefAttribute())
+                .text();
+    }
+
+    private static Receiver.Response deliverWith(String header, String value, String id, int version) {
+        Map<String, String> headers = Receiver.headers(id);
+        headers.put(header, value);
+        return receiver.post("/shop/events", headers, Receiver.data(version, "paid"));
+    }
+
+    @Test
+    void searchTakesAnIdASubjectOrAReceipt() throws IOException {
+        String receipt = deliverWith("ce-subject", "order-7", "accepted-7", 1).at("/receipts/0/id");
+        deliverWith("ce-subject", "order-7", "refused-7", 5);
+        deliverWith("ce-subject", "order-8", "refused-8", 5);
+        try (WebClient browser = browser()) {
+            for (var search : Map.of(
+                            receipt,
+                            "accepted-7",
+                            "accepted-7",
+                            "accepted-7",
+                            "refused-7",
+                            "refused-7",
+                            "order-8",
+                            "refused-8")
+                    .entrySet()) {
+                assertThat(open(browser, "/console/find?id=" + search.getKey()).getTitleText())
+                        .startsWith(search.getValue());
+            }
+            assertThat(open(browser, "/console/find?id=order-7").querySelectorAll("a.row"))
+                    .extracting(DomNode::asNormalizedText)
+                    .containsExactly("refused-7", "accepted-7");
+            assertThat(open(browser, "/console/find?id=order").asNormalizedText())
+                    .contains("Nothing found for “order”");
+            assertThat(export(open(browser, "/console/rejections?subject=order-8"), "CSV"))
+                    .hasLineCount(2)
+                    .contains("\"refused-8\"", "\"schema-version-not-accepted\",\"1\",\"open\"");
+        }
+    }
+
+    @Test
+    void exportHasAllPagesOfTheFilteredList() throws IOException {
+        String batch = IntStream.range(0, 201)
+                .mapToObj(n -> """
+                {"specversion":"1.0","id":"=%s","source":"%s","type":"%s","subject":"many","data":%s}""".formatted(n, Receiver.SOURCE, Receiver.TYPE, Receiver.data(1, "paid")))
+                .collect(Collectors.joining(",", "[", "]"));
+        receiver.post("/shop/events", Map.of("Content-Type", "application/cloudevents-batch+json"), batch);
+        deliver(Receiver.newId(), Receiver.data(1, "paid"), 201);
+        try (WebClient browser = browser()) {
+            HtmlPage second = open(browser, "/console/find?id=many")
+                    .getAnchorByText("All accepted events with this subject")
+                    .<HtmlPage>click()
+                    .getAnchorByText("Older")
+                    .click();
+
+            assertThat(export(second, "JSON lines").lines()).hasSize(201).doesNotHaveDuplicates();
+            assertThat(export(second, "CSV")).hasLineCount(202).contains("\"'=200\"", "{\"\"status\"\":\"\"paid\"\"}");
+        }
+    }
+
+    @Test
+    void typeShowsItsSendersFieldsAndChanges() throws IOException {
+        for (String data : List.of(
+                "1,\"fare\":5",
+                "1,\"fare\":5",
+                "1,\"fare\":5",
+                "1,\"fare\":5,\"tip\":1",
+                "2,\"fare\":\"5\",\"stops\":[{\"at\":\"Ulm\"},{\"at\":null}]")) {
+            deliver("trip.ended", Receiver.newId(), "{\"status\":\"paid\",\"schemaVersion\":" + data + "}", 201);
+        }
+
+        var type = receiver.get("/shop/types?type=trip.ended");
+        assertThat(type.body().findValuesAsString("events")).containsExactly("5", "4", "1");
+        assertThat(receiver.get("/shop/types/versions?type=trip.ended")
+                        .body()
+                        .at("/items/1/fields")
+                        .path("/stops/*/at"))
+                .hasToString(
+                        "{\"types\":[\"null\",\"string\"],\"events\":1,\"example\":\"\\\"Ulm\\\"\",\"readBy\":[]}");
+        try (WebClient browser = browser()) {
+            HtmlPage page = open(browser, "/console/types")
+                    .getAnchorByText("trip.ended")
+                    .click();
+            assertThat(page.asNormalizedText().replaceAll("\\s+", " "))
+                    .contains(
+                            Receiver.SOURCE + " version 1 4",
+                            "/tip number in 25 % 1 no contract",
+                            "/status string always \"paid\" fares@1, trips@1",
+                            "/fare has another type, /stops was added",
+                            "/tip was removed.")
+                    .doesNotContain("Estimated");
+        }
+    }
+
+    @Test
+    void totalsCountAnEventOfTwoConsumersOnce() {
+        deliver("trip.begun", Receiver.newId(), Receiver.data(3, "paid"), 422);
+        List<Integer> before = totals();
+        deliver("trip.begun", "twice", Receiver.data(1, "paid"), 201);
+        deliver("trip.begun", "twice", Receiver.data(1, "paid"), 200);
+        deliver("trip.begun", Receiver.newId(), Receiver.data(3, "paid"), 422);
+
+        assertThat(totals())
+                .hasSize(4)
+                .isEqualTo(before.stream().map(total -> total + 1).toList());
+    }
+
+    /** Kept, accepted, repeated and refused events. */
+    private static List<Integer> totals() {
+        return Pattern.compile("\\d+(?= events? (is|are)<|</b></li>)")
+                .matcher(receiver.get("/shop/console").text()
+                        + receiver.get("/shop/console/chart").text())
+                .results()
+                .map(number -> Integer.valueOf(number.group()))
+                .toList();
+    }
+
+    @Test
+    void contractThatAcceptsNothingIsAppliedOnlyWhenConfirmed() throws IOException {
+        deliver("seat.booked", Receiver.newId(), "{\"schemaVersion\":2,\"state\":\"paid\"}", 422);
+        try (WebClient browser = browser()) {
+            HtmlPage incident = open(browser, "/console")
+                    .getAnchorByText("seats@1 does not accept schema version 2")
+                    .click();
+            HtmlPage question = button(incident, "Apply contract").click();
+            assertThat(question.asNormalizedText()).contains("accepts none of the refused events");
+            assertThat(contracts.resolve("seats@1.yaml")).content().doesNotContain("version: 2");
+
+            button(question, "Apply it anyway").click();
+            assertThat(contracts.resolve("seats@1.yaml")).content().contains("version: 2");
+        }
+    }
+
+    @Test
+    void secondApplySaysWhoWasFirstAndKeepsThePreviousVersion() throws IOException {
+        String before = Files.readString(contracts.resolve("rooms@1.yaml"));
+        deliver("room.booked", Receiver.newId(), Receiver.data(2, "paid"), 422);
+        try (WebClient one = browser();
+                WebClient other = browser()) {
+            HtmlPage first = open(one, "/console")
+                    .getAnchorByText("rooms@1 does not accept schema version 2")
+                    .click();
+            HtmlPage second = other.getPage(first.getUrl());
+            button(first, "Apply contract").click();
+            HtmlPage late = button(second, "Apply contract").click();
+            assertThat(late.asNormalizedText()).contains("anonymous applied this at 20");
+
+            button(late, "Undo the last change of the contract").click();
+            assertThat(contracts.resolve("rooms@1.yaml")).hasContent(before);
+        }
+    }
+
+    @Test
+    void producersMistakeShowsItsValueAndNoReplay() throws IOException {
+        deliverWith("ce-time", "2026-12-24 18:36", Receiver.newId(), 1);
+        deliver(Receiver.newId(), "{\"schemaVersion\":1,\"status\":17}", 422);
+        receiver.post("/shop/events", Map.of("Content-Type", "application/cloudevents-batch+json"), """
+                [{"specversion":"0.3","id":"old","source":"urn:checkout:orders","type":"a","subject":"b"}]""");
+        try (WebClient browser = browser()) {
+            for (var mistake : Map.of(
+                            "Invalid time in " + Receiver.TYPE,
+                            "time was 2026-12-24 18:36",
+                            "orders@1 does not accept status in " + Receiver.TYPE,
+                            "status was 17",
+                            "The CloudEvents version is not supported",
+                            "specversion was 0.3")
+                    .entrySet()) {
+                HtmlPage incident = open(browser, "/console")
+                        .getAnchorByText(mistake.getKey())
+                        .click();
+                for (HtmlPage page : List.of(
+                        incident, incident.getAnchorByText("the newest event").<HtmlPage>click())) {
+                    assertThat(page.asNormalizedText()).contains(mistake.getValue());
+                    assertThat(page.getByXPath("//button[contains(., 'Replay')]"))
+                            .isEmpty();
+                }
+            }
+        }
+    }
+
+    @Test
+    void webhookIsReplayedWithACorrectedDescriptionAndHasNoCurlCommand() throws IOException {
+        String database = OnH2.Database.newDatabase();
+        for (String header : List.of("X-Wrong", "X-Delivery")) {
+            try (RunningReceiver other = RunningReceiver.start(
+                            database,
+                            "--spring.config.additional-location=classpath:secured.yaml",
+                            "--receiver.producers[0].name=acme",
+                            "--receiver.producers[0].tokens=88cc4600551e64b7cb97dd7f63ebad405255e5d17bdd71ee9fe1ed5cc20d0b3b",
+                            "--receiver.producers[0].webhook.type=" + Receiver.TYPE,
+                            "--receiver.producers[0].webhook.id={" + header + "}");
+                    WebClient browser = browser()) {
+                boolean isWrong = header.equals("X-Wrong");
+                other.client()
+                        .as(isWrong ? "Bearer shop-token" : "Bearer guess")
+                        .post("/webhooks/acme", Map.of("X-Delivery", "hook-1"), Receiver.data(1, "paid"));
+                String console = "http://127.0.0.1:" + other.port() + "/console";
+                HtmlPage overview = signIn(browser.getPage(console), "ada", "ada-password");
+                assertThat(overview.asNormalizedText()).contains("1 event is kept", "change the configuration");
+                assertThat(overview.asNormalizedText().contains("without valid credentials are not kept"))
+                        .isEqualTo(!isWrong);
+                HtmlPage incident = overview.<HtmlAnchor>querySelector("a.row").click();
+                assertThat(incident.asNormalizedText())
+                        .contains(isWrong ? "Correct the description of the webhook" : "accepts these events");
+                HtmlPage refused = browser.<HtmlPage>getPage(console + "/rejections")
+                        .<HtmlAnchor>querySelector("a.row")
+                        .click();
+                assertThat(refused.asNormalizedText())
+                        .contains("Replay it once")
+                        .doesNotContain("curl");
+                if (!isWrong) {
+                    button(browser.getPage(incident.getUrl()), "Replay 1 event").click();
+                    await().untilAsserted(() -> assertThat(browser.<HtmlPage>getPage(console + "/find?id=hook-1")
+                                    .asNormalizedText())
+                            .contains("accepted it")
+                            .doesNotContain("curl"));
+                }
+            }
         }
     }
 

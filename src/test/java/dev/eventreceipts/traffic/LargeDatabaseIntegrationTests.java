@@ -49,6 +49,10 @@ class LargeDatabaseIntegrationTests {
                             .body()
                             .path("items"))
                     .hasSize(40);
+            assertThat(receiver.get("/rejections?subject=order-77").at("/items/0/event/id"))
+                    .isEqualTo("refused-77");
+            assertThat(receiver.get("/types/versions?type=" + Receiver.TYPE).at("/items/0/fields/~1currency/events"))
+                    .isEqualTo("99334");
             String replay = LargeDatabase.send(
                             receiver,
                             "POST /replays {\"events\":{\"consumer\":\"orders-projection@1\",\"source\":\"urn:checkout:partner\"}}")
@@ -63,6 +67,11 @@ class LargeDatabaseIntegrationTests {
         }
 
         assertThat(scannedRows(jdbc)).hasSize(4).isEqualTo(before);
+        assertThat(jdbc.sql("select pg_stat_get_numscans('event_receipts_rejection_by_subject'::regclass)")
+                        .query(Long.class)
+                        .single())
+                .as("searches that use the index of refused subjects")
+                .isGreaterThanOrEqualTo(6);
     }
 
     /** A connection reports its counts when it ends, and PostgreSQL 13 shows them up to half a second later. */

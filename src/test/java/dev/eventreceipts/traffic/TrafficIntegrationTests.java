@@ -144,6 +144,10 @@ class TrafficIntegrationTests {
                     .first()
                     .extracting(Traffic.Row::events)
                     .isEqualTo(30L);
+            assertThat(new Receiver(port)
+                            .get("/console/types?type=" + Receiver.TYPE)
+                            .text())
+                    .contains("Estimated from a sample");
         }
 
         /** Uses up the rows of this month, so it comes last. */
@@ -166,6 +170,8 @@ class TrafficIntegrationTests {
                     .hasSize(1);
             await().until(() ->
                     receiver.get("/consumers/orders-projection@1/usage").text().contains("(other sources)"));
+            assertThat(receiver.get("/console/types?type=" + Receiver.TYPE).text())
+                    .contains("more events of any type are not shown");
             List<String> listed = new ArrayList<>();
             String cursor = "";
             do {

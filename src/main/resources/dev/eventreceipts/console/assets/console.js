@@ -53,6 +53,11 @@ document.addEventListener('input', event => {
 
 document.addEventListener('htmx:load', event => prepare(event.target)); // the page, and each part that htmx replaces
 
+// drops a late answer, such as the check of a contract that another one has replaced meanwhile
+document.addEventListener('htmx:beforeSwap', event => {
+  if (!event.detail.requestConfig.elt.isConnected) event.preventDefault();
+});
+
 document.addEventListener('click', async event => {
   const button = event.target.closest('button[data-copy]');
   if (!button) return;
@@ -68,3 +73,49 @@ document.addEventListener('formdata', event => {
     else if (event.target.elements[name].type === 'datetime-local') event.formData.set(name, new Date(value).toISOString());
   }
 });
+
+// If a request finds the session expired, this tab keeps the page's fields and brings them back after the login.
+const isLogin = document.body.classList.contains('login');
+const fields = () => [...document.querySelectorAll('main :is(input, textarea, select):not([type=hidden])')];
+const isChoice = field => field.type === 'radio' || field.type === 'checkbox';
+const keyOf = field => [field.form.getAttribute('action'), field.name, isChoice(field) && field.value].join();
+const propertyOf = field => isChoice(field) ? 'checked' : 'value';
+
+function keepDecision(event) {
+  sessionStorage.receiverDecision = JSON.stringify({
+    page: location.pathname.replace(/\/(apply|check)$/, '') + location.search, // those take only POST
+    values: Object.fromEntries(fields().map(field => [keyOf(field), field[propertyOf(field)]])),
+    sender: event.target.id,
+  });
+}
+
+function restoreDecision(decision) {
+  if (isLogin) {
+    sessionStorage.receiverDecision = JSON.stringify({ ...decision, expired: true });
+    return;
+  }
+  delete sessionStorage.receiverDecision;
+  if (!decision.expired) return;
+  if (decision.page !== location.pathname + location.search && !decision.returned) {
+    sessionStorage.receiverDecision = JSON.stringify({ ...decision, returned: true });
+    location.replace(decision.page);
+    return;
+  }
+  for (const field of fields()) {
+    const value = decision.values[keyOf(field)];
+    if (value === undefined || value === field[propertyOf(field)]) continue;
+    field[propertyOf(field)] = value;
+    field.closest('details')?.setAttribute('open', '');
+  }
+  document.querySelector('main').insertAdjacentHTML('afterbegin',
+    '<p class="banner expired" role="status">Your session had expired, so nothing was changed. What you entered is still here.</p>');
+  if (decision.sender === 'ask') addEventListener('load', () => document.forms.ask?.requestSubmit());
+}
+
+document.addEventListener('submit', event => {
+  if (!isLogin && event.target.matches('main [method=post]') && !event.submitter?.matches('[data-download]')) keepDecision(event);
+});
+document.addEventListener('htmx:beforeOnLoad', event => {
+  if (event.detail.xhr.getResponseHeader('HX-Refresh') && fields().length) keepDecision(event);
+});
+if (sessionStorage.receiverDecision) restoreDecision(JSON.parse(sessionStorage.receiverDecision));

@@ -1,0 +1,64 @@
+package dev.eventreceipts.console;
+
+import dev.eventreceipts.web.Page;
+import dev.eventreceipts.web.Paging;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.springframework.ui.Model;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * The list that a page shows. With the parameter {@code export}, all its rows are sent instead of the page.
+ *
+ * @param columns of the CSV file, with commas between them: paths in the JSON of a row
+ */
+record Listing<T>(String columns, Function<Paging, Page<T>> pages) {
+
+    /** Where a spreadsheet would see a formula. Some begin a new cell after a semicolon, even within quotes. */
+    private static final Pattern FORMULA = Pattern.compile("(^|[;\t\r\n])(?=[ \"]*+[-=+@－＝＋＠])");
+
+    /** The rows of one page. Adds the links to the next page and to the exports. */
+    List<T> show(Paging paging, Model model) {
+        Page<T> page = pages.apply(paging);
+        model.addAttribute("listing", this)
+                .addAttribute("older", EventPages.older(page))
+                .addAttribute("export", page.items().isEmpty() ? null : EventPages.address("export", ""));
+        return page.items();
+    }
+
+    /** Holds one page at a time, and no transaction. Ends with an exception when the client has gone. */
+    void export(String name, boolean isCsv, JsonMapper json, HttpServletResponse response) throws IOException {
+        response.setContentType(isCsv ? "text/csv;charset=UTF-8" : "application/jsonl");
+        response.setHeader("Content-Disposition", "attachment; filename=" + name + (isCsv ? ".csv" : ".jsonl"));
+        // the response's own writer hides errors
+        Writer out = new OutputStreamWriter(response.getOutputStream(), StandardCharsets.UTF_8);
+        out.write(isCsv ? columns + "\n" : "");
+        String cursor = null;
+        do {
+            Page<T> page = pages.apply(new Paging(Paging.MAX_LIMIT, cursor));
+            for (T row : page.items()) {
+                out.write((isCsv ? toCsv(json.valueToTree(row)) : json.writeValueAsString(row)) + "\n");
+            }
+            cursor = page.next();
+            // only writing tells a search without results that its client has gone
+            out.append(page.items().isEmpty() && cursor != null ? "\n" : "").flush();
+        } while (cursor != null);
+    }
+
+    private String toCsv(JsonNode row) {
+        return Stream.of(columns.split(","))
+                .map(column -> row.at("/" + column))
+                .map(value -> value.isString() ? value.stringValue() : value.isNull() ? "" : value.toString())
+                .map(text -> '"' + FORMULA.matcher(text).replaceAll("$1'").replace("\"", "\"\"") + '"')
+                .collect(Collectors.joining(","));
+    }
+}

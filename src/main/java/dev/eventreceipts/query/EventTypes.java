@@ -1,0 +1,239 @@
+package dev.eventreceipts.query;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
+
+import dev.eventreceipts.contract.AcceptedVersion;
+import dev.eventreceipts.contract.ConsumerContract;
+import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.contract.Field;
+import dev.eventreceipts.ledger.Receipt;
+import dev.eventreceipts.ledger.Receipts;
+import dev.eventreceipts.traffic.Kind;
+import dev.eventreceipts.traffic.Traffic;
+import dev.eventreceipts.traffic.Traffic.Row;
+import dev.eventreceipts.web.Position;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Service;
+import org.springframework.util.StringUtils;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.databind.JsonNode;
+
+/** What producers send, as far as it was accepted. Reads the traffic, and one event of each shape. */
+@Service
+public record EventTypes(Traffic traffic, Receipts receipts, ContractFiles contracts) {
+
+    private static final int MAX_SHAPES = 120;
+    private static final int MAX_FIELDS = 500;
+
+    /** Events that are read of those whose shapes share a row. */
+    private static final int MIXED_SAMPLE = 20;
+
+    /** @param type empty for the events beyond the limit of kinds, which may have any type */
+    public record EventType(String type, long events, List<String> consumers, List<Sender> senders) {}
+
+    public record Sender(
+            @Nullable String producer,
+            String source,
+            String schemaVersion,
+            long events,
+            Instant firstSeenAt,
+            Instant lastSeenAt) {}
+
+    /**
+     * The fields of a schema version, and how they differ from the version before.
+     *
+     * @param examined how many of the events the fields stand for
+     * @param exact false if only a sample was read
+     * @param fields by JSON Pointer, in which a star stands for the items of a list
+     */
+    public record Version(
+            String schemaVersion,
+            long events,
+            long examined,
+            boolean exact,
+            Map<String, DataField> fields,
+            Map<String, String> changes) {}
+
+    /** @param events how many of the examined events have it */
+    public record DataField(Set<String> types, long events, String example, List<String> readBy) {}
+
+    /** @param type null for all */
+    public List<EventType> find(@Nullable String type) {
+        return group(rows(type), row -> row.kind().type()).stream()
+                .map(this::toType)
+                .sorted(Comparator.comparing(EventType::type))
+                .toList();
+    }
+
+    private EventType toType(List<Row> rows) {
+        String type = rows.get(0).kind().type();
+        List<Sender> senders = new ArrayList<>();
+        for (List<Row> sent : group(rows, this::sender)) {
+            Kind kind = sent.get(0).kind();
+            Instant first = Collections.min(sent.stream().map(Row::first).toList());
+            Instant last = Collections.max(sent.stream().map(Row::last).toList());
+            senders.add(new Sender(kind.producer(), kind.source(), version(sent.get(0)), count(sent), first, last));
+        }
+        return new EventType(type, count(rows), consumers(type, contract -> true), senders);
+    }
+
+    /** The schema versions of a type, the oldest first. */
+    public List<Version> findVersions(String type) {
+        var all = group(rows(type).stream().filter(row -> !row.kind().isRest()).toList(), this::version);
+        List<Version> versions = new ArrayList<>();
+        Map<String, DataField> before = Map.of();
+        for (List<Row> rows : all) {
+            Version version = examine(rows, 1 + MAX_SHAPES / all.size(), before);
+            versions.add(version);
+            before = version.fields;
+        }
+        return versions;
+    }
+
+    private Version examine(List<Row> rows, int maxShapes, Map<String, DataField> before) {
+        List<List<Row>> shapes = group(rows, row -> row.kind().shape());
+        shapes.sort(Comparator.comparing(
+                shape -> -shape.stream().mapToLong(Row::events).sum()));
+        Map<String, DataField> fields = new TreeMap<>();
+        long examined = 0;
+        for (List<Row> shape : shapes.subList(0, Math.min(shapes.size(), maxShapes))) {
+            Row row = Collections.max(shape, Comparator.comparing(Row::last)); // retention takes its data last
+            List<UUID> sample = row.kind().shape() == 0
+                    ? traffic.sample(row).stream().limit(MIXED_SAMPLE).toList()
+                    : traffic.newest(row, null, Position.END, 1).stream()
+                            .map(Position::id)
+                            .toList();
+            long events = count(shape);
+            for (int i = 0; i < sample.size(); i++) {
+                Receipt receipt = receipts.findById(sample.get(i)).orElse(null);
+                if (receipt != null && !receipt.event().dataRemoved()) {
+                    long weight = (events + i) / sample.size();
+                    examined += weight;
+                    Set<String> seen = new HashSet<>();
+                    walk(
+                            receipt.event().toCloudEvent().json(),
+                            "",
+                            (path, value) -> add(fields, path, value, seen.add(path) ? weight : 0, row));
+                }
+            }
+        }
+        boolean exact = examined == count(rows)
+                && fields.size() < MAX_FIELDS
+                && rows.stream().allMatch(row -> row.kind().shape() != 0);
+        return new Version(version(rows.get(0)), count(rows), examined, exact, fields, compare(before, fields));
+    }
+
+    private static void walk(JsonNode node, String path, BiConsumer<String, JsonNode> action) {
+        action.accept(path, node);
+        if (node.isArray()) {
+            node.forEach(item -> walk(item, path + "/*", action));
+        }
+        node.forEachEntry((name, value) ->
+                walk(value, path + JsonPointer.empty().appendProperty(StringUtils.truncate(name)), action));
+    }
+
+    private void add(Map<String, DataField> fields, String path, JsonNode value, long events, Row row) {
+        if (!path.isEmpty() && (fields.size() < MAX_FIELDS || fields.containsKey(path))) {
+            var known = fields.computeIfAbsent(path, key -> new DataField(new TreeSet<>(), 0, "", readers(row, path)));
+            known.types.add(value.getNodeType().name().toLowerCase(Locale.ROOT));
+            boolean isExample = known.example.isEmpty() && value.isValueNode() && !value.isNull();
+            String example = isExample ? StringUtils.truncate(value.toString()) : known.example;
+            fields.put(path, new DataField(known.types, known.events + events, example, known.readBy));
+        }
+    }
+
+    private static Map<String, String> compare(Map<String, DataField> before, Map<String, DataField> now) {
+        Map<String, String> changes = new TreeMap<>();
+        before.keySet().forEach(path -> changes.put(path, "removed"));
+        now.forEach((path, field) -> {
+            DataField old = before.get(path);
+            changes.compute(
+                    path, (key, was) -> old == null ? "added" : old.types.equals(field.types) ? null : "retyped");
+        });
+        return before.isEmpty() || now.isEmpty() ? Map.of() : changes;
+    }
+
+    /** The consumers that read a field, a part of it, or something that contains it. */
+    private List<String> readers(Row row, String path) {
+        String place = path.replaceAll("/\\d+(?=/|$)", "/*") + "/";
+        return consumers(
+                row.kind().type(),
+                contract -> contract.accepts().stream()
+                        .filter(version -> name(version).equals(version(row)))
+                        .flatMap(version -> contract.reads().stream().map(field -> pointer(field, version) + "/"))
+                        .map(read -> read.replaceAll("/\\d+(?=/)", "/*"))
+                        .anyMatch(read -> read.startsWith(place) || place.startsWith(read)));
+    }
+
+    /** Where a field stands in the data of a schema version. */
+    public static JsonPointer pointer(Field field, AcceptedVersion version) {
+        return version.adapter(field.name())
+                .map(AcceptedVersion.Adapter::pointer)
+                .orElse(field.pointer());
+    }
+
+    private List<String> consumers(String type, Predicate<ConsumerContract> condition) {
+        return contracts.current().all().stream()
+                .filter(contract -> contract.takes(type) && condition.test(contract))
+                .map(ConsumerContract::id)
+                .toList();
+    }
+
+    /** As the producer names it: each consumer may have another integer for a name. */
+    private String version(Row row) {
+        return contracts.current().find(row.kind().consumer()).stream()
+                .flatMap(contract -> contract.accepts().stream())
+                .filter(version -> version.version() == row.kind().schemaVersion())
+                .map(EventTypes::name)
+                .findFirst()
+                .orElse(Long.toString(row.kind().schemaVersion()));
+    }
+
+    private static String name(AcceptedVersion version) {
+        return Objects.toString(version.name(), Long.toString(version.version()));
+    }
+
+    private Object sender(Row row) {
+        return Arrays.asList(row.kind().producer(), row.kind().source(), version(row));
+    }
+
+    /** Each consumer counts the same events, perhaps in another month after a replay. So the largest count is taken. */
+    private long count(List<Row> rows) {
+        return group(rows, row -> List.of(sender(row), row.kind().shape())).stream()
+                .map(same -> same.stream()
+                        .collect(groupingBy(row -> row.kind().consumer(), Collectors.summingLong(Row::events))))
+                .mapToLong(byConsumer -> Collections.max(byConsumer.values()))
+                .sum();
+    }
+
+    private List<Row> rows(@Nullable String type) {
+        return traffic.count(new Traffic.Filter(null, null, null, type, null, null, null)).stream()
+                .sorted(Comparator.comparing(row -> row.kind().schemaVersion()))
+                .toList();
+    }
+
+    private static List<List<Row>> group(List<Row> rows, Function<Row, Object> key) {
+        var groups = rows.stream().collect(groupingBy(key, LinkedHashMap::new, toList()));
+        return new ArrayList<>(groups.values());
+    }
+}
