@@ -26,15 +26,17 @@ from (select n, now() - n * interval '50 milliseconds' as at, 'refused-' || n as
     from generate_series(:rejections + :rejections / 10, 1, -1) n) inputs;
 
 -- Unfinished messages for the newest receipts, due tomorrow, and up to three times as many confirmed ones before them.
-insert into event_receipts_outbox (receipt, target, state, due_at, attempts, retry, result, changed_at)
+insert into event_receipts_outbox (receipt, target, state, due_at, attempts, retry, result, changed_at, failed_at, history)
 select id, case when n % 7 = 0 then 'mail' else 'billing' end, state,
     case when state = 'pending' then now() + interval '1 day' - n * interval '1 millisecond' end, 1, true,
-    case state when 'confirmed' then 'HTTP 200' when 'refused' then 'HTTP 422' else 'HTTP 503' end,
-    now() - n * interval '1 millisecond'
+    result, at, case when state <> 'confirmed' then at end,
+    format('[{"at":%s,"millis":12,"result":"%s","answer":""}]', to_json(at), result)
 from (select id, n, case when n > :messages then 'confirmed' when n % 1000 = 0 then 'uncertain'
             when n % 10 = 0 then 'refused' else 'pending' end as state
     from (select id, row_number() over (order by recorded_at desc) as n
-        from event_receipts_receipt order by recorded_at desc limit 4 * :messages) newest) numbered
+        from event_receipts_receipt order by recorded_at desc limit 4 * :messages) newest) numbered,
+    lateral (select now() - n * interval '1 millisecond' as at,
+        case state when 'confirmed' then 'status 200' when 'refused' then 'status 422' else 'status 503' end as result) attempt
 order by n desc
 on conflict do nothing;
 

@@ -53,6 +53,7 @@ public final class LargeDatabase {
                 /rejections?id=unknown
                 /rejections?type=unknown
                 /incidents
+                /outages
                 /outbox
                 /outbox?state=uncertain
                 /outbox?consumer=unknown
@@ -78,6 +79,10 @@ public final class LargeDatabase {
                 /console/consumer?id=orders-projection@1&usage=true
                 /console/outbox
                 /console/outbox?show=done
+                /console/outbox?target=mail&state=uncertain&result=status+503
+                /console/outbox?show=waiting&target=billing&result=unknown
+                /console/outbox?target=billing&type=unknown
+                /console/outage?target=billing
                 /console/activity""".lines()).toList();
     }
 

@@ -9,6 +9,7 @@ import dev.eventreceipts.ledger.Receipts;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
+import dev.eventreceipts.outbox.OutboxMessages;
 import dev.eventreceipts.query.EventHistories;
 import dev.eventreceipts.query.EventHistories.History;
 import dev.eventreceipts.query.ReceiptFilter;
@@ -53,6 +54,7 @@ record EventPages(
         ReceiptSearch search,
         Rejections rejections,
         EventHistories histories,
+        OutboxMessages messages,
         AuditLog audit,
         RejectionReplays replays,
         Texts texts,
@@ -186,6 +188,8 @@ record EventPages(
 
     private String show(History history, Model model) {
         model.addAttribute("history", history).addAttribute("timeline", timeline(history));
+        List<UUID> receipts = history.receipts().stream().map(Receipt::id).toList();
+        model.addAttribute("messages", messages.findByIdInOrderByTarget(receipts));
         return "event";
     }
 

@@ -1,64 +1,100 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.audit.AuditLog;
-import dev.eventreceipts.outbox.OutboxMessage;
+import dev.eventreceipts.outbox.MessageFilter;
+import dev.eventreceipts.outbox.Outbox;
 import dev.eventreceipts.outbox.OutboxMessages;
 import dev.eventreceipts.outbox.OutboxStore;
+import dev.eventreceipts.outbox.OutboxStore.Command;
 import dev.eventreceipts.outbox.OutboxStore.Decision;
 import dev.eventreceipts.security.Operators;
 import dev.eventreceipts.web.Paging;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.springframework.data.jpa.domain.Specification;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** The messages to targets, with those first that need a decision; and what operators did. */
+/** Outages, the messages to targets, and what operators did. */
 @Controller
 class OutboxPages {
 
+    private static final List<String> UNDECIDED = List.of("refused", "uncertain");
     private static final Map<String, List<String>> STATES = Map.of(
-            "open", List.of("refused", "uncertain"),
+            "undecided", UNDECIDED,
             "waiting", List.of("pending", "sending"),
             "done", List.of("confirmed", "dismissed"));
 
+    private final Outbox outbox;
     private final OutboxMessages messages;
     private final OutboxStore store;
     private final AuditLog audit;
 
-    OutboxPages(OutboxMessages messages, OutboxStore store, AuditLog audit) {
+    OutboxPages(Outbox outbox, OutboxMessages messages, OutboxStore store, AuditLog audit) {
+        this.outbox = outbox;
         this.messages = messages;
         this.store = store;
         this.audit = audit;
     }
 
-    /** @param show {@code open}, {@code waiting} or {@code done} */
+    /** @param show {@code undecided}, {@code waiting} or {@code done} */
     @GetMapping("/console/outbox")
-    String outbox(@RequestParam(defaultValue = "open") String show, Paging paging, Model model) {
-        List<String> states = STATES.getOrDefault(show, List.of());
-        Specification<OutboxMessage> inStates =
-                (message, query, criteria) -> message.get("state").in(states);
+    String outbox(
+            @RequestParam(defaultValue = "undecided") String show, MessageFilter filter, Paging paging, Model model) {
+        model.addAttribute("seenAt", messages.now());
+        List<String> states = filter.stateOr(STATES.getOrDefault(show, List.of()));
         var listing = new Listing<>(
                 "changedAt,event/source,event/id,event/type,event/subject,target,state,attempts,result,id",
-                page -> page.merge(
-                        messages,
-                        messages.findRanges(states, null),
-                        page.size() + 1,
-                        inStates,
-                        "changedAt",
-                        "receipt.event"));
-        model.addAttribute("show", show).addAttribute("messages", listing.show(paging, model));
+                page -> filter.find(messages, states, page, "receipt.event"));
+        model.addAttribute("show", show)
+                .addAttribute("causes", filter.target() == null ? messages.findCauses() : List.of())
+                .addAttribute("messages", listing.show(paging, model));
         return "outbox";
     }
 
-    @PostMapping("/console/outbox")
-    String decide(@RequestParam List<UUID> message, @RequestParam Decision decision, @RequestParam String reason) {
-        store.decide(message, decision, Operators.actingAs(null), reason);
+    /**
+     * @param all instead of the selected messages: all {@code undecided} ones, or all that are {@code safe} to retry
+     */
+    record Form(@Nullable List<UUID> message, @Nullable String all, Decision decision, String reason, Instant seenAt) {}
+
+    @PostMapping(
+            path = "/console/outbox",
+            params = {"decision", "seenAt"})
+    String decide(Form form, MessageFilter filter, Paging paging, Model model, RedirectAttributes next) {
+        String target = filter.target();
+        List<String> states = "safe".equals(form.all) ? outbox.statesSafeToRetry(target) : filter.stateOr(UNDECIDED);
+        Command command = new Command(form.decision, states, form.seenAt, Operators.actingAs(null), form.reason);
+        if (form.all != null && target != null) {
+            next.addAttribute("target", target).addAttribute("decided", store.decideAll(filter, command));
+            outbox.probe(form.decision == Decision.RETRY ? target : null);
+            return "redirect:/console/outage";
+        }
+        if (form.message == null) {
+            return outbox("undecided", filter, paging, model.addAttribute("mistake", "Select at least one event."));
+        }
+        store.decide(form.message, command);
         return "redirect:/console/outbox";
+    }
+
+    @GetMapping("/console/outage")
+    String outage(@RequestParam String target, @RequestParam(required = false) @Nullable Integer decided, Model model) {
+        model.addAttribute("seenAt", messages.now());
+        Outbox.Status status = outbox.status().stream()
+                .filter(each -> each.name().equals(target))
+                .findFirst()
+                .orElse(new Outbox.Status(target, false, 0, null, 0, 0));
+        model.addAttribute("target", status)
+                .addAttribute("outages", outbox.findOutages(List.of(status)))
+                .addAttribute("isIdempotent", outbox.statesSafeToRetry(target).contains("uncertain"))
+                .addAttribute("decided", decided);
+        return "outage";
     }
 
     @GetMapping("/console/activity")

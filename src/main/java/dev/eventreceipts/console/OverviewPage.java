@@ -63,8 +63,10 @@ class OverviewPage {
         List<Incident> open = incidents.findOpen(Limit.of(MAX_INCIDENTS), producers);
         List<Receipt> latest = LATEST.newestFirst(receipts, Specification.unrestricted(), "recordedAt", "event")
                 .items();
-        String title = open.size() == 1 ? "1 open incident" : open.size() + " open incidents";
-        if (open.isEmpty()) {
+        List<Outbox.Status> targets = outbox.status();
+        List<Outbox.Outage> outages = outbox.findOutages(targets);
+        String title = Texts.quantity(open.size() + (long) outages.size(), "open incident");
+        if (open.isEmpty() && outages.isEmpty()) {
             title = latest.isEmpty() ? "Waiting for the first event" : "No open incidents";
         }
         model.addAttribute("title", title)
@@ -72,7 +74,8 @@ class OverviewPage {
                 .addAttribute("refused", incidents.countEvents(open))
                 .addAttribute("database", database.health())
                 .addAttribute("spaceTaken", ledger.rejectionSpaceTaken())
-                .addAttribute("targets", outbox.status())
+                .addAttribute("targets", targets)
+                .addAttribute("outages", outages)
                 .addAttribute("late", Instant.now().minus(LATE))
                 .addAttribute("events", EventPages.byEvent(latest));
         return "overview";

@@ -12,6 +12,8 @@ import dev.eventreceipts.replay.Replays;
 import dev.eventreceipts.security.Operators;
 import dev.eventreceipts.web.Links;
 import java.nio.charset.StandardCharsets;
+import java.text.NumberFormat;
+import java.util.Locale;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
@@ -47,6 +49,11 @@ record Texts(JsonMapper json, Incidents incidents, Replays replays) {
         return action.action().startsWith("replay-")
                 ? replays.findById(UUID.fromString(id)).orElse(null)
                 : null;
+    }
+
+    /** Such as "1 attempt" and "1,200 events". */
+    public static String quantity(long count, String noun) {
+        return NumberFormat.getInstance(Locale.US).format(count) + " " + noun + (count == 1 ? "" : "s");
     }
 
     /** The page about what an action changed. */

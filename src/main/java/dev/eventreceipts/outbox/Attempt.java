@@ -4,19 +4,24 @@ import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.apache.hc.client5.http.utils.DateUtils;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.NestedExceptionUtils;
 
 /**
  * What is known after one attempt to deliver a message.
  *
  * @param unavailable whether the target gave no answer, or said that it takes nothing now
  * @param retryAfter for how many seconds the target wants no further attempt; 0 if it does not say
- * @param text what happened, for operators
+ * @param text what happened, in one of few texts: operators see messages grouped by it
+ * @param answer the beginning of the response, or what an exception says
  */
-record Attempt(Outcome outcome, boolean unavailable, int retryAfter, String text) {
+record Attempt(Outcome outcome, boolean unavailable, int retryAfter, String text, String answer) {
+
+    static final int MAX_ANSWER = 200;
 
     static final Attempt HANDLED = new Attempt(Outcome.CONFIRMED, "handled");
 
@@ -49,11 +54,22 @@ record Attempt(Outcome outcome, boolean unavailable, int retryAfter, String text
     }
 
     Attempt(Outcome outcome, String text) {
-        this(outcome, false, 0, text);
+        this(outcome, false, 0, text, "");
     }
 
     static Attempt unanswered(Outcome outcome, String text) {
-        return new Attempt(outcome, true, 0, text);
+        return new Attempt(outcome, true, 0, text, "");
+    }
+
+    Attempt withAnswer(String whole) {
+        return new Attempt(
+                outcome, unavailable, retryAfter, text, whole.substring(0, Math.min(MAX_ANSWER, whole.length())));
+    }
+
+    /** The messages of outer exceptions contain the class names of inner ones. */
+    Attempt causedBy(Throwable failure) {
+        return withAnswer(Objects.toString(
+                NestedExceptionUtils.getMostSpecificCause(failure).getMessage(), ""));
     }
 
     static Attempt timedOut(boolean isSent, Duration timeout) {
@@ -81,7 +97,7 @@ record Attempt(Outcome outcome, boolean unavailable, int retryAfter, String text
             outcome = Outcome.REFUSED;
         }
         int seconds = retryAfter == null ? 0 : parseRetryAfter(retryAfter, now);
-        return new Attempt(outcome, UNAVAILABLE.contains(status), seconds, "status " + status);
+        return new Attempt(outcome, UNAVAILABLE.contains(status), seconds, "status " + status, "");
     }
 
     /** Seconds or a date (RFC 9110 section 10.2.3). */

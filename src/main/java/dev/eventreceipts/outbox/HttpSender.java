@@ -12,11 +12,14 @@ import dev.eventreceipts.outbox.TargetProperties.Target;
 import dev.eventreceipts.webhook.StandardWebhooks;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLException;
 import org.apache.hc.client5.http.classic.methods.HttpPost;
 import org.apache.hc.client5.http.config.ConnectionConfig;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
@@ -28,6 +31,7 @@ import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
 import org.apache.hc.client5.http.ssl.DefaultHostnameVerifier;
 import org.apache.hc.client5.http.ssl.HostnameVerificationPolicy;
 import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.HttpEntity;
 import org.apache.hc.core5.http.HttpHeaders;
 import org.apache.hc.core5.http.HttpResponse;
 import org.apache.hc.core5.http.impl.io.DefaultClassicHttpResponseFactory;
@@ -152,7 +156,7 @@ final class HttpSender implements TargetWorker.Sender {
             return client.execute(
                     request,
                     response -> isBegun.get()
-                            ? toAttempt(response)
+                            ? toAttempt(response).withAnswer(readBeginning(response.getEntity()))
                             : Attempt.unanswered(
                                     Outcome.NOT_PROCESSED, "not sent: the proxy answered " + response.getCode()));
         } catch (IOException | RuntimeException | Error e) {
@@ -163,13 +167,21 @@ final class HttpSender implements TargetWorker.Sender {
             if (timer.isDone() || e instanceof InterruptedIOException) {
                 return Attempt.timedOut(isBegun.get(), target.timeout());
             }
+            String why = e instanceof UnknownHostException
+                    ? "unknown host"
+                    : e instanceof SSLException ? "TLS failed" : "no connection";
             return isBegun.get()
-                    ? Attempt.unanswered(Outcome.UNKNOWN, "sent, no answer: " + e)
-                    : Attempt.unanswered(Outcome.NOT_PROCESSED, "not sent: " + e);
+                    ? Attempt.unanswered(Outcome.UNKNOWN, "sent, no answer").causedBy(e)
+                    : Attempt.unanswered(Outcome.NOT_PROCESSED, "not sent: " + why)
+                            .causedBy(e);
         } finally {
             timer.cancel(false);
             RESPONSE.remove();
         }
+    }
+
+    private static String readBeginning(@Nullable HttpEntity body) throws IOException {
+        return body == null ? "" : new String(body.getContent().readNBytes(Attempt.MAX_ANSWER), StandardCharsets.UTF_8);
     }
 
     private Attempt toAttempt(HttpResponse response) {

@@ -3,6 +3,7 @@ package dev.eventreceipts.outbox;
 import dev.eventreceipts.cloudevent.CloudEventWriter;
 import dev.eventreceipts.host.Host;
 import dev.eventreceipts.ledger.Ledger;
+import dev.eventreceipts.outbox.OutboxMessages.Cause;
 import dev.eventreceipts.outbox.OutboxMessages.Group;
 import dev.eventreceipts.outbox.TargetProperties.Target;
 import io.micrometer.core.instrument.Gauge;
@@ -13,12 +14,15 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -115,11 +119,12 @@ public class Outbox implements DisposableBean, HealthIndicator {
                 Assert.state(
                         TransactionSynchronizationManager.hasResource(database),
                         "The primary transaction manager must manage the primary DataSource");
+                Instant start = Instant.now();
                 handler.handle(
                         message.receipt(),
                         CloudEventWriter.toSdkEvent(message.receipt().event().toCloudEvent()));
                 status.flush();
-                store.confirm(target, message);
+                store.confirm(target, message, start);
             });
             return Attempt.HANDLED;
         };
@@ -145,26 +150,71 @@ public class Outbox implements DisposableBean, HealthIndicator {
     /** All targets, also those that are no longer configured and still have messages. */
     public List<Status> status() {
         Instant hourAgo = clock.instant().minus(Duration.ofHours(1));
-        Map<String, Status> all = new TreeMap<>();
-        for (TargetWorker worker : workers) {
-            String name = worker.target().name();
-            all.put(name, new Status(name, worker.isPaused(), 0, null, 0, messages.countConfirmed(name, hourAgo)));
+        List<Group> groups = messages.findGroups(OutboxMessages.UNFINISHED);
+        Map<String, @Nullable Instant> since = new TreeMap<>();
+        workers.forEach(worker -> since.put(worker.target().name(), null));
+        groups.forEach(each -> since.putIfAbsent(each.target(), each.state().equals("pending") ? each.since() : null));
+        return since.keySet().stream()
+                .map(name -> new Status(
+                        name,
+                        findWorker(name).anyMatch(TargetWorker::isPaused),
+                        messages.countMessages("pending", name) + messages.countMessages("sending", name),
+                        since.get(name),
+                        messages.countMessages("refused", name) + messages.countMessages("uncertain", name),
+                        messages.countConfirmed(name, hourAgo)))
+                .toList();
+    }
+
+    /**
+     * A target with unfinished messages that have failed.
+     *
+     * @param causes first those that are still retried, and of these the largest
+     * @param trend how many of the unfinished messages came in each five minutes of the last two hours
+     */
+    public record Outage(
+            Status target,
+            List<Cause> causes,
+            @Nullable Instant nextAttemptAt,
+            List<Long> trend,
+            List<OutboxMessage> lastFailed) {}
+
+    public List<Outage> findOutages(List<Status> targets) {
+        Map<String, List<Cause>> causes = messages.findCauses().stream()
+                .sorted(Comparator.comparing(cause -> cause.events() == cause.refused() + cause.uncertain()))
+                .collect(Collectors.groupingBy(Cause::target));
+        Instant start = Instant.ofEpochSecond((clock.instant().getEpochSecond() / 300 - 23) * 300);
+        List<Outage> outages = new ArrayList<>();
+        for (Status target : targets) {
+            if (causes.containsKey(target.name)) {
+                Instant next = Stream.of(false, true)
+                        .flatMap(retry -> messages.findFirstDue(target.name, retry).stream())
+                        .min(Instant::compareTo)
+                        .orElse(null);
+                List<Long> trend = Stream.iterate(start, from -> from.plusSeconds(300))
+                        .limit(24)
+                        .map(from -> messages.countUnfinished(target.name, from, from.plusSeconds(300)))
+                        .toList();
+                var last = messages.findTop5ByTargetAndFailedAtAfterOrderByFailedAtDesc(target.name, Instant.EPOCH);
+                outages.add(new Outage(target, causes.get(target.name), next, trend, last));
+            }
         }
-        for (Group each : messages.findGroups(OutboxMessages.UNFINISHED)) {
-            long count = messages.countMessages(each.state(), each.target());
-            boolean isWaiting = each.state().equals("pending") || each.state().equals("sending");
-            Status found = all.getOrDefault(each.target(), new Status(each.target(), false, 0, null, 0, 0));
-            all.put(
-                    each.target(),
-                    new Status(
-                            found.name,
-                            found.paused,
-                            found.waiting + (isWaiting ? count : 0),
-                            each.state().equals("pending") ? each.since() : found.since,
-                            found.undecided + (isWaiting ? 0 : count),
-                            found.delivered));
-        }
-        return List.copyOf(all.values());
+        return outages;
+    }
+
+    /** The states in which messages can be sent again without the risk that the target processes them twice. */
+    public List<String> statesSafeToRetry(@Nullable String target) {
+        return findWorker(target).anyMatch(worker -> worker.target().isIdempotent())
+                ? List.of("pending", "refused", "uncertain")
+                : List.of("pending", "refused");
+    }
+
+    /** If the target is paused, this receiver tries a message at once. */
+    public void probe(@Nullable String target) {
+        findWorker(target).forEach(TargetWorker::probe);
+    }
+
+    private Stream<TargetWorker> findWorker(@Nullable String target) {
+        return workers.stream().filter(worker -> worker.target().name().equals(target));
     }
 
     /** Down while a worker cannot use the database. A target that is down does not count: its events can wait. */

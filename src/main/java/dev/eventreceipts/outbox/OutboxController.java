@@ -1,8 +1,6 @@
 package dev.eventreceipts.outbox;
 
-import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.security.Operators;
-import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemException;
@@ -12,7 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.springframework.data.jpa.domain.Specification;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -23,45 +20,16 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 class OutboxController {
 
-    /** For each page, where a filter needs the receipt of each message. */
-    private static final int MAX_SEARCHED = 1000;
-
     private static final String DECISION = "{decision:retry|confirm|dismiss}";
 
     private final OutboxMessages messages;
     private final OutboxStore store;
+    private final Outbox outbox;
 
-    OutboxController(OutboxMessages messages, OutboxStore store) {
+    OutboxController(OutboxMessages messages, OutboxStore store, Outbox outbox) {
         this.messages = messages;
         this.store = store;
-    }
-
-    /**
-     * Which messages.
-     *
-     * @param state by default all that are not confirmed or dismissed
-     * @param source the event's source, like {@code id}
-     */
-    record Filter(
-            @Nullable String state,
-            @Nullable String target,
-            @Nullable String consumer,
-            @Nullable String source,
-            @Nullable String id) {
-
-        Page<OutboxMessage> find(OutboxMessages messages, Paging paging, String... fetch) {
-            List<String> states = state == null ? OutboxMessages.UNFINISHED : List.of(state);
-            Specification<OutboxMessage> conditions = Specification.allOf(
-                    (message, query, criteria) -> message.get("state").in(states),
-                    Conditions.equal("target", target),
-                    Conditions.equal("receipt.consumer", consumer),
-                    RecordedEvent.isAbout("receipt.event.", source, id));
-            if (id != null && source != null) {
-                return paging.newestFirst(messages, conditions, "changedAt", fetch);
-            }
-            int most = consumer == null && source == null && id == null ? paging.size() + 1 : MAX_SEARCHED;
-            return paging.merge(messages, messages.findRanges(states, target), most, conditions, "changedAt", fetch);
-        }
+        this.outbox = outbox;
     }
 
     /**
@@ -75,10 +43,16 @@ class OutboxController {
     /** @param changed how many messages; those that were being sent stay as they are */
     record Changed(int changed) {}
 
+    @GetMapping("/outages")
+    @Operation(summary = "Targets with messages that have failed and are not finished")
+    Page<Outbox.Outage> outages() {
+        return new Page<>(outbox.findOutages(outbox.status()), null);
+    }
+
     @GetMapping("/outbox")
     @Operation(summary = "Messages to targets, the latest change first")
-    Page<OutboxMessage> list(Filter filter, Paging paging) {
-        return filter.find(messages, paging, "receipt.event");
+    Page<OutboxMessage> list(MessageFilter filter, Paging paging) {
+        return filter.find(messages, filter.stateOr(OutboxMessages.UNFINISHED), paging, "receipt.event");
     }
 
     @GetMapping("/outbox/{id}")
@@ -91,8 +65,7 @@ class OutboxController {
     @PostMapping("/outbox/{id}/" + DECISION)
     @Operation(summary = "Retries, confirms or dismisses a message; needs a reason")
     OutboxMessage decide(@PathVariable UUID id, @PathVariable String decision, @RequestBody DecisionRequest request) {
-        get(id);
-        if (decide(List.of(id), decision, request) == 0) {
+        if (store.decide(List.of(id), toCommand(decision, get(id).state(), request)) == 0) {
             throw new ProblemException(
                     ProblemType.MESSAGE_NOT_IN_STATE, "The message is being sent, or is confirmed already.");
         }
@@ -101,19 +74,20 @@ class OutboxController {
 
     @PostMapping("/outbox/" + DECISION)
     @Operation(summary = "Retries, confirms or dismisses all messages that match; needs a state and a reason")
-    Changed decideAll(@PathVariable String decision, Filter filter, @RequestBody DecisionRequest request) {
-        if (filter.state == null) {
+    Changed decideAll(@PathVariable String decision, MessageFilter filter, @RequestBody DecisionRequest request) {
+        if (filter.state() == null) {
             throw new ProblemException(ProblemType.INVALID_PARAMETER, "state is required.");
         }
-        return new Changed(Paging.pages(Paging.MAX_LIMIT, paging -> filter.find(messages, paging))
-                .mapToInt(page -> decide(page.stream().map(OutboxMessage::id).toList(), decision, request))
-                .sum());
+        int changed = store.decideAll(filter, toCommand(decision, filter.state(), request));
+        outbox.probe(decision.equals("retry") ? filter.target() : null);
+        return new Changed(changed);
     }
 
-    private int decide(List<UUID> ids, String decision, DecisionRequest request) {
-        return store.decide(
-                ids,
+    private OutboxStore.Command toCommand(String decision, String state, DecisionRequest request) {
+        return new OutboxStore.Command(
                 OutboxStore.Decision.valueOf(decision.toUpperCase(Locale.ROOT)),
+                List.of(state),
+                messages.now(),
                 Operators.actingAs(request.operator),
                 request.reason);
     }

@@ -13,9 +13,12 @@ import jakarta.persistence.JoinColumn;
 import jakarta.persistence.OneToOne;
 import jakarta.persistence.Table;
 import java.time.Instant;
+import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.hibernate.annotations.Immutable;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A recorded event on its way to a target. */
 @Entity
@@ -27,6 +30,13 @@ import org.jspecify.annotations.Nullable;
     "event", "receipt", "href"
 })
 public class OutboxMessage {
+
+    static final String STOPPED = "sent, no result: the receiver was stopped";
+
+    private static final int MAX_HISTORY = 10;
+
+    /** @param answer the beginning of the response, or details of the failure */
+    public record PastAttempt(Instant at, @Nullable Long millis, String result, String answer) {}
 
     @Id
     @Column(name = "receipt")
@@ -42,6 +52,8 @@ public class OutboxMessage {
 
     private @Nullable UUID claim;
     private @Nullable String result;
+    private @Nullable String history;
+    private @Nullable Instant failedAt;
     private Instant changedAt;
 
     @OneToOne(fetch = FetchType.LAZY, optional = false)
@@ -77,6 +89,27 @@ public class OutboxMessage {
     @JsonProperty
     public @Nullable String result() {
         return result;
+    }
+
+    /** The last ten attempts, the newest first. */
+    @JsonProperty
+    public List<PastAttempt> history() {
+        Stream<PastAttempt> stored = history == null
+                ? Stream.empty()
+                : Stream.of(JsonMapper.shared().readValue(history, PastAttempt[].class));
+        // a receiver that was stopped could not store its attempt
+        PastAttempt lost = STOPPED.equals(result)
+                ? new PastAttempt(failedAt == null ? changedAt : failedAt, null, STOPPED, "")
+                : null;
+        return Stream.concat(Stream.ofNullable(lost), stored).limit(MAX_HISTORY).toList();
+    }
+
+    /** The JSON to store after an attempt that ends now. */
+    String historyWith(Attempt attempt, Instant start) {
+        long millis = System.currentTimeMillis() - start.toEpochMilli();
+        var last = Stream.of(new PastAttempt(start, millis, attempt.text(), attempt.answer()));
+        var all = Stream.concat(last, history().stream()).limit(MAX_HISTORY);
+        return JsonMapper.shared().writeValueAsString(all.toList());
     }
 
     /** Since when it waits to be processed, or when that ended; failed attempts do not count. */

@@ -23,6 +23,34 @@ public interface OutboxMessages extends Repository<OutboxMessage, UUID>, JpaSpec
     @EntityGraph(attributePaths = "receipt.event")
     Optional<OutboxMessage> findById(UUID id);
 
+    List<OutboxMessage> findByIdInOrderByTarget(List<UUID> ids);
+
+    /** The unfinished messages of a target whose last attempt had the same result. */
+    record Cause(String target, String result, long events, long refused, long uncertain, Instant since) {}
+
+    /** Counts in the index {@code outbox_by_result}. The largest come first. */
+    @Query("""
+            select new dev.eventreceipts.outbox.OutboxMessages$Cause(m.target, m.result, count(*),
+                count(*) filter (where m.state = 'refused'), count(*) filter (where m.state = 'uncertain'), min(m.changedAt))
+            from OutboxMessage m where m.failedAt is not null and m.state in ('pending', 'sending', 'refused', 'uncertain')
+            group by m.target, m.result order by count(*) desc, m.result""")
+    List<Cause> findCauses();
+
+    @EntityGraph(attributePaths = "receipt.event")
+    List<OutboxMessage> findTop5ByTargetAndFailedAtAfterOrderByFailedAtDesc(String target, Instant after);
+
+    @Query("select min(m.dueAt) from OutboxMessage m where m.target = ?1 and m.state = 'pending' and m.retry = ?2")
+    Optional<Instant> findFirstDue(String target, boolean retry);
+
+    @NativeQuery("""
+            select count(*) from event_receipts_outbox where state in ('pending', 'sending', 'refused', 'uncertain')
+                and target = ?1 and changed_at >= ?2 and changed_at < ?3""")
+    long countUnfinished(String target, Instant from, Instant to);
+
+    /** The database's time. */
+    @Query("select instant")
+    Instant now();
+
     /**
      * Messages with the same target and state.
      *

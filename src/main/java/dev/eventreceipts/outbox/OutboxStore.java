@@ -3,9 +3,12 @@ package dev.eventreceipts.outbox;
 import dev.eventreceipts.audit.AuditLog;
 import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.outbox.TargetProperties.Target;
+import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -37,16 +40,23 @@ public class OutboxStore {
     private final JdbcTemplate jdbc;
     private final TransactionTemplate transactions;
     private final AuditLog audit;
+    private final OutboxMessages messages;
 
-    OutboxStore(Ledger ledger, JdbcTemplate jdbc, TransactionTemplate transactions, AuditLog audit) {
+    OutboxStore(
+            Ledger ledger,
+            JdbcTemplate jdbc,
+            TransactionTemplate transactions,
+            AuditLog audit,
+            OutboxMessages messages) {
         this.ledger = ledger;
         this.jdbc = jdbc;
         this.transactions = transactions;
         this.audit = audit;
+        this.messages = messages;
     }
 
     /** An attempt to deliver a message that this receiver has claimed. */
-    record Result(OutboxMessage message, Attempt attempt) {}
+    record Result(OutboxMessage message, Attempt attempt, String history) {}
 
     /** Due messages in the order in which they are claimed. Each is one range of the index {@code outbox_by_due}. */
     enum Queue {
@@ -106,12 +116,7 @@ public class OutboxStore {
             Attempt attempt = result.attempt();
             int attempts = result.message().attempts();
             String state = attempt.state(attempts, target.isIdempotent());
-            // PostgreSQL stores no NUL, and targets that do not speak HTTP may send some.
-            String text = attempt.text().replace('\0', '?');
-            return new Change(
-                    state,
-                    state.equals("pending") ? seconds(attempt.delay(attempts)) : null,
-                    text.substring(0, Math.min(500, text.length())));
+            return new Change(state, state.equals("pending") ? seconds(attempt.delay(attempts)) : null, attempt.text());
         }
     }
 
@@ -122,20 +127,27 @@ public class OutboxStore {
                 .collect(Collectors.groupingBy(result -> Change.of(target, result)))
                 .entrySet()) {
             Change change = group.getKey();
-            List<OutboxMessage> messages =
-                    group.getValue().stream().map(Result::message).toList();
+            List<Result> same = group.getValue();
+            List<UUID> ids = same.stream().map(each -> each.message.id()).toList();
             stored += jdbc.update(
                     """
                     update event_receipts_outbox set state = ?, due_at = %s, result = ?, retry = true, claim = null,
-                        changed_at = case when ? = 'pending' then changed_at else (select current_timestamp) end
+                        changed_at = case when ? = 'pending' then changed_at else (select current_timestamp) end,
+                        failed_at = case when ? <> 'confirmed' then (select current_timestamp) end,
+                        history = (select h.entries from unnest(cast(? as uuid array), cast(? as varchar array)) h (id, entries)
+                            where h.id = receipt limit 1)
                     where receipt = any(?) and claim = any(?)""".formatted(LATER),
                     change.state(),
                     change.delay(),
                     change.result(),
                     change.state(),
-                    ids(messages.stream().map(OutboxMessage::id).sorted().toList()),
-                    ids(messages.stream()
-                            .map(message -> Objects.requireNonNull(message.claim()))
+                    change.state(),
+                    ids(ids),
+                    new SqlArrayValue(
+                            "varchar", same.stream().map(Result::history).toArray()),
+                    ids(ids.stream().sorted().toList()),
+                    ids(same.stream()
+                            .map(each -> Objects.requireNonNull(each.message.claim()))
                             .distinct()
                             .toList()));
         }
@@ -148,13 +160,13 @@ public class OutboxStore {
             ledger.takeTurn();
             int maxAttempts = target.isIdempotent() ? Attempt.MAX_ATTEMPTS : 0;
             jdbc.update("""
-                    update event_receipts_outbox set result = 'sent, no result: the receiver was stopped', retry = true,
+                    update event_receipts_outbox set result = ?, failed_at = current_timestamp, retry = true,
                         state = case when attempts < ? then 'pending' else 'uncertain' end,
                         due_at = case when attempts < ? then (select current_timestamp) end,
                         changed_at = case when attempts < ? then changed_at else (select current_timestamp) end
                     where receipt in (select receipt from event_receipts_outbox
                         where target = ? and state = 'sending' and retry = false and due_at < current_timestamp
-                        order by receipt for update skip locked)""", maxAttempts, maxAttempts, maxAttempts, target.name());
+                        order by receipt for update skip locked)""", OutboxMessage.STOPPED, maxAttempts, maxAttempts, maxAttempts, target.name());
         });
     }
 
@@ -163,9 +175,10 @@ public class OutboxStore {
      *
      * @throws IllegalStateException if somebody else has the message or has decided about it
      */
-    void confirm(Target target, OutboxMessage message) {
+    void confirm(Target target, OutboxMessage message, Instant start) {
+        Result handled = new Result(message, Attempt.HANDLED, message.historyWith(Attempt.HANDLED, start));
         ledger.takeTurn();
-        if (store(target, List.of(new Result(message, Attempt.HANDLED))) == 0) {
+        if (store(target, List.of(handled)) == 0) {
             throw new IllegalStateException("The handler took too long, or somebody has decided about the message");
         }
     }
@@ -184,31 +197,57 @@ public class OutboxStore {
     }
 
     /**
+     * A decision about messages as a person has seen them: in one of these states, at that time. A message that has
+     * become uncertain since then needs a decision of its own.
+     */
+    public record Command(
+            Decision decision,
+            List<String> states,
+            Instant seenAt,
+            String operator,
+            @Nullable String reason) {}
+
+    /** Like {@link #decide}, for any number of messages. */
+    public int decideAll(MessageFilter filter, Command command) {
+        return Paging.pages(Paging.MAX_LIMIT, paging -> filter.find(messages, command.states, paging))
+                .mapToInt(page -> decide(page.stream().map(OutboxMessage::id).toList(), command))
+                .sum();
+    }
+
+    /**
      * Stores what a person has decided about messages that were refused, or whose outcome is unknown.
      *
      * @return how many were changed; those that are being sent, or are confirmed, stay as they are
      * @throws ProblemException with 400 if there is no reason
      */
-    public int decide(List<UUID> messages, Decision decision, String operator, @Nullable String reason) {
-        if (reason == null || reason.isBlank()) {
+    public int decide(List<UUID> messages, Command command) {
+        if (command.reason == null || command.reason.isBlank()) {
             throw new ProblemException(ProblemType.INVALID_PARAMETER, "reason is required.");
         }
-        String state = decision.state;
+        String state = command.decision.state;
         return transactions.execute(status -> {
             ledger.takeTurn();
+            // In "where", these conditions could lead to an index in which millions match. Other messages become null.
+            var states = new SqlArrayValue("varchar", command.states.toArray());
+            var seenAt = command.seenAt.atOffset(ZoneOffset.UTC);
+            List<UUID> unchanged =
+                    jdbc.query("""
+                    select case when state = any(?) and changed_at <= ? and state <> 'confirmed'
+                        and (state <> 'sending' or due_at < (select current_timestamp)) then receipt end
+                    from event_receipts_outbox where receipt = any(?) order by receipt for update""", (row, number) -> row.getObject(1, UUID.class), states, seenAt, ids(messages));
             int decided = jdbc.update("""
                     update event_receipts_outbox set state = ?, due_at = case when ? = 'pending' then (select current_timestamp) end,
                         attempts = case when ? = 'pending' then 0 else attempts end, retry = false, claim = null,
-                        changed_at = current_timestamp
-                    where receipt in (select receipt from event_receipts_outbox where receipt = any(?) order by receipt for update)
-                        and state <> 'confirmed' and (state <> 'sending' or due_at < current_timestamp)""", state, state, state, ids(messages));
+                        failed_at = case when ? = 'pending' then failed_at end,
+                        changed_at = case when ? = state then changed_at else (select current_timestamp) end
+                    where receipt = any(?)""", state, state, state, state, state, ids(unchanged));
             if (decided > 0) {
                 boolean isSingle = messages.size() == 1;
                 audit.add(
-                        operator,
-                        "outbox-" + decision.name().toLowerCase(Locale.ROOT),
+                        command.operator,
+                        "outbox-" + command.decision.name().toLowerCase(Locale.ROOT),
                         isSingle ? "/outbox/" + messages.get(0) : "/outbox",
-                        reason,
+                        command.reason,
                         isSingle ? state : decided + " " + state);
             }
             return decided;

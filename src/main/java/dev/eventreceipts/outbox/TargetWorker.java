@@ -5,6 +5,7 @@ import dev.eventreceipts.outbox.OutboxStore.Queue;
 import dev.eventreceipts.outbox.OutboxStore.Result;
 import dev.eventreceipts.outbox.OutboxStore.Share;
 import dev.eventreceipts.outbox.TargetProperties.Target;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -83,6 +84,7 @@ final class TargetWorker {
     private volatile long exchangedAt = System.nanoTime();
     private volatile boolean eventsCome;
     private volatile boolean paused;
+    private volatile boolean probeRequested;
     private volatile boolean open = true;
     private volatile boolean abandoned;
 
@@ -114,6 +116,11 @@ final class TargetWorker {
     void wake() {
         eventsCome = true;
         LockSupport.unpark(thread);
+    }
+
+    void probe() {
+        probeRequested = true;
+        wake();
     }
 
     Target target() {
@@ -178,6 +185,11 @@ final class TargetWorker {
             count(result);
             results.add(result);
         }
+        if (probeRequested) {
+            probeRequested = false;
+            probes = 0;
+            nextProbe = System.nanoTime();
+        }
         int slots = open ? target.concurrency() - sending.size() : 0;
         List<Share> shares = shares(slots);
         boolean mayClaim = slots > 0 && shares.stream().anyMatch(share -> share.limit() > 0);
@@ -229,6 +241,7 @@ final class TargetWorker {
     }
 
     private void send(OutboxMessage message, long since) {
+        Instant start = Instant.now();
         Attempt attempt;
         try {
             if (System.nanoTime() - since > MAX_WAIT_NANOS) {
@@ -244,9 +257,11 @@ final class TargetWorker {
                 log.warn("The target {} has failed; GET /outbox shows all results", target, e);
             }
             // A handler's exception is its answer.
-            attempt = new Attempt(Outcome.NOT_PROCESSED, target.handler() == null, 0, e.toString());
+            attempt = target.handler() == null
+                    ? Attempt.unanswered(Outcome.NOT_PROCESSED, "not sent").causedBy(e)
+                    : new Attempt(Outcome.NOT_PROCESSED, "the handler failed").withAnswer(e.toString());
         }
-        done.add(new Result(message, attempt));
+        done.add(new Result(message, attempt, message.historyWith(attempt, start)));
         LockSupport.unpark(thread);
     }
 

@@ -61,10 +61,10 @@ final class TopicSender implements TargetWorker.Sender {
         } catch (TimeoutException e) {
             return Attempt.timedOut(true, target.timeout());
         } catch (ExecutionException e) {
-            String text = String.valueOf(e.getCause());
             return e.getCause() instanceof RecordTooLargeException
-                    ? new Attempt(Outcome.REFUSED, text)
-                    : Attempt.unanswered(Outcome.UNKNOWN, text);
+                    ? new Attempt(Outcome.REFUSED, "too large for the topic").causedBy(e)
+                    : Attempt.unanswered(Outcome.UNKNOWN, "not confirmed by Kafka")
+                            .causedBy(e);
         }
     }
 

@@ -176,6 +176,10 @@ class RetentionJob implements SchedulingConfigurer {
     }
 
     private void emptyEvents(List<Row> rows) {
+        // a target's answer may quote the data
+        jdbc.update(
+                "update event_receipts_outbox set history = null where receipt = any(?) and keeps_data is not true",
+                array(rows.stream().map(Row::receipt).toList()));
         jdbc.batchUpdate(
                 """
                 update event_receipts_event set data = null, data_removed = true where id = ? and not data_removed

@@ -114,6 +114,12 @@ class ConsoleBrowserTests {
         PAGES.put("found", "/console/find?id=order-104");
         PAGES.put("chart", "/console/chart");
         PAGES.put("outbox-waiting", "/console/outbox?show=waiting");
+        pay("{\"schemaVersion\":1,\"amount\":1,\"customer\":{\"id\":\"cus_1\"}}", 201);
+        String failed =
+                await().until(() -> receiver.get("/outages").at("/items/0/lastFailed/0/event/id"), id -> !id.isEmpty());
+        PAGES.put("outage", "/console/outage?target=billing");
+        PAGES.put("outbox-filtered", "/console/outbox?show=waiting&target=billing");
+        PAGES.put("event-attempts", "/console/event?source=" + Receiver.SOURCE + "&id=" + failed);
         browser = new ChromeDriver(
                 new ChromeDriverService.Builder()
                         .usingDriverExecutable(new File("/usr/bin/chromedriver"))
@@ -129,7 +135,7 @@ class ConsoleBrowserTests {
         running.close();
     }
 
-    private static ChromeOptions options() {
+    static ChromeOptions options() {
         LoggingPreferences log = new LoggingPreferences();
         log.enable(LogType.BROWSER, Level.ALL);
         ChromeOptions options = new ChromeOptions();

@@ -329,11 +329,11 @@ class ConsoleIntegrationTests {
                             () -> open(browser, "/console/outbox"), page -> button(page, "Never send them") != null);
             assertThat(outbox.asNormalizedText()).contains("parcels", "refused", "status 422");
             assertThat(open(browser, "/console").getAnchorByText("parcels").getHrefAttribute())
-                    .isEqualTo("/shop/console/outbox?show=open");
+                    .isEqualTo("/shop/console/outbox?show=undecided");
             HtmlInput reason = outbox.getElementByName("reason");
             reason.type("a test parcel");
             HtmlPage decided = button(outbox, "Never send them").click();
-            assertThat(decided.asNormalizedText()).contains("Nothing needs a decision");
+            assertThat(decided.asNormalizedText()).contains("Nothing is undecided");
             assertThat(open(browser, "/console/activity").asNormalizedText())
                     .contains("dismissed messages: “a test parcel”");
             assertActivityLeadsToPages(browser);

@@ -26,7 +26,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
+import org.htmlunit.WebClient;
+import org.htmlunit.html.HtmlButton;
+import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
@@ -72,6 +76,13 @@ class OutboxIntegrationTests {
         String status = statuses[Math.min(requests.size(), statuses.length) - 1];
         switch (status) {
             case "broken" -> exchange.close();
+            case "wordy" -> {
+                exchange.sendResponseHeaders(422, 0);
+                exchange.getResponseBody()
+                        .write(("<b>" + id + " #" + requests.size() + " \0" + "x".repeat(9000))
+                                .getBytes(StandardCharsets.UTF_8));
+                exchange.close();
+            }
             case "endless" -> {
                 exchange.sendResponseHeaders(200, 0);
                 exchange.getResponseBody().write('x');
@@ -184,6 +195,9 @@ class OutboxIntegrationTests {
         private Outbox outbox;
 
         private Receiver receiver;
+
+        @AutoClose
+        private final WebClient browser = new WebClient();
 
         @DynamicPropertySource
         static void targets(DynamicPropertyRegistry settings) {
@@ -350,6 +364,143 @@ class OutboxIntegrationTests {
             await().until(() -> count("billing", "state = 'confirmed'") == 17);
         }
 
+        private HtmlPage open(String path) throws IOException {
+            browser.getOptions().setJavaScriptEnabled(false);
+            browser.getOptions().setCssEnabled(false);
+            return browser.getPage("http://127.0.0.1:" + port + path);
+        }
+
+        private static String submit(HtmlPage page, String label) throws IOException {
+            HtmlButton button = page.getFirstByXPath("//button[.='" + label + "']");
+            assertThat(button).as(page.asNormalizedText()).isNotNull();
+            button.getEnclosingForm().getInputByName("reason").setValue("repaired");
+            return button.<HtmlPage>click().asNormalizedText();
+        }
+
+        private String deliverUntil(String state, String target, String subject) {
+            return awaitState(deliver(Receiver.newId(), target, subject), state).at("/id");
+        }
+
+        @Test
+        void lastTenAttemptsAreKeptWithTheBeginningOfTheirAnswers() throws IOException {
+            String id = Receiver.newId();
+            String message = deliver(id, "billing", "wordy");
+            String page = "/console/event?source=" + Receiver.SOURCE + "&id=" + id;
+            assertThat(awaitState(message, "refused").at("/history/0/answer")).hasSize(200);
+            assertThat(open(page).asNormalizedText())
+                    .contains("Delivery to billing", "1 attempt\n", "<b>" + id)
+                    .containsPattern("status 422 after [\\d,]+ ms");
+            for (int i = 0; i < 10; i++) {
+                receiver.post(
+                        "/outbox/retry?target=billing&state=refused&id=" + id,
+                        Map.of("Content-Type", "application/json"),
+                        "{\"reason\":\"test\"}");
+                awaitState(message, "refused");
+            }
+            assertThat(open(page).asNormalizedText())
+                    .containsSubsequence("The last 10 attempts", "#2 ", "#11 ")
+                    .doesNotContain("#1 ");
+        }
+
+        @Test
+        void outageIsAnIncidentAndEachEventKeepsItsOwnAnswer() throws IOException {
+            removeMessages("billing");
+            List<String> messages = deliverMany(12, "billing", "404-wordy");
+            await().until(() -> count("billing", "state = 'refused'") == 12);
+            assertThat(open("/console").asNormalizedText())
+                    .containsPattern("billing has been failing since .*: status 404\\s*12 events wait");
+            assertThat(open("/console/outbox").asNormalizedText()).contains("billing: status 404\t12\t12");
+            Response outages = receiver.get("/outages");
+            assertThat(outages.at("/items/0/causes/0/events")).isEqualTo("12");
+            assertThat(outages.body()
+                            .at("/items/0/trend")
+                            .valueStream()
+                            .mapToLong(each -> each.asLong())
+                            .sum())
+                    .isEqualTo(12);
+
+            submit(open("/console/outage?target=billing"), "Send 12 events again");
+
+            for (String message : messages) {
+                Response refused = awaitState(message, "refused");
+                assertThat(refused.at("/history/0/answer")).contains(refused.at("/event/id"));
+            }
+        }
+
+        @Test
+        void thousandsAreSentAgainWithOneRequest() {
+            jdbc.batchUpdate(
+                    "insert into event_receipts_outbox (receipt, target, state) values (?, 'crowd', 'refused')",
+                    Stream.generate(() -> new Object[] {UUID.randomUUID()})
+                            .limit(2000)
+                            .toList());
+            receiver.post(
+                    "/outbox/retry?target=crowd&state=refused",
+                    Map.of("Content-Type", "application/json"),
+                    "{\"reason\":\"test\"}");
+            assertThat(count("crowd", "state = 'pending' and due_at <= current_timestamp"))
+                    .isEqualTo(2000);
+            jdbc.update("delete from event_receipts_outbox where target = 'crowd'");
+        }
+
+        @Test
+        void sendingAgainEndsAPause() throws IOException {
+            removeMessages("serial");
+            deliverMany(7, "serial", "503");
+            // after two probes, the next is 30 s away
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> count("serial", "state = 'pending' and result is not null") == 7);
+            jdbc.update(
+                    "update event_receipts_outbox set due_at = timestamp with time zone '2100-01-01 00:00:00+00', state = 'pending', claim = null where target = 'serial'");
+            jdbc.update("update event_receipts_event set subject = '200' where type = 'serial'");
+            HtmlPage outage = open("/console/outage?target=serial");
+            assertThat(outage.asNormalizedText()).contains("Next attempt\n2100-01-01");
+
+            submit(outage, "Send 7 events again");
+
+            await().until(() -> count("serial", "state = 'confirmed'") == 7);
+            assertThat(open("/console/outage?target=serial").asNormalizedText())
+                    .contains("serial has no failed events");
+        }
+
+        @Test
+        void uncertainEventsOfATargetThatIsNotIdempotentNeedTheirOwnDecision() throws IOException {
+            removeMessages("mail");
+            String uncertain = deliverUntil("uncertain", "mail", "500-500-200");
+            String refused = deliverUntil("refused", "mail", "404-200");
+            assertThat(submit(open("/console/outage?target=mail"), "Send 1 event again"))
+                    .contains("applied to 1 event.", "1 event may have arrived");
+            awaitState(refused, "confirmed");
+            assertThat(awaitState(uncertain, "uncertain").body().path("history"))
+                    .hasSize(1);
+
+            HtmlPage outage = open("/console/outage?target=mail");
+            deliverUntil("uncertain", "mail", "500"); // not on the page
+            assertThat(submit(outage, "Send again")).contains("applied to 1 event.");
+            assertThat(awaitState(uncertain, "uncertain").body().path("history"))
+                    .hasSize(2);
+        }
+
+        @Test
+        void decisionNeedsASelectionOrCoversWhatTheFilterSelects() throws IOException {
+            removeMessages("mail");
+            deliverUntil("uncertain", "mail", "408");
+            String from = awaitState(deliver(Receiver.newId(), "mail", "408"), "uncertain")
+                    .at("/changedAt");
+            deliverUntil("uncertain", "mail", "408");
+            deliverUntil("uncertain", "mail", "500");
+            String filtered = "/console/outbox?target=mail&type=mail&result=status+408&from=" + from;
+            assertThat(submit(open(filtered), "They arrived"))
+                    .contains("Select at least one event", "Undecided events", "repaired");
+
+            HtmlPage list = open(filtered);
+            list.getElementByName("all").click();
+
+            assertThat(submit(list, "They arrived")).contains("applied to 2 events.");
+            assertThat(count("mail", "state = 'confirmed' and result = 'status 408'"))
+                    .isEqualTo(2);
+        }
+
         @Test
         void timeoutIsReportedInWords() {
             assertThat(awaitState(deliver(Receiver.newId(), "impatient", "held"), "uncertain")
@@ -378,7 +529,7 @@ class OutboxIntegrationTests {
             assertThat(decide(message, "dismiss").reason()).isEqualTo("message-not-in-state");
             jdbc.update(
                     "update event_receipts_outbox set due_at = changed_at where receipt = ?", UUID.fromString(message));
-            awaitState(message, "uncertain");
+            assertThat(awaitState(message, "uncertain").at("/history/0/result")).endsWith("the receiver was stopped");
             return message;
         }
 
@@ -426,7 +577,7 @@ class OutboxIntegrationTests {
             assertThat(second.body().path("next").isNull()).isTrue();
 
             jdbc.update(
-                    "insert into event_receipts_outbox (receipt, target, state) select cast(lpad(cast(n as varchar), 32, '0') as uuid), ?, 'refused' from generate_series(1, 1000) as s (n)",
+                    "insert into event_receipts_outbox (receipt, target, state) select cast(lpad(cast(n as varchar), 32, '0') as uuid), ?, 'refused' from generate_series(1, 500) as s (n)",
                     target);
             String filter = "?state=refused&target=%s&consumer=%s".formatted(target, first.at("/items/0/consumer"));
             Response empty = receiver.get("/outbox" + filter);
@@ -543,6 +694,9 @@ class OutboxIntegrationTests {
             String id = Receiver.newId();
             Response confirmed = awaitState(deliver(id, "invoices", "fail"), "confirmed");
             assertThat(confirmed.at("/attempts")).isEqualTo("2");
+            assertThat(confirmed.body().path("history").findValuesAsString("result"))
+                    .containsExactly("handled", "the handler failed");
+            assertThat(confirmed.at("/history/1/answer")).endsWith("no \0 paper");
             assertThat(jdbc.queryForObject("select count(*) from invoice where event = ?", Integer.class, id))
                     .isEqualTo(1);
         }

@@ -145,11 +145,12 @@ class TargetConnectionIntegrationTests {
         "plain, only-hints, uncertain, no answer",
         "tunnel, nothing, uncertain, no answer",
         "forbidden, order, pending, not sent: the proxy answered 403",
-        "impostor, order, pending, not sent: javax.net.ssl.SSLPeerUnverifiedException",
+        "impostor, order, pending, not sent: TLS failed",
     })
     void onlyTheStatusOfTheTargetCounts(String target, String subject, String state, String result) {
         Response message = deliver(target, subject);
         assertThat(message.at("/result")).contains(result);
+        assertThat(message.text()).doesNotContain("Exception");
         assertThat(message.at("/state")).isEqualTo(state);
     }
 

@@ -153,16 +153,20 @@ class RetentionIntegrationTests {
             String receipt =
                     receiver.binary(Receiver.newId(), Receiver.data(1, "paid")).at("/receipts/0/href");
             jdbc.update(
-                    "insert into event_receipts_outbox (receipt, target, state) values (?, 'billing', 'uncertain')",
+                    "insert into event_receipts_outbox (receipt, target, state, history) values (?, 'billing', 'uncertain', '[]')",
                     jdbc.queryForObject("select id from event_receipts_receipt", UUID.class));
             removeAfter(11);
             removeAfter(11);
             assertThat(receiver.get(receipt).at("/event/data/status")).isEqualTo("paid");
+            assertThat(jdbc.queryForObject("select history from event_receipts_outbox", String.class))
+                    .isEqualTo("[]");
 
             jdbc.update("update event_receipts_outbox set state = 'confirmed'");
             removeAfter(11);
 
             assertThat(receiver.get(receipt).at("/event/dataRemoved")).isEqualTo("true");
+            assertThat(jdbc.queryForObject("select history from event_receipts_outbox", String.class))
+                    .isNull();
             jdbc.update("delete from event_receipts_outbox");
         }
 

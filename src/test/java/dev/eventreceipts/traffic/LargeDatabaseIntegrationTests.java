@@ -53,6 +53,11 @@ class LargeDatabaseIntegrationTests {
                     .isEqualTo("refused-77");
             assertThat(receiver.get("/types/versions?type=" + Receiver.TYPE).at("/items/0/fields/~1currency/events"))
                     .isEqualTo("99334");
+            assertThat(LargeDatabase.send(
+                                    receiver,
+                                    "POST /outbox/retry?target=billing&state=pending {\"reason\":\"repaired\"}")
+                            .at("/changed"))
+                    .isEqualTo("15428");
             String replay = LargeDatabase.send(
                             receiver,
                             "POST /replays {\"events\":{\"consumer\":\"orders-projection@1\",\"source\":\"urn:checkout:partner\"}}")

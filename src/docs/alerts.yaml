@@ -1,0 +1,74 @@
+# Prometheus rules for what needs a person. Replace https://receipts.example with the address of your receiver, and name
+# the scrape job event-receipts. Receivers that share a database report the same gauges, hence "max".
+groups:
+  - name: event-receipts
+    rules:
+      - alert: ReceiverDown
+        expr: up{job="event-receipts"} == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: The receiver {{ $labels.instance }} does not answer
+          console: https://receipts.example/console
+
+      - alert: DatabaseUnreachable
+        expr: sum by (job) (increase(hikaricp_connections_timeout_total{job="event-receipts"}[2m])) > 0
+        for: 3m
+        labels: { severity: critical }
+        annotations:
+          summary: The receiver gets no connection to its database
+          console: https://receipts.example/console
+
+      - alert: EventsNotRecorded
+        expr: sum by (job) (increase(receiver_deliveries_total{state="unavailable"}[2m])) > 0
+        for: 3m
+        labels: { severity: critical }
+        annotations:
+          summary: Producers get 503, because the database is down, full or too slow
+          console: https://receipts.example/console
+
+      - alert: NoSpaceForRefusedEvents
+        expr: sum by (job) (increase(receiver_rejections_unkept_total[15m])) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: Refused events are not kept. Close incidents or increase receiver.rejections.max-size
+          console: https://receipts.example/console
+
+      - alert: EventsRefused
+        expr: max by (job) (receiver_rejections_open) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Refused events wait for a fix
+          console: https://receipts.example/console
+
+      - alert: AuthenticationFailing
+        expr: sum by (job) (increase(receiver_authentication_failures_total{reason!="wrong-password"}[10m])) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: Deliveries have no valid credentials, and are not kept
+          console: https://receipts.example/console
+
+      - alert: ContractInvalid
+        expr: max by (job) (receiver_contracts_invalid) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: A contract file is invalid, so the previous contracts stay in force
+          console: https://receipts.example/console/consumers
+
+      - alert: TargetFailing
+        expr: max by (job, target) (receiver_outbox_oldest_seconds > 300 or receiver_outbox_paused == 1)
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: Events do not reach {{ $labels.target }}
+          console: https://receipts.example/console/outage?target={{ $labels.target | urlquery }}
+
+      - alert: EventsUndecided
+        expr: max by (job, target) (receiver_outbox_messages{state=~"refused|uncertain"}) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: Events for {{ $labels.target }} are undecided
+          console: https://receipts.example/console/outage?target={{ $labels.target | urlquery }}

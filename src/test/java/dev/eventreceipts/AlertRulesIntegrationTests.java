@@ -1,0 +1,52 @@
+package dev.eventreceipts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.http.HttpHeaders;
+
+/** promtool tests the rules on invented series. This test compares them with a real receiver. */
+class AlertRulesIntegrationTests {
+
+    @Test
+    void everyMetricInTheRulesExists(@TempDir Path contracts) throws IOException {
+        List<String> metrics = Pattern.compile("\\w+_\\w+")
+                .matcher(Files.readString(Path.of("src/docs/alerts.yaml")))
+                .results()
+                .map(name -> "# TYPE " + name.group() + " ")
+                .toList();
+        assertThat(metrics).isNotEmpty();
+        Files.copy(Path.of("src/test/resources/outbox-contracts/billing.yaml"), contracts.resolve("billing.yaml"));
+        try (RunningReceiver running = RunningReceiver.start(
+                OnH2.Database.newDatabase(),
+                "--spring.config.additional-location=classpath:secured.yaml",
+                "--receiver.contracts=" + contracts,
+                "--receiver.targets[0].name=billing",
+                "--receiver.targets[0].url=http://127.0.0.1:1/",
+                "--receiver.targets[0].idempotent=true")) {
+            Map<String, String> headers = Receiver.headers(Receiver.newId());
+            headers.putAll(Map.of("ce-type", "billing", "ce-source", "urn:checkout:shop:1"));
+            for (String token : List.of("shop-token", "wrong")) {
+                running.client().as("Bearer " + token).post("/events", headers, Receiver.data(1, "paid"));
+            }
+            Receiver bob = running.client().as("Basic " + HttpHeaders.encodeBasicAuth("bob", "bob-password", null));
+
+            await().atMost(Duration.ofMinutes(1))
+                    .pollInterval(Duration.ofSeconds(1))
+                    .untilAsserted(() ->
+                            assertThat(bob.get("/actuator/prometheus").text()).contains(metrics));
+            assertThat(bob.get("/outages").text())
+                    .contains("not sent: no connection")
+                    .doesNotContain("Exception");
+        }
+    }
+}

@@ -1,0 +1,137 @@
+# For "promtool test rules". Each alert is silent at first, and fires later.
+rule_files: [../../docs/alerts.yaml]
+tests:
+  - interval: 1m
+    input_series:
+      - { series: 'up{job="event-receipts",instance="a"}', values: 1x19 0x30 }
+    alert_rule_test:
+      - { alertname: ReceiverDown, eval_time: 19m }
+      - alertname: ReceiverDown
+        eval_time: 23m
+        exp_alerts:
+          - exp_labels: { job: event-receipts, severity: critical, instance: a }
+            exp_annotations:
+              summary: The receiver a does not answer
+              console: https://receipts.example/console
+
+  - interval: 1m
+    input_series:
+      - { series: 'hikaricp_connections_timeout_total{job="event-receipts"}', values: 0x19 1+4x30 }
+    alert_rule_test:
+      - { alertname: DatabaseUnreachable, eval_time: 19m }
+      - alertname: DatabaseUnreachable
+        eval_time: 24m
+        exp_alerts:
+          - exp_labels: { job: event-receipts, severity: critical }
+            exp_annotations:
+              summary: The receiver gets no connection to its database
+              console: https://receipts.example/console
+
+  - interval: 1m
+    input_series:
+      - { series: 'receiver_deliveries_total{job="event-receipts",state="unavailable"}', values: _x20 1+4x30 }
+      - { series: 'receiver_deliveries_total{job="event-receipts",state="effect-recorded"}', values: 1+4x50 }
+    alert_rule_test:
+      - { alertname: EventsNotRecorded, eval_time: 19m }
+      - alertname: EventsNotRecorded
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: { job: event-receipts, severity: critical }
+            exp_annotations:
+              summary: Producers get 503, because the database is down, full or too slow
+              console: https://receipts.example/console
+
+  - interval: 1m
+    input_series:
+      - { series: 'receiver_rejections_unkept_total{job="event-receipts"}', values: 0x19 1x30 }
+    alert_rule_test:
+      - { alertname: NoSpaceForRefusedEvents, eval_time: 19m }
+      - alertname: NoSpaceForRefusedEvents
+        eval_time: 21m
+        exp_alerts:
+          - exp_labels: { job: event-receipts, severity: critical }
+            exp_annotations:
+              summary: Refused events are not kept. Close incidents or increase receiver.rejections.max-size
+              console: https://receipts.example/console
+
+  - interval: 1m
+    input_series:
+      - { series: 'receiver_rejections_open{job="event-receipts",instance="a"}', values: 0x17 3x30 }
+      - { series: 'receiver_rejections_open{job="event-receipts",instance="b"}', values: 0x17 3x30 }
+    alert_rule_test:
+      - { alertname: EventsRefused, eval_time: 19m }
+      - alertname: EventsRefused
+        eval_time: 24m
+        exp_alerts:
+          - exp_labels: { job: event-receipts, severity: warning }
+            exp_annotations:
+              summary: Refused events wait for a fix
+              console: https://receipts.example/console
+
+  - interval: 1m
+    input_series:
+      - { series: 'receiver_authentication_failures_total{job="event-receipts",reason="wrong-token"}', values: 0x9 1+1x30 }
+      - { series: 'receiver_authentication_failures_total{job="event-receipts",reason="wrong-password"}', values: 1+1x40 }
+    alert_rule_test:
+      - { alertname: AuthenticationFailing, eval_time: 19m }
+      - alertname: AuthenticationFailing
+        eval_time: 26m
+        exp_alerts:
+          - exp_labels: { job: event-receipts, severity: warning }
+            exp_annotations:
+              summary: Deliveries have no valid credentials, and are not kept
+              console: https://receipts.example/console
+
+  - interval: 1m
+    input_series:
+      - { series: 'receiver_contracts_invalid{job="event-receipts"}', values: 0x17 1x30 }
+    alert_rule_test:
+      - { alertname: ContractInvalid, eval_time: 19m }
+      - alertname: ContractInvalid
+        eval_time: 24m
+        exp_alerts:
+          - exp_labels: { job: event-receipts, severity: warning }
+            exp_annotations:
+              summary: A contract file is invalid, so the previous contracts stay in force
+              console: https://receipts.example/console/consumers
+
+  - interval: 1m
+    input_series:
+      - { series: 'receiver_outbox_oldest_seconds{job="event-receipts",target="billing"}', values: 0x9 0+60x30 }
+      - { series: 'receiver_outbox_paused{job="event-receipts",target="mail"}', values: 0x40 }
+    alert_rule_test:
+      - { alertname: TargetFailing, eval_time: 19m }
+      - alertname: TargetFailing
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: { job: event-receipts, severity: critical, target: billing }
+            exp_annotations:
+              summary: Events do not reach billing
+              console: https://receipts.example/console/outage?target=billing
+
+  - interval: 1m
+    input_series:
+      - { series: 'receiver_outbox_messages{job="event-receipts",target="billing",state="uncertain"}', values: _x20 2x30 }
+      - { series: 'receiver_outbox_messages{job="event-receipts",target="billing",state="pending"}', values: 5x50 }
+    alert_rule_test:
+      - { alertname: EventsUndecided, eval_time: 19m }
+      - alertname: EventsUndecided
+        eval_time: 21m
+        exp_alerts:
+          - exp_labels: { job: event-receipts, severity: warning, target: billing }
+            exp_annotations:
+              summary: Events for billing are undecided
+              console: https://receipts.example/console/outage?target=billing
+
+  - interval: 1m
+    input_series:
+      - { series: 'receiver_outbox_paused{job="event-receipts",target="billing"}', values: 0x17 1x30 }
+    alert_rule_test:
+      - { alertname: TargetFailing, eval_time: 19m }
+      - alertname: TargetFailing
+        eval_time: 24m
+        exp_alerts:
+          - exp_labels: { job: event-receipts, severity: critical, target: billing }
+            exp_annotations:
+              summary: Events do not reach billing
+              console: https://receipts.example/console/outage?target=billing
