@@ -14,8 +14,8 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 final class SizeBenchmark {
 
     private static final int EVENTS = Integer.getInteger("bench.events", 10_000_000);
-    private static final int ROUNDS = Integer.getInteger("bench.rounds", 5);
-    private static final Duration TIME = Duration.ofSeconds(Integer.getInteger("bench.seconds", 5));
+    private static final int ROUNDS = Integer.getInteger("bench.rounds", 21);
+    private static final Duration TIME = Duration.ofSeconds(Integer.getInteger("bench.seconds", 2));
     private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("bench.warm-up", 60));
 
     private SizeBenchmark() {}
@@ -54,7 +54,7 @@ final class SizeBenchmark {
     private static void measureRequests(Receiver receiver) {
         for (String request : LargeDatabase.requests(receiver)) {
             List<double[]> rounds = new ArrayList<>();
-            for (int round = 0; round < ROUNDS; round++) {
+            for (int round = 0; round < 5; round++) {
                 long start = System.nanoTime();
                 LargeDatabase.send(receiver, request);
                 rounds.add(new double[] {(System.nanoTime() - start) / 1e6});

@@ -124,7 +124,7 @@ class TopicDeliveries implements DisposableBean, HealthIndicator {
     }
 
     /** Returns when all records are committed. Those with the same id, or else key, keep their order. */
-    private void receiveInLanes(Topic topic, List<ConsumerRecord<byte[], byte[]>> records) {
+    void receiveInLanes(Topic topic, List<ConsumerRecord<byte[], byte[]>> records) {
         var parts = records.stream().collect(Collectors.groupingBy(record -> {
             var id = record.headers().lastHeader("ce_id");
             return records.size() < 100 * LANES

@@ -35,6 +35,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 class RetentionJob implements SchedulingConfigurer {
 
     private static final int BATCH = 200;
+    private static final OffsetDateTime BEGINNING = Instant.EPOCH.atOffset(ZoneOffset.UTC);
 
     /** Messages that still need their event and receipt. */
     private static final String UNFINISHED = "state not in ('confirmed', 'dismissed')";
@@ -49,6 +50,9 @@ class RetentionJob implements SchedulingConfigurer {
     private final DatabaseClock clock;
 
     private Duration rest = INTERVAL;
+
+    /** Where the search for expired receipts goes on. A million may have to stay for their messages. */
+    private OffsetDateTime searchFrom = BEGINNING;
 
     /**
      * How long to keep data, at least an hour each. What is absent is kept for ever. A plain number counts days.
@@ -191,11 +195,16 @@ class RetentionJob implements SchedulingConfigurer {
 
     /** Removes receipts, and events that no receipt refers to. */
     private List<Row> removeReceipts(OffsetDateTime before) {
+        OffsetDateTime end = jdbc.queryForList("""
+                select recorded_at from event_receipts_receipt where recorded_at > ? and recorded_at < ?
+                order by recorded_at limit 1 offset 10000""", OffsetDateTime.class, searchFrom, before).stream()
+                .findFirst()
+                .orElse(before);
         List<Row> rows = jdbc.query("""
                 select recorded_at, id, event from event_receipts_receipt
-                where recorded_at < ? and coalesce(last_repeated_at, recorded_at) < ?
+                where recorded_at >= ? and recorded_at < ? and coalesce(last_repeated_at, recorded_at) < ?
                     and (select %s from event_receipts_outbox m where m.receipt = event_receipts_receipt.id) is not true
-                order by recorded_at limit ? for update skip locked""".formatted(UNFINISHED), Row::new, before, before, BATCH);
+                order by recorded_at limit ? for update skip locked""".formatted(UNFINISHED), Row::new, searchFrom, end, before, BATCH);
         List<UUID> ids = rows.stream().map(Row::receipt).toList();
         jdbc.update("delete from event_receipts_receipt where id = any(?)", array(ids));
         jdbc.update("delete from event_receipts_outbox where receipt = any(?)", array(ids));
@@ -206,6 +215,7 @@ class RetentionJob implements SchedulingConfigurer {
                                 new Object[] {row.event, row.event, Ids.lowest(row.receipt), Ids.highest(row.receipt)})
                         .toList());
         if (rows.size() < BATCH) {
+            searchFrom = end.equals(before) ? BEGINNING : end;
             jdbc.update("""
                     delete from event_receipts_traffic t where period < ?
                         and (select kind from event_receipts_receipt where kind >= t.id order by kind limit 1) is distinct from t.id""", before.toLocalDate().withDayOfMonth(1));

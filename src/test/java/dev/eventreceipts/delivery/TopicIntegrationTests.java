@@ -7,6 +7,7 @@ import dev.eventreceipts.OnH2;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.security.SecurityProperties;
 import io.cloudevents.CloudEvent;
 import io.cloudevents.core.builder.CloudEventBuilder;
 import io.cloudevents.jackson.JsonFormat;
@@ -17,9 +18,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -111,6 +114,31 @@ class TopicIntegrationTests {
         return await().atMost(Duration.ofSeconds(30))
                 .until(() -> find(path, id), items -> !items.isEmpty())
                 .get(0);
+    }
+
+    @Test
+    void firstOfTwoRecordsWithOneIdIsRecordedInALargePoll() {
+        String prefix = Receiver.newId();
+        List<ConsumerRecord<byte[], byte[]>> poll = new ArrayList<>();
+        for (int i = 0; i < 400; i++) {
+            CloudEvent event = CloudEventBuilder.from(event(prefix + i % 20, SOURCE, 1))
+                    .withExtension("number", i)
+                    .build();
+            var sent = KafkaMessageFactory.createWriter("orders", new byte[0]).writeBinary(event);
+            var read = new ConsumerRecord<>("orders", 0, i, new byte[] {(byte) i}, sent.value());
+            sent.headers().forEach(read.headers()::add);
+            poll.add(read);
+        }
+
+        running.bean(TopicDeliveries.class)
+                .receiveInLanes(running.bean(SecurityProperties.class).topics().get(0), poll);
+
+        for (int i = 0; i < 20; i++) {
+            Response receipt =
+                    operator.get(find("/receipts", prefix + i).at("/0/href").asString());
+            assertThat(receipt.at("/event/extensions/number") + " " + receipt.at("/repeats"))
+                    .isEqualTo(i + " 19");
+        }
     }
 
     @Test
