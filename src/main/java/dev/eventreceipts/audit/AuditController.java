@@ -11,13 +11,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 @RestController
-class AuditController {
-
-    private final AuditLog entries;
-
-    AuditController(AuditLog entries) {
-        this.entries = entries;
-    }
+record AuditController(AuditLog entries) {
 
     /** What operators did, newest first. */
     @GetMapping("/audit")

@@ -34,7 +34,8 @@ import org.springframework.stereotype.Component;
  * Tries a contract on recorded events and open rejections: on all of them, or on a sample of each kind. Writes nothing.
  */
 @Component
-public class CompatibilityCheck {
+public record CompatibilityCheck(
+        ContractFiles contracts, CloudEventReader reader, Receipts receipts, Rejections rejections, Traffic traffic) {
 
     /** Up to this many receipts are all tried, and about as many of more. */
     private static final int MAX_EVENTS = 5_000;
@@ -44,25 +45,6 @@ public class CompatibilityCheck {
 
     /** Events may have a megabyte each. */
     private static final int PAGE = 100;
-
-    private final Traffic traffic;
-    private final ContractFiles contracts;
-    private final CloudEventReader reader;
-    private final Receipts receipts;
-    private final Rejections rejections;
-
-    CompatibilityCheck(
-            ContractFiles contracts,
-            CloudEventReader reader,
-            Receipts receipts,
-            Rejections rejections,
-            Traffic traffic) {
-        this.traffic = traffic;
-        this.contracts = contracts;
-        this.reader = reader;
-        this.receipts = receipts;
-        this.rejections = rejections;
-    }
 
     /** Reports what the candidate would change. */
     public CompatibilityReport check(ConsumerContract candidate, Filter filter) {

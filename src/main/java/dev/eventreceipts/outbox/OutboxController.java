@@ -18,19 +18,9 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Shows messages, and lets people decide about those whose outcome is unknown. */
 @RestController
-class OutboxController {
+record OutboxController(OutboxMessages messages, OutboxStore store, Outbox outbox) {
 
     private static final String DECISION = "{decision:retry|confirm|dismiss}";
-
-    private final OutboxMessages messages;
-    private final OutboxStore store;
-    private final Outbox outbox;
-
-    OutboxController(OutboxMessages messages, OutboxStore store, Outbox outbox) {
-        this.messages = messages;
-        this.store = store;
-        this.outbox = outbox;
-    }
 
     /**
      * Who decides, and why.

@@ -29,31 +29,13 @@ import org.springframework.transaction.support.TransactionTemplate;
  * <p>Inside a {@code case}, Citus accepts {@code current_timestamp} only as a subquery.
  */
 @Component
-public class OutboxStore {
+public record OutboxStore(
+        Ledger ledger, JdbcTemplate jdbc, TransactionTemplate transactions, AuditLog audit, OutboxMessages messages) {
 
     /** How much longer than the timeout a claim lasts. */
     static final Duration GRACE = Duration.ofSeconds(30);
 
     private static final String LATER = "current_timestamp + cast(? as double precision) * interval '1' second";
-
-    private final Ledger ledger;
-    private final JdbcTemplate jdbc;
-    private final TransactionTemplate transactions;
-    private final AuditLog audit;
-    private final OutboxMessages messages;
-
-    OutboxStore(
-            Ledger ledger,
-            JdbcTemplate jdbc,
-            TransactionTemplate transactions,
-            AuditLog audit,
-            OutboxMessages messages) {
-        this.ledger = ledger;
-        this.jdbc = jdbc;
-        this.transactions = transactions;
-        this.audit = audit;
-        this.messages = messages;
-    }
 
     /** An attempt to deliver a message that this receiver has claimed. */
     record Result(OutboxMessage message, Attempt attempt, String history) {}

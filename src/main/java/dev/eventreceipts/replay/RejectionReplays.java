@@ -38,39 +38,19 @@ import org.springframework.transaction.support.TransactionTemplate;
  * one succeeds; the others get a {@link ProblemException} with 409.
  */
 @Service
-public class RejectionReplays {
+public record RejectionReplays(
+        Rejections rejections,
+        DeliveryService deliveries,
+        ContractFiles contracts,
+        Ledger ledger,
+        AuditLog audit,
+        JdbcTemplate jdbc,
+        EntityManager entities,
+        TransactionTemplate transactions) {
 
     private static final String DISMISS = """
             update event_receipts_rejection set resolution = 'dismissed', closed_at = current_timestamp
             where id = ? and resolution = 'open'""";
-
-    private final Rejections rejections;
-    private final DeliveryService deliveries;
-    private final ContractFiles contracts;
-    private final Ledger ledger;
-    private final AuditLog audit;
-    private final JdbcTemplate jdbc;
-    private final EntityManager entities;
-    private final TransactionTemplate transactions;
-
-    RejectionReplays(
-            Rejections rejections,
-            DeliveryService deliveries,
-            ContractFiles contracts,
-            Ledger ledger,
-            AuditLog audit,
-            JdbcTemplate jdbc,
-            EntityManager entities,
-            TransactionTemplate transactions) {
-        this.rejections = rejections;
-        this.deliveries = deliveries;
-        this.contracts = contracts;
-        this.ledger = ledger;
-        this.audit = audit;
-        this.jdbc = jdbc;
-        this.entities = entities;
-        this.transactions = transactions;
-    }
 
     /**
      * A stored input.

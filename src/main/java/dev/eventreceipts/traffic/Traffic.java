@@ -18,17 +18,9 @@ import org.springframework.stereotype.Component;
 
 /** Tells what producers have sent. Counts of other receivers are a few seconds old; kinds are always complete. */
 @Component
-public class Traffic {
+public record Traffic(JdbcClient jdbc, TrafficCounter counter) {
 
     static final String COLUMNS = "period, source, type, schema_version, producer, consumer, shape";
-
-    private final JdbcClient jdbc;
-    private final TrafficCounter counter;
-
-    Traffic(JdbcClient jdbc, TrafficCounter counter) {
-        this.jdbc = jdbc;
-        this.counter = counter;
-    }
 
     /**
      * Which receipts. What is null matches all.
