@@ -1,0 +1,68 @@
+package dev.eventreceipts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+/** Starts this version on databases that 1.0.0 has filled. Fails too if a released migration has changed. */
+class UpgradeIntegrationTests {
+
+    private static final Path RELEASE = Path.of("src/test/resources/release-1.0.0");
+
+    @ParameterizedTest
+    @ValueSource(strings = {"h2", "postgresql"})
+    void keepsWhatTheFirstReleaseHasRecorded(String product) throws IOException {
+        boolean isH2 = product.equals("h2");
+        String url = isH2 ? OnH2.Database.newDatabase() + ";MODE=PostgreSQL" : PostgresServer.newDatabase();
+        new JdbcTemplate(new DriverManagerDataSource(url, isH2 ? "receiver" : "postgres", ""))
+                .execute(Files.readString(RELEASE.resolve(product + ".sql"))
+                        + "update event_receipts_outbox set due_at = current_timestamp");
+        List<String> sent = new CopyOnWriteArrayList<>();
+        HttpServer billing = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        billing.createContext("/", exchange -> {
+            sent.add(exchange.getRequestHeaders().getFirst("ce-id"));
+            exchange.sendResponseHeaders(204, -1);
+            exchange.close();
+        });
+        billing.start();
+
+        try (RunningReceiver running = RunningReceiver.start(
+                url,
+                "--receiver.contracts=" + RELEASE.resolve("contracts"),
+                "--receiver.targets[0].name=billing",
+                "--receiver.targets[0].idempotent=true",
+                "--receiver.targets[0].url=http://127.0.0.1:"
+                        + billing.getAddress().getPort())) {
+            Receiver receiver = running.client();
+            assertThat(receiver.get("/receipts").at("/items/0/repeats")).isEqualTo("1");
+            assertThat(receiver.get("/incidents").text()).containsOnlyOnce("\"schema-version-not-accepted\"");
+            assertThat(receiver.get("/audit").text()).contains("test event");
+            assertThat(receiver.get("/replays").at("/items/0/reason")).isEqualTo("new target");
+            assertThat(receiver.get("/console/events").text()).contains("id=recorded");
+
+            assertThat(receiver.binary("recorded", Receiver.data(1, "paid")).status())
+                    .isEqualTo(200);
+            assertThat(receiver.binary("recorded", Receiver.data(1, "lost")).status())
+                    .isEqualTo(409);
+            assertThat(receiver.binary("new", Receiver.data(1, "paid")).status())
+                    .isEqualTo(201);
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(sent).containsExactlyInAnyOrder("recorded", "new"));
+        } finally {
+            billing.stop(0);
+        }
+    }
+}

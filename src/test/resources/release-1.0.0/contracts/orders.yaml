@@ -1,0 +1,7 @@
+id: orders@1
+types: [com.example.order.status.changed]
+result-version: 1
+accepts: [{ version: 1 }]
+reads:
+  - { field: status, type: string }
+deliver-to: billing
