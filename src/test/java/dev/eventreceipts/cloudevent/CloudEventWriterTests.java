@@ -6,6 +6,10 @@ import static dev.eventreceipts.cloudevent.Deliveries.structured;
 import static dev.eventreceipts.cloudevent.Deliveries.valid;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cloudevents.http.HttpMessageFactory;
+import java.time.OffsetDateTime;
+import java.util.HashMap;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,6 +39,34 @@ class CloudEventWriterTests {
                 .usingRecursiveComparison()
                 .ignoringFields("extensions", "datacontenttype") // all are text there
                 .isEqualTo(event);
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            2016-12-31T23:59:60Z,               2016-12-31T23:59:59Z
+            2026-01-02T03:04:05.1234567899999Z, 2026-01-02T03:04:05.123456789Z
+            2026-01-02t03:04:05z,               2026-01-02T03:04:05Z
+            2026-01-02T03:04:05-00:00,          2026-01-02T03:04:05Z
+            2026-01-02T03:04:05+18:00,          2026-01-02T03:04:05+18:00
+            2026-01-02T03:04:05+18:01,
+            2026-01-02T03:04:05-23:59,
+            """)
+    void handlerGetsTheTimeAsFarAsJavaHasIt(String received, OffsetDateTime expected) {
+        var event = CloudEventWriter.toSdkEvent(valid(read(structured(event("time", '"' + received + '"')))));
+
+        assertThat(event.getTime()).isEqualTo(expected);
+        assertThat(event.getData().toBytes()).asString().isEqualTo(Deliveries.DATA);
+    }
+
+    @Test
+    void headersArePercentEncodedWhichTheSdkOmits() {
+        CloudEvent event = valid(read(structured(event("subject", "\"5% €\""))));
+        Map<String, String> sdk = new HashMap<>();
+        HttpMessageFactory.createWriter(sdk::put, body -> {}).writeBinary(CloudEventWriter.toSdkEvent(event));
+
+        assertThat(sdk).containsEntry("ce-subject", "5% €");
+        assertThat(CloudEventWriter.toBinaryDelivery(event).headers())
+                .contains(new Header("ce-subject", "5%25%20%E2%82%AC"));
     }
 
     @Test
