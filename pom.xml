@@ -14,14 +14,31 @@
   <version>1.0.0</version>
   <name>Event Receipts</name>
   <description>A CloudEvents webhook receiver that survives redelivery and schema change</description>
+  <url>https://eventreceipts.dev</url>
   <licenses>
     <license>
       <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0</url>
     </license>
   </licenses>
+  <developers>
+    <developer>
+      <name>The Event Receipts authors</name>
+      <email>authors@eventreceipts.dev</email>
+      <organization>Event Receipts</organization>
+      <organizationUrl>https://eventreceipts.dev</organizationUrl>
+    </developer>
+  </developers>
+  <scm>
+    <connection>scm:git:https://eventreceipts.dev/event-receipts.git</connection>
+    <developerConnection>scm:git:ssh://git@eventreceipts.dev/event-receipts.git</developerConnection>
+    <url>https://eventreceipts.dev/event-receipts</url>
+  </scm>
 
   <properties>
     <java.version>17</java.version>
+    <!-- makes the build reproducible; change it with the version -->
+    <project.build.outputTimestamp>2026-12-25T00:00:00Z</project.build.outputTimestamp>
     <avro.version>1.12.2</avro.version>
     <cloudevents.version>4.0.1</cloudevents.version>
     <!-- 7.0.2, which Spring Boot manages, spins under virtual threads -->
@@ -104,6 +121,8 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-web</artifactId>
+      <!-- a host has its own web server -->
+      <optional>true</optional>
       <exclusions>
         <!-- would look at every request -->
         <exclusion>
@@ -263,6 +282,8 @@
       <!-- sends messages to targets, each once -->
       <groupId>org.apache.httpcomponents.client5</groupId>
       <artifactId>httpclient5</artifactId>
+      <!-- a host's RestClient would switch to it, and repeat requests -->
+      <optional>true</optional>
     </dependency>
     <dependency>
       <!-- reads contract files -->
@@ -543,7 +564,7 @@
         <configuration>
           <java>
             <includes>
-              <include>src/*/java/**/*.java</include>
+              <include>src/**/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>${palantir-java-format.version}</version>
@@ -572,6 +593,7 @@
             <exclude>**/*IntegrationTests.java</exclude>
             <exclude>**/*FaultTests.java</exclude>
             <exclude>**/*BrowserTests.java</exclude>
+            <exclude>**/HostTests.java</exclude>
             <!-- the default, which these lines replace: nested classes run with their outer class -->
             <exclude>**/*$*</exclude>
           </excludes>
@@ -636,7 +658,7 @@
         <check.skip>true</check.skip>
         <test>none</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-        <it.test>*FaultTests,!CitusFaultTests</it.test>
+        <it.test>*FaultTests,!CitusFaultTests,!HostFaultTests</it.test>
       </properties>
     </profile>
     <profile>
@@ -655,6 +677,80 @@
         <!-- these read the plans of plain PostgreSQL -->
         <excludedGroups>plan</excludedGroups>
       </properties>
+    </profile>
+    <profile>
+      <!-- installs the library, builds the applications in src/it with it, and tests them: ./mvnw -Phosts verify -->
+      <id>hosts</id>
+      <properties>
+        <check.skip>true</check.skip>
+        <test>none</test>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <it.test>HostTests,HostFaultTests</it.test>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-invoker-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>install</goal>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <projectsDirectory>src</projectsDirectory>
+                  <pomIncludes>it/pom.xml</pomIncludes>
+                  <cloneProjectsTo>${project.build.directory}/hosts</cloneProjectsTo>
+                  <mavenOpts>${argLine}</mavenOpts>
+                  <streamLogsOnFailures>true</streamLogsOnFailures>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- adds sources, Javadoc and an SBOM: ./mvnw -Prelease verify -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <doclint>all,-missing</doclint>
+                  <excludePackageNames>dev.eventreceipts.standalone</excludePackageNames>
+                  <notimestamp>true</notimestamp>
+                  <quiet>true</quiet>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- the console in Chromium: ./mvnw -Pbrowser verify -->

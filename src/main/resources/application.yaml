@@ -3,6 +3,7 @@ receiver:
   path: ""
 
 standalone:
+  tunnels: true # without credentials, a tunnel on this machine may deliver events
   unused: springdoc|data|hibernate|persistence|thymeleaf|task # packages of auto-configurations
 
 spring:

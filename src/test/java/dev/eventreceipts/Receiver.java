@@ -42,6 +42,11 @@ public final class Receiver {
         this.authorization = authorization;
     }
 
+    /** The receiver below a path of this application. */
+    public Receiver below(String path) {
+        return new Receiver(base + path, authorization);
+    }
+
     /** The same receiver, with this {@code Authorization} header in each request. */
     public Receiver as(String credentials) {
         return new Receiver(base, credentials);

@@ -12,6 +12,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ComponentScan;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.FilterType;
+import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.support.TaskUtils;
@@ -33,6 +34,17 @@ class ReceiverConfiguration {
     @ConditionalOnClass(name = "org.springframework.boot.thymeleaf.autoconfigure.ThymeleafAutoConfiguration")
     @ConditionalOnBooleanProperty(name = "receiver.console", matchIfMissing = true)
     static class Console {}
+
+    /** Leaves {@code spring.context.exit=onRefresh} to the host, which has not finished its start yet. */
+    @Bean
+    DefaultLifecycleProcessor lifecycleProcessor() {
+        return new DefaultLifecycleProcessor() {
+            @Override
+            public void onRefresh() {
+                start();
+            }
+        };
+    }
 
     /** Ticks in microseconds, as both databases store them: a response and a later query show the same time. */
     @Bean

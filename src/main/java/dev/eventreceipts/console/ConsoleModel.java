@@ -9,15 +9,16 @@ import java.util.Collections;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.TypeMismatchException;
 import org.springframework.beans.propertyeditors.StringTrimmerEditor;
+import org.springframework.context.ApplicationContext;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.annotation.Order;
-import org.springframework.core.env.Environment;
 import org.springframework.dao.DataAccessException;
 import org.springframework.http.CacheControl;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.transaction.TransactionException;
 import org.springframework.ui.Model;
+import org.springframework.util.function.ThrowingSupplier;
 import org.springframework.web.ErrorResponse;
 import org.springframework.web.bind.WebDataBinder;
 import org.springframework.web.bind.annotation.ControllerAdvice;
@@ -36,7 +37,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** What all pages have in common: the files they load, who looks at them, how forms are read, how errors are shown. */
 @ControllerAdvice(basePackageClasses = ConsoleModel.class)
 @Order(0) // before the advice that answers errors of the REST API
-record ConsoleModel(ContractFiles contracts, Environment environment, JsonMapper json)
+record ConsoleModel(ContractFiles contracts, ApplicationContext beans, JsonMapper json)
         implements WebMvcConfigurer, HandlerInterceptor {
 
     @Override
@@ -65,10 +66,11 @@ record ConsoleModel(ContractFiles contracts, Environment environment, JsonMapper
 
     @Override
     public void addResourceHandlers(ResourceHandlerRegistry registry) {
+        String anyVersion = "classpath*:META-INF/resources/webjars/htmx.org/*/dist/htmx.min.js"; // the host decides
+        var htmx = ThrowingSupplier.of(() -> beans.getResources(anyVersion)[0].createRelative("./"));
         registry.addResourceHandler("/console/assets/**")
-                .addResourceLocations(
-                        "classpath:/dev/eventreceipts/console/assets/",
-                        "classpath:/META-INF/resources/webjars/htmx.org/${htmx.version}/dist/")
+                .addResourceLocations("classpath:/dev/eventreceipts/console/assets/")
+                .addResourceLocations(htmx.get())
                 .setCacheControl(CacheControl.noCache().cachePrivate());
     }
 
@@ -76,7 +78,8 @@ record ConsoleModel(ContractFiles contracts, Environment environment, JsonMapper
     void addAttributes(Model model) {
         model.addAttribute("operator", Operators.currentName())
                 .addAttribute("mayAct", Operators.mayAct())
-                .addAttribute("version", environment.getProperty("spring.application.version"))
+                .addAttribute("version", beans.getEnvironment().getProperty("spring.application.version"))
+                .addAttribute("hasApiPage", beans.containsBean("swaggerWelcome"))
                 .addAttribute("contracts", contracts.current().all())
                 .addAttribute("contractProblem", contracts.problem().orElse(null));
     }

@@ -34,6 +34,7 @@ import org.apache.avro.Schema;
 import org.apache.avro.io.BinaryDecoder;
 import org.apache.avro.io.DecoderFactory;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -47,8 +48,9 @@ import tools.jackson.databind.node.ObjectNode;
  * @param location as the contract names it: a path relative to the contracts, or a list of paths. Each file may use the
  *     types of those before it, and the last is the schema
  * @param texts the documents as they were written
+ * @param schema a {@link Schema}. No signature names a type of Avro: Jackson inspects this record without Avro, too
  */
-public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Schema schema) {
+public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Object schema) {
 
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
@@ -63,6 +65,7 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Schem
      */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     static AvroSchema load(JsonNode location, @JacksonInject("schemas") UnaryOperator<String> files) {
+        Checks.require(ClassUtils.isPresent("org.apache.avro.Schema", null), "", "needs the dependency avro");
         List<String> texts = (location.isArray() ? location.valueStream() : Stream.of(location))
                 .map(path -> files.apply(path.asString("")))
                 .toList();
@@ -87,11 +90,30 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Schem
     JsonNode read(byte[] data, int from) {
         try {
             BinaryDecoder decoder = DecoderFactory.get().binaryDecoder(data, from, data.length - from, null);
-            JsonNode value = new Reader(decoder, 1_000 + 2 * data.length).read(schema, 0);
+            JsonNode value = new Reader(decoder, 1_000 + 2 * data.length).read((Schema) schema, 0);
             return decoder.isEnd() ? value : null;
         } catch (IOException | RuntimeException e) { // Avro throws many kinds for invalid data
             return null;
         }
+    }
+
+    /**
+     * Places whose logical type differs from an earlier schema, such as another scale or unit of time. Avro's own rules
+     * call this compatible, although the same bytes have another meaning.
+     *
+     * @return sentences for people
+     */
+    public List<String> changesOfMeaning(AvroSchema before) {
+        Map<String, String> types = new TreeMap<>();
+        Map<String, String> earlier = new TreeMap<>();
+        Reader.collect((Schema) schema, "", types, new HashSet<>());
+        Reader.collect((Schema) before.schema, "", earlier, new HashSet<>());
+        types.keySet().retainAll(earlier.keySet());
+        types.entrySet().removeAll(earlier.entrySet());
+        return types.entrySet().stream()
+                .map(type -> "%s is %s, not %s as before"
+                        .formatted(type.getKey(), type.getValue(), earlier.get(type.getKey())))
+                .toList();
     }
 
     private static final class Reader {
@@ -164,111 +186,93 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Schem
                     .decode(decoder.readBytes(null))
                     .toString();
         }
-    }
 
-    /** JSON has no number for infinity and NaN. */
-    private static JsonNode toJson(String number) {
-        return number.matches(".*[a-z].*") ? JSON.stringNode(number) : JSON.numberNode(new BigDecimal(number));
-    }
+        /** JSON has no number for infinity and NaN. */
+        private static JsonNode toJson(String number) {
+            return number.matches(".*[a-z].*") ? JSON.stringNode(number) : JSON.numberNode(new BigDecimal(number));
+        }
 
-    /**
-     * Null unless it is a decimal. Avro drops the logical type if the precision does not fit, as in Oracle's
-     * NUMBER(2,5).
-     */
-    private static @Nullable Integer decimalScale(Schema schema) {
-        String scale = Objects.toString(schema.getObjectProp("scale"), "0");
-        return "decimal".equals(schema.getProp("logicalType")) && scale.matches("-?\\d{1,9}")
-                ? Integer.valueOf(scale)
-                : null;
-    }
+        /**
+         * Null unless it is a decimal. Avro drops the logical type if the precision does not fit, as in Oracle's
+         * NUMBER(2,5).
+         */
+        private static @Nullable Integer decimalScale(Schema schema) {
+            String scale = Objects.toString(schema.getObjectProp("scale"), "0");
+            return "decimal".equals(schema.getProp("logicalType")) && scale.matches("-?\\d{1,9}")
+                    ? Integer.valueOf(scale)
+                    : null;
+        }
 
-    private static JsonNode toJson(ByteBuffer bytes, Schema schema) {
-        byte[] array = new byte[bytes.remaining()];
-        bytes.duplicate().get(array);
-        LogicalType logical = schema.getLogicalType();
-        Integer scale = decimalScale(schema);
-        if (scale != null || logical instanceof LogicalTypes.BigDecimal) {
-            BigDecimal number = scale != null
-                    ? new BigDecimal(new BigInteger(array), scale)
-                    : new Conversions.BigDecimalConversion().fromBytes(ByteBuffer.wrap(array), schema, logical);
-            if (array.length > MAX_DIGITS
-                    || number.precision() > MAX_DIGITS
-                    || Math.abs((long) number.scale()) > MAX_DIGITS) {
-                throw new ArithmeticException("too many digits");
+        private static JsonNode toJson(ByteBuffer bytes, Schema schema) {
+            byte[] array = new byte[bytes.remaining()];
+            bytes.duplicate().get(array);
+            LogicalType logical = schema.getLogicalType();
+            Integer scale = decimalScale(schema);
+            if (scale != null || logical instanceof LogicalTypes.BigDecimal) {
+                BigDecimal number = scale != null
+                        ? new BigDecimal(new BigInteger(array), scale)
+                        : new Conversions.BigDecimalConversion().fromBytes(ByteBuffer.wrap(array), schema, logical);
+                if (array.length > MAX_DIGITS
+                        || number.precision() > MAX_DIGITS
+                        || Math.abs((long) number.scale()) > MAX_DIGITS) {
+                    throw new ArithmeticException("too many digits");
+                }
+                return JSON.numberNode(number);
+            }
+            return JSON.stringNode(
+                    switch (logical == null ? "" : logical.getName()) {
+                        case "uuid" -> new UUID(bytes.getLong(), bytes.getLong()).toString();
+                        case "duration" -> {
+                            bytes.order(ByteOrder.LITTLE_ENDIAN);
+                            long months = Integer.toUnsignedLong(bytes.getInt());
+                            long days = Integer.toUnsignedLong(bytes.getInt());
+                            long millis = Integer.toUnsignedLong(bytes.getInt());
+                            yield "P%sM%sDT%sS".formatted(months, days, BigDecimal.valueOf(millis, 3));
+                        }
+                        default -> Base64.getEncoder().encodeToString(array);
+                    });
+        }
+
+        private static JsonNode toJson(long number, @Nullable LogicalType logical) {
+            String name = logical == null ? "" : logical.getName();
+            ChronoUnit unit = name.endsWith("-millis")
+                    ? ChronoUnit.MILLIS
+                    : name.endsWith("-micros") ? ChronoUnit.MICROS : ChronoUnit.NANOS;
+            if (name.equals("date")) {
+                return JSON.stringNode(LocalDate.ofEpochDay(number).toString());
+            } else if (name.startsWith("time-")) {
+                LocalTime time = LocalTime.ofNanoOfDay(
+                        Math.multiplyExact(number, unit.getDuration().toNanos()));
+                return JSON.stringNode(DateTimeFormatter.ISO_LOCAL_TIME.format(time));
+            } else if (name.startsWith("timestamp-")) {
+                return JSON.stringNode(Instant.EPOCH.plus(number, unit).toString());
+            } else if (name.startsWith("local-timestamp-")) {
+                Instant time = Instant.EPOCH.plus(number, unit);
+                return JSON.stringNode(DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(time.atOffset(ZoneOffset.UTC)));
             }
             return JSON.numberNode(number);
         }
-        return JSON.stringNode(
-                switch (logical == null ? "" : logical.getName()) {
-                    case "uuid" -> new UUID(bytes.getLong(), bytes.getLong()).toString();
-                    case "duration" -> {
-                        bytes.order(ByteOrder.LITTLE_ENDIAN);
-                        long months = Integer.toUnsignedLong(bytes.getInt());
-                        long days = Integer.toUnsignedLong(bytes.getInt());
-                        long millis = Integer.toUnsignedLong(bytes.getInt());
-                        yield "P%sM%sDT%sS".formatted(months, days, BigDecimal.valueOf(millis, 3));
-                    }
-                    default -> Base64.getEncoder().encodeToString(array);
-                });
-    }
 
-    private static JsonNode toJson(long number, @Nullable LogicalType logical) {
-        String name = logical == null ? "" : logical.getName();
-        ChronoUnit unit = name.endsWith("-millis")
-                ? ChronoUnit.MILLIS
-                : name.endsWith("-micros") ? ChronoUnit.MICROS : ChronoUnit.NANOS;
-        if (name.equals("date")) {
-            return JSON.stringNode(LocalDate.ofEpochDay(number).toString());
-        } else if (name.startsWith("time-")) {
-            LocalTime time = LocalTime.ofNanoOfDay(
-                    Math.multiplyExact(number, unit.getDuration().toNanos()));
-            return JSON.stringNode(DateTimeFormatter.ISO_LOCAL_TIME.format(time));
-        } else if (name.startsWith("timestamp-")) {
-            return JSON.stringNode(Instant.EPOCH.plus(number, unit).toString());
-        } else if (name.startsWith("local-timestamp-")) {
-            Instant time = Instant.EPOCH.plus(number, unit);
-            return JSON.stringNode(DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(time.atOffset(ZoneOffset.UTC)));
-        }
-        return JSON.numberNode(number);
-    }
-
-    /**
-     * Places whose logical type differs from an earlier schema, such as another scale or unit of time. Avro's own rules
-     * call this compatible, although the same bytes have another meaning.
-     *
-     * @return sentences for people
-     */
-    public List<String> changesOfMeaning(AvroSchema before) {
-        Map<String, String> types = new TreeMap<>();
-        Map<String, String> earlier = new TreeMap<>();
-        collect(schema, "", types, new HashSet<>());
-        collect(before.schema, "", earlier, new HashSet<>());
-        types.keySet().retainAll(earlier.keySet());
-        types.entrySet().removeAll(earlier.entrySet());
-        return types.entrySet().stream()
-                .map(type -> "%s is %s, not %s as before"
-                        .formatted(type.getKey(), type.getValue(), earlier.get(type.getKey())))
-                .toList();
-    }
-
-    /** The logical type of each number, by its place; the type itself where there is none. */
-    private static void collect(Schema schema, String place, Map<String, String> types, Set<String> seen) {
-        if (schema.getType() == Schema.Type.RECORD && !seen.add(schema.getFullName())) { // it may contain itself
-            return;
-        }
-        switch (schema.getType()) {
-            case RECORD ->
-                schema.getFields().forEach(field -> collect(field.schema(), place + "/" + field.name(), types, seen));
-            case ARRAY -> collect(schema.getElementType(), place + "/0", types, seen);
-            case MAP -> collect(schema.getValueType(), place + "/*", types, seen);
-            case UNION -> schema.getTypes().forEach(type -> collect(type, place, types, seen));
-            case BYTES, FIXED, INT, LONG -> {
-                LogicalType logical = schema.getLogicalType();
-                Integer scale = decimalScale(schema);
-                String name = logical == null ? "plain " + schema.getType().getName() : logical.getName();
-                types.put(place, scale == null ? name : "a decimal with scale " + scale);
+        /** The logical type of each number, by its place; the type itself where there is none. */
+        private static void collect(Schema schema, String place, Map<String, String> types, Set<String> seen) {
+            if (schema.getType() == Schema.Type.RECORD && !seen.add(schema.getFullName())) { // it may contain itself
+                return;
             }
-            default -> {}
+            switch (schema.getType()) {
+                case RECORD ->
+                    schema.getFields()
+                            .forEach(field -> collect(field.schema(), place + "/" + field.name(), types, seen));
+                case ARRAY -> collect(schema.getElementType(), place + "/0", types, seen);
+                case MAP -> collect(schema.getValueType(), place + "/*", types, seen);
+                case UNION -> schema.getTypes().forEach(type -> collect(type, place, types, seen));
+                case BYTES, FIXED, INT, LONG -> {
+                    LogicalType logical = schema.getLogicalType();
+                    Integer scale = decimalScale(schema);
+                    String name = logical == null ? "plain " + schema.getType().getName() : logical.getName();
+                    types.put(place, scale == null ? name : "a decimal with scale " + scale);
+                }
+                default -> {}
+            }
         }
     }
 }

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.core.io.Resource;
@@ -93,7 +94,12 @@ public class ContractFiles implements MeterBinder {
         if (!isPackaged) {
             return Path.of(location);
         }
-        URI uri = new DefaultResourceLoader().getResource(location).getURI();
+        Resource packaged = new DefaultResourceLoader().getResource(location);
+        if (!packaged.exists()) {
+            throw new InvalidConfigurationPropertyValueException(
+                    "receiver.contracts", location, "must be a directory on the class path");
+        }
+        URI uri = packaged.getURI();
         try {
             return Path.of(uri);
         } catch (FileSystemNotFoundException e) { // the jar is not open yet

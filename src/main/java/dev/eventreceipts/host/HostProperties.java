@@ -1,5 +1,6 @@
 package dev.eventreceipts.host;
 
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.Assert;
@@ -9,17 +10,19 @@ import org.springframework.util.Assert;
  *
  * @param enabled whether the application starts the receiver
  * @param path what all addresses of the receiver begin with; empty in the standalone program
- * @param console whether there is a console; needs Thymeleaf
- * @param apiDescription whether there is a description of the API; needs springdoc
+ * @param console whether there is a console; by default, if the host has Thymeleaf
+ * @param apiDescription whether there is a description of the API; by default, if the host has springdoc
  */
 @ConfigurationProperties("receiver")
 public record HostProperties(
         @DefaultValue("true") boolean enabled,
         @DefaultValue("/event-receipts") String path,
-        @DefaultValue("true") boolean console,
-        @DefaultValue("true") boolean apiDescription) {
+        @Nullable Boolean console,
+        @Nullable Boolean apiDescription) {
 
     public HostProperties {
+        Dependency.THYMELEAF.requireIf(Boolean.TRUE.equals(console), "console");
+        Dependency.SPRINGDOC.requireIf(Boolean.TRUE.equals(apiDescription), "api-description");
         path = path.replaceFirst("/$", "");
         Assert.isTrue(path.matches("(/[\\w.~-]+)*"), "path must be empty or a path, such as /event-receipts");
     }

@@ -191,7 +191,7 @@ class LedgerSql {
     }
 
     /** Inserts rows one by one, and tells for each whether it was new. */
-    int[] insertNew(String insert, List<Object[]> rows) {
+    int[] insertNew(String insert, List<@Nullable Object[]> rows) {
         return rows.stream()
                 .mapToInt(row -> {
                     try {

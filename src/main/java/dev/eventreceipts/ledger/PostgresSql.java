@@ -120,7 +120,7 @@ sealed class PostgresSql extends LedgerSql {
     }
 
     @Override
-    int[] insertNew(String insert, List<Object[]> rows) {
+    int[] insertNew(String insert, List<@Nullable Object[]> rows) {
         return jdbc.batchUpdate(insert + " on conflict do nothing", rows);
     }
 

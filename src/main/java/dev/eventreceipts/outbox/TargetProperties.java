@@ -1,6 +1,7 @@
 package dev.eventreceipts.outbox;
 
 import dev.eventreceipts.contract.ContractFiles.TargetNames;
+import dev.eventreceipts.host.Dependency;
 import dev.eventreceipts.webhook.StandardWebhooks;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -81,6 +82,8 @@ record TargetProperties(@DefaultValue List<Target> targets) implements TargetNam
 
         Target {
             Assert.isTrue(!name.isBlank(), "name is missing");
+            Dependency.HTTP_CLIENT.requireIf(url != null, "url");
+            Dependency.KAFKA.requireIf(topic != null, "topic");
             Assert.isTrue(
                     Stream.of(url, topic, handler).filter(Objects::nonNull).count() == 1,
                     "url, topic or handler is missing: a target needs one of them");

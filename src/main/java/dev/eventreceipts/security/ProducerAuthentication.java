@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.eventreceipts.cloudevent.CloudEventReader;
 import dev.eventreceipts.cloudevent.EventRules;
 import dev.eventreceipts.cloudevent.Fingerprint;
-import dev.eventreceipts.host.HostProperties;
+import dev.eventreceipts.host.Host;
 import dev.eventreceipts.security.SecurityProperties.Producer;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
@@ -68,10 +68,10 @@ public class ProducerAuthentication {
     private final Clock clock;
     private final MeterRegistry metrics;
 
-    ProducerAuthentication(SecurityProperties properties, HostProperties host, Clock clock, MeterRegistry metrics)
+    ProducerAuthentication(SecurityProperties properties, Host host, Clock clock, MeterRegistry metrics)
             throws MalformedURLException {
         this.open = !properties.hasCredentials();
-        this.isInHost = !host.path().isEmpty();
+        this.isInHost = !host.context().getEnvironment().getProperty("standalone.tunnels", Boolean.class, false);
         this.clock = clock;
         this.metrics = metrics;
         for (Producer producer : properties.producers()) {

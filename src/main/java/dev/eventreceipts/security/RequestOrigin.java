@@ -1,5 +1,6 @@
 package dev.eventreceipts.security;
 
+import jakarta.servlet.ServletRequestWrapper;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -36,6 +37,9 @@ final class RequestOrigin {
      * receiver (DNS rebinding).
      */
     static boolean isOtherMachine(HttpServletRequest request) {
+        if (request instanceof ServletRequestWrapper wrapper) { // ForwardedHeaderFilter believes and hides the headers
+            return isOtherMachine((HttpServletRequest) wrapper.getRequest());
+        }
         return !request.getRemoteAddr().equals(request.getLocalAddr())
                 || PROXY_HEADERS.stream().anyMatch(name -> request.getHeader(name) != null)
                 || !LOCAL_NAME.matcher(request.getServerName()).matches();

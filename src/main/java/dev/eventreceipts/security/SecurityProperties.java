@@ -1,6 +1,7 @@
 package dev.eventreceipts.security;
 
 import dev.eventreceipts.cloudevent.Fingerprint;
+import dev.eventreceipts.host.Dependency;
 import dev.eventreceipts.webhook.StandardWebhooks;
 import dev.eventreceipts.webhook.Webhook;
 import java.util.HashSet;
@@ -58,6 +59,7 @@ public record SecurityProperties(
             @DefaultValue("event-receipts") String group) {
 
         public Topic {
+            Dependency.KAFKA.requireIf(true, "name");
             Assert.isTrue(!name.isEmpty(), "name is missing");
         }
 

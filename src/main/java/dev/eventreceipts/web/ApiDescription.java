@@ -1,6 +1,10 @@
 package dev.eventreceipts.web;
 
 import com.fasterxml.jackson.annotation.JsonRawValue;
+import dev.eventreceipts.host.Host;
+import io.swagger.v3.core.converter.ModelConverter;
+import io.swagger.v3.core.util.AnnotationsUtils;
+import io.swagger.v3.core.util.Json;
 import io.swagger.v3.oas.annotations.OpenAPIDefinition;
 import io.swagger.v3.oas.annotations.enums.SecuritySchemeType;
 import io.swagger.v3.oas.annotations.info.Info;
@@ -10,13 +14,17 @@ import io.swagger.v3.oas.models.media.Content;
 import io.swagger.v3.oas.models.media.JsonSchema;
 import io.swagger.v3.oas.models.responses.ApiResponses;
 import java.util.Objects;
-import java.util.stream.Stream;
+import org.springdoc.core.converters.ModelConverterRegistrar;
 import org.springdoc.core.customizers.GlobalOperationCustomizer;
-import org.springdoc.core.customizers.PropertyCustomizer;
-import org.springdoc.core.utils.SpringDocUtils;
+import org.springdoc.core.properties.SpringDocConfigProperties;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
+import org.springframework.web.servlet.DispatcherServlet;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 
@@ -47,14 +55,38 @@ class ApiDescription {
 
     /** A {@code JsonNode} is any JSON, and so is text that is written as it is. */
     @Bean
-    static PropertyCustomizer describeJson() {
-        SpringDocUtils.getConfig()
-                .replaceWithSchema(JsonNode.class, new JsonSchema())
-                .replaceWithClass(JsonPointer.class, String.class);
-        return (schema, property) -> Stream.ofNullable(property.getCtxAnnotations())
-                        .flatMap(Stream::of)
-                        .anyMatch(JsonRawValue.class::isInstance)
-                ? new JsonSchema().description(schema.getDescription())
-                : schema;
+    static ModelConverter describeJson() {
+        return (type, context, chain) -> {
+            if (isOwnRequest()) {
+                Class<?> raw = Json.mapper().constructType(type.getType()).getRawClass();
+                if (raw == JsonNode.class
+                        || AnnotationsUtils.getAnnotation(JsonRawValue.class, type.getCtxAnnotations()) != null) {
+                    return new JsonSchema();
+                } else if (raw == JsonPointer.class) {
+                    type.setType(String.class);
+                }
+            }
+            return chain.next().resolve(type, context, chain);
+        };
+    }
+
+    /** Swagger has one list of converters in a JVM, which also describes the API of the host. */
+    private static boolean isOwnRequest() {
+        return RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes current
+                && current.getRequest().getAttribute(DispatcherServlet.WEB_APPLICATION_CONTEXT_ATTRIBUTE)
+                        instanceof BeanFactory beans
+                && beans.containsBean("describeJson");
+    }
+
+    /** In that list, springdoc replaces the host's converters with the receiver's. This puts them back. */
+    @Bean
+    static SmartInitializingSingleton restoreConverters(Host host) {
+        return () -> host.find(SpringDocConfigProperties.class)
+                .ifPresent(settings -> new ModelConverterRegistrar(
+                        host.context()
+                                .getBeanProvider(ModelConverter.class)
+                                .orderedStream()
+                                .toList(),
+                        settings));
     }
 }

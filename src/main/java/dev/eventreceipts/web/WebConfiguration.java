@@ -46,8 +46,9 @@ class WebConfiguration implements WebMvcConfigurer {
     /** The host's class path may bring converters for other formats, and browsers prefer XML. */
     @Override
     public void configureMessageConverters(HttpMessageConverters.ServerBuilder builder) {
-        builder.configureMessageConvertersList(converters -> converters.removeIf(
-                converter -> converter.getSupportedMediaTypes().contains(MediaType.APPLICATION_XML)));
+        builder.configureMessageConvertersList(converters ->
+                converters.removeIf(converter -> converter.getSupportedMediaTypes().stream()
+                        .anyMatch(type -> type.getSubtype().matches("xml|yaml|cbor"))));
     }
 
     @Override

@@ -1,6 +1,6 @@
 /** What all endpoints share: problem types, the error advice, strict parameters, cursors, links. */
 @NullMarked
-@ApplicationModule(allowedDependencies = {})
+@ApplicationModule(allowedDependencies = "host")
 package dev.eventreceipts.web;
 
 import org.jspecify.annotations.NullMarked;

@@ -37,6 +37,3 @@ springdoc:
     path: /console/api
     layout: BaseLayout
     operations-sorter: alpha
-
-htmx:
-  version: "@htmx.version@"

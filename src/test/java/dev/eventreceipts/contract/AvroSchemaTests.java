@@ -35,7 +35,7 @@ class AvroSchemaTests {
     private static byte[] write(AvroSchema schema, Object value) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         BinaryEncoder encoder = EncoderFactory.get().binaryEncoder(bytes, null);
-        new GenericDatumWriter<>(schema.schema()).write(value, encoder);
+        new GenericDatumWriter<>((Schema) schema.schema()).write(value, encoder);
         encoder.flush();
         return bytes.toByteArray();
     }
@@ -72,13 +72,15 @@ class AvroSchemaTests {
                   {"name": "tags", "type": {"type": "array", "items": "string"}},
                   {"name": "sizes", "type": {"type": "map", "values": "float"}},
                   {"name": "raw", "type": {"type": "fixed", "name": "Raw", "size": 2}}]}""");
-        GenericData.Record order = new GenericData.Record(schema.schema());
+        GenericData.Record order = new GenericData.Record((Schema) schema.schema());
         order.put("id", "0e2f3c4d-0000-4000-8000-000000000001");
         order.put("amount", ByteBuffer.wrap(new BigInteger("123456789012345678").toByteArray()));
         order.put("rate", 0.1);
         order.put("tags", List.of("neu", "für dich"));
         order.put("sizes", Map.of("a", 1.1f));
-        order.put("raw", new GenericData.Fixed(schema.schema().getField("raw").schema(), new byte[] {0, 1}));
+        order.put(
+                "raw",
+                new GenericData.Fixed(((Schema) schema.schema()).getField("raw").schema(), new byte[] {0, 1}));
 
         assertThat(schema.read(write(schema, order), 0))
                 .isEqualTo(JsonMapper.builder()
@@ -170,7 +172,7 @@ class AvroSchemaTests {
     void bigDecimalIsAnExactNumberOfLimitedSize(BigDecimal number, String expected) throws IOException {
         AvroSchema schema = schema("{\"type\": \"bytes\", \"logicalType\": \"big-decimal\"}");
         ByteBuffer bytes = new Conversions.BigDecimalConversion()
-                .toBytes(number, schema.schema(), schema.schema().getLogicalType());
+                .toBytes(number, (Schema) schema.schema(), ((Schema) schema.schema()).getLogicalType());
 
         assertThat(String.valueOf(schema.read(write(schema, bytes), 0))).isEqualTo(expected);
     }

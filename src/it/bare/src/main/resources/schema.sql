@@ -1,0 +1,1 @@
+create table invoice (order_id varchar);

@@ -1,0 +1,1 @@
+receiver.contracts: classpath:contracts
