@@ -10,7 +10,9 @@ import javax.sql.DataSource;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.http.converter.autoconfigure.ServerHttpMessageConvertersCustomizer;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.boot.web.servlet.FilterRegistration;
@@ -18,6 +20,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
+import org.springframework.http.converter.yaml.JacksonYamlHttpMessageConverter;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.context.WebApplicationContext;
@@ -45,6 +48,16 @@ public final class EventReceiptsAutoConfiguration {
             List<PlatformTransactionManager> transactionManagers)
             throws IOException {
         return new EventReceipts(host, settings, dataSource);
+    }
+
+    /**
+     * With the jar that reads contracts, the host's controllers would offer YAML, which ignores their JSON settings.
+     */
+    @Bean
+    @ConditionalOnMissingBean(JacksonYamlHttpMessageConverter.class)
+    ServerHttpMessageConvertersCustomizer eventReceiptsWithoutYaml() {
+        return builder -> builder.configureMessageConvertersList(
+                all -> all.removeIf(JacksonYamlHttpMessageConverter.class::isInstance));
     }
 
     /** Comes after the filters for forwarded headers, metrics and sessions, and before those for forms and security. */

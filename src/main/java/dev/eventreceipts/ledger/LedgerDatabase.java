@@ -4,6 +4,7 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariConfigMXBean;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.eventreceipts.host.Host;
+import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.jdbc.support.MetaDataAccessException;
@@ -98,8 +100,16 @@ class LedgerDatabase implements AutoCloseable {
     /** Creates the tables with a history of their own, as the user that the host has for migrations. */
     private void migrate(DataSource dataSource, Environment host) {
         String files = "dev/eventreceipts/ledger/";
+        DataSource withoutTimeout = new DelegatingDataSource(dataSource) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection connection = super.getConnection();
+                connection.setNetworkTimeout(Runnable::run, 0); // a new index on a large table takes minutes
+                return connection;
+            }
+        };
         var flyway = Flyway.configure()
-                .dataSource(dataSource)
+                .dataSource(withoutTimeout)
                 .locations(files + "migration", files + (postgres ? "postgresql" : "h2"))
                 .table("event_receipts_history")
                 .baselineOnMigrate(true) // the schema may have the host's tables

@@ -15,6 +15,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.util.unit.DataSize;
@@ -209,6 +211,21 @@ class DatabaseIntegrationTests {
                             .binary(Receiver.newId(), Receiver.data(1, "paid"))
                             .status())
                     .isEqualTo(201);
+        }
+    }
+
+    @Test
+    void migrationMayTakeLongerThanAQuery() {
+        String slow = PostgresServer.newDatabase();
+        PostgresServer.execute(slow, """
+                create sequence statements;
+                create function delay() returns event_trigger language plpgsql
+                    as 'begin perform pg_sleep(2) where nextval(''statements'') = 9; end';
+                create event trigger delay on ddl_command_end execute function delay()""");
+
+        try (RunningReceiver migrated = RunningReceiver.start(slow + "&socketTimeout=1")) {
+            assertThat(migrated.bean(JdbcTemplate.class).execute(Connection::getNetworkTimeout))
+                    .isEqualTo(1_000);
         }
     }
 
