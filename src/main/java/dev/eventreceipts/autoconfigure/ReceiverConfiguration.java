@@ -3,11 +3,11 @@ package dev.eventreceipts.autoconfigure;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import org.springframework.beans.factory.BeanCreationNotAllowedException;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ComponentScan;
 import org.springframework.context.annotation.Configuration;
@@ -57,7 +57,7 @@ class ReceiverConfiguration {
      * database.
      */
     @Bean
-    ThreadPoolTaskScheduler taskScheduler() {
+    ThreadPoolTaskScheduler taskScheduler(ConfigurableApplicationContext context) {
         ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
         scheduler.setThreadNamePrefix("event-receipts-");
         scheduler.setPoolSize(8);
@@ -65,7 +65,7 @@ class ReceiverConfiguration {
         scheduler.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         scheduler.setAwaitTerminationSeconds(10);
         scheduler.setErrorHandler(failure -> {
-            if (!(failure instanceof BeanCreationNotAllowedException)) { // thrown to tasks when the receiver stops
+            if (!context.isClosed()) { // tasks get no beans once the receiver stops
                 TaskUtils.LOG_AND_SUPPRESS_ERROR_HANDLER.handleError(failure);
             }
         });

@@ -246,7 +246,8 @@ public class Outbox implements DisposableBean, HealthIndicator {
         senders.shutdown();
     }
 
-    @Scheduled(fixedDelay = 15, timeUnit = TimeUnit.SECONDS)
+    /** Begins late: the first query takes seconds to prepare, and the start would wait for it. */
+    @Scheduled(initialDelay = 5, fixedDelay = 15, timeUnit = TimeUnit.SECONDS)
     void count() {
         List<MultiGauge.Row<?>> counts = new ArrayList<>();
         List<MultiGauge.Row<?>> ages = new ArrayList<>();

@@ -14,6 +14,7 @@ spring:
       repositories:
         bootstrap-mode: lazy # parses queries when they are first used, not at the start
   jpa:
+    bootstrap: async # beside the rest of the start
     open-in-view: false
     hibernate:
       ddl-auto: none # Flyway owns the schema
