@@ -47,7 +47,9 @@ CREATE TABLE public.event_receipts_outbox (
     claim uuid,
     result character varying,
     keeps_data boolean DEFAULT false NOT NULL,
-    changed_at timestamp with time zone DEFAULT CURRENT_TIMESTAMP NOT NULL
+    changed_at timestamp with time zone DEFAULT CURRENT_TIMESTAMP NOT NULL,
+    failed_at timestamp with time zone,
+    history character varying
 );
 CREATE TABLE public.event_receipts_receipt (
     id uuid NOT NULL,
@@ -138,7 +140,10 @@ INSERT INTO public.event_receipts_audit_entry VALUES ('33e76438-750a-4b58-b0b0-c
 INSERT INTO public.event_receipts_event VALUES ('0006636d-9cd7-1523-89a5-53e2b25c689c', '2026-12-25 04:18:14.190371+00', true, false, 'urn:checkout:orders', 'recorded', 'com.example.order.status.changed', 'order-104', NULL, NULL, 'application/json', NULL, '1', NULL, '\x7b22736368656d6156657273696f6e223a312c226f726465724964223a226f726465722d313034222c22737461747573223a2270616964227d');
 INSERT INTO public.event_receipts_history VALUES (1, '1', 'events receipts and rejections', 'SQL', 'V1__events_receipts_and_rejections.sql', 2015248653, 'postgres', '2026-12-25 04:18:00.624488', 213, true);
 INSERT INTO public.event_receipts_history VALUES (2, '1.1', 'find events by subject', 'SQL', 'V1_1__find_events_by_subject.sql', 1852021089, 'postgres', '2026-12-25 04:18:00.960348', 7, true);
-INSERT INTO public.event_receipts_outbox VALUES ('21a6d569-2177-8dac-b30e-c6a02655d41f', 'billing', 'pending', '2026-12-25 04:18:51.130494+00', 3, true, NULL, 'not sent: org.apache.hc.client5.http.HttpHostConnectException: Connect to http://127.0.0.1:9 failed: Connection refused', false, '2026-12-25 04:18:14.331961+00');
+INSERT INTO public.event_receipts_history VALUES (3, '2', 'keep attempts', 'SQL', 'V2__keep_attempts.sql', 456332959, 'postgres', '2026-12-25 05:13:27.812281', 16, true);
+INSERT INTO public.event_receipts_history VALUES (4, '2.1', 'find failed messages', 'SQL', 'V2_1__find_failed_messages.sql', 1544163042, 'postgres', '2026-12-25 05:13:27.902119', 7, true);
+INSERT INTO public.event_receipts_history VALUES (5, '3', 'find rejections by subject', 'SQL', 'V3__find_rejections_by_subject.sql', 1902965851, 'postgres', '2026-12-25 05:13:27.944198', 11, true);
+INSERT INTO public.event_receipts_outbox VALUES ('21a6d569-2177-8dac-b30e-c6a02655d41f', 'billing', 'pending', '2026-12-25 05:15:26.032696+00', 4, true, NULL, 'not sent: no connection', false, '2026-12-25 04:18:14.331961+00', '2026-12-25 05:13:34.507696+00', '[{"at":"2026-12-25T05:13:34.419597517Z","millis":75,"result":"not sent: no connection","answer":"Connect to http://127.0.0.1:1 failed: Connection refused"}]');
 INSERT INTO public.event_receipts_receipt VALUES ('21a6d569-2177-8dac-b30e-c6a02655d41f', '0006636d-9cd7-1523-89a5-53e2b25c689c', '2026-12-25 04:18:14.190371+00', 6508938032120018627, 1, 1, false, 1, '2026-12-25 04:18:14.490802+00', 'orders@1', '{"status":"paid"}', NULL);
 INSERT INTO public.event_receipts_rejection VALUES ('0a9f9831-c9d5-8ba0-bbe9-1060a8bbded5', '2026-12-25 04:18:14.583863+00', '2026-12-25 04:18:14.583863+00', 1, 2105, 6940390938729566200, -4556837068005647156, 'contract-update-required', 'schema-version-not-accepted', 'orders@1', '[{"reason":"schema-version-not-accepted","detail":"orders@1 accepts only schema version 1."}]', 'urn:checkout:orders', 'refused', 'com.example.order.status.changed', 'order-104', '2', NULL, '[{"name":"Content-Type","value":"application/json"},{"name":"ce-specversion","value":"1.0"},{"name":"ce-id","value":"refused"},{"name":"ce-source","value":"urn:checkout:orders"},{"name":"ce-type","value":"com.example.order.status.changed"},{"name":"ce-subject","value":"order-104"}]', '\x7b22736368656d6156657273696f6e223a322c226f726465724964223a226f726465722d313034222c22737461747573223a2270616964227d', 'open', NULL, NULL, 0, NULL, NULL);
 INSERT INTO public.event_receipts_rejection VALUES ('1304158a-0d48-8357-b27b-d68e91f7a38d', '2026-12-25 04:18:14.80807+00', '2026-12-25 04:18:14.80807+00', 1, 2105, 5073048061297238543, -4556837068005647156, 'contract-update-required', 'schema-version-not-accepted', 'orders@1', '[{"reason":"schema-version-not-accepted","detail":"orders@1 accepts only schema version 1."}]', 'urn:checkout:orders', 'dismissed', 'com.example.order.status.changed', 'order-104', '3', NULL, '[{"name":"Content-Type","value":"application/json"},{"name":"ce-specversion","value":"1.0"},{"name":"ce-id","value":"dismissed"},{"name":"ce-source","value":"urn:checkout:orders"},{"name":"ce-type","value":"com.example.order.status.changed"},{"name":"ce-subject","value":"order-104"}]', '\x7b22736368656d6156657273696f6e223a332c226f726465724964223a226f726465722d313034222c22737461747573223a2270616964227d', 'dismissed', '2026-12-25 04:18:15.769734+00', NULL, 0, NULL, NULL);
@@ -176,7 +181,9 @@ CREATE INDEX event_receipts_audit_entry_by_time ON public.event_receipts_audit_e
 CREATE INDEX event_receipts_event_by_subject ON public.event_receipts_event USING btree ("left"((subject)::text, 200) text_pattern_ops);
 CREATE INDEX event_receipts_history_s_idx ON public.event_receipts_history USING btree (success);
 CREATE INDEX event_receipts_outbox_by_due ON public.event_receipts_outbox USING btree (target, state, retry, due_at);
+CREATE INDEX event_receipts_outbox_by_failure ON public.event_receipts_outbox USING btree (target, failed_at) WHERE (failed_at IS NOT NULL);
 CREATE INDEX event_receipts_outbox_by_kept_data ON public.event_receipts_outbox USING btree (keeps_data, state, target);
+CREATE INDEX event_receipts_outbox_by_result ON public.event_receipts_outbox USING btree (target, result, state, changed_at, receipt) WHERE (failed_at IS NOT NULL);
 CREATE INDEX event_receipts_outbox_by_state ON public.event_receipts_outbox USING btree (state, target, changed_at, receipt);
 CREATE INDEX event_receipts_receipt_by_kind ON public.event_receipts_receipt USING btree (kind, recorded_at, id);
 CREATE INDEX event_receipts_receipt_by_time ON public.event_receipts_receipt USING btree (recorded_at, id);
@@ -186,6 +193,7 @@ CREATE INDEX event_receipts_rejection_by_event_id ON public.event_receipts_rejec
 CREATE INDEX event_receipts_rejection_by_filter ON public.event_receipts_rejection USING btree (resolution, reason, consumer, producer, schema_version, type, state, source_hash);
 CREATE INDEX event_receipts_rejection_by_producer ON public.event_receipts_rejection USING btree (producer, size);
 CREATE INDEX event_receipts_rejection_by_resolution ON public.event_receipts_rejection USING btree (resolution, id);
+CREATE INDEX event_receipts_rejection_by_subject ON public.event_receipts_rejection USING btree ("left"((subject)::text, 200) text_pattern_ops, first_seen_at, id);
 CREATE INDEX event_receipts_rejection_by_time ON public.event_receipts_rejection USING btree (first_seen_at, id);
 CREATE INDEX event_receipts_replay_by_end ON public.event_receipts_replay USING btree (ended_at);
 CREATE INDEX event_receipts_replay_by_start ON public.event_receipts_replay USING btree (created_at);

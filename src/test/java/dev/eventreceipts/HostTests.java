@@ -122,6 +122,13 @@ class HostTests {
     }
 
     @Test
+    void hostDoesNotBeginToReadYaml() {
+        assertThat(user.post("/orders", Map.of("Content-Type", "application/yaml"), "orderId: a")
+                        .text())
+                .contains("HttpMediaTypeNotSupportedException");
+    }
+
+    @Test
     void converterOfTheSdkLosesItsHeadersWithoutBuffering() {
         assertThat(user.post("/checkout/streamed?buffered=false", JSON, PAID).text())
                 .isEqualTo("400");

@@ -173,10 +173,14 @@ record IncidentPages(
         return "redirect:" + cause.address("");
     }
 
-    /** Puts the version of the contract in force that was there before the last change. */
+    /**
+     * Puts the version of the contract in force that was there before the last change, unless it has changed since the
+     * page was shown.
+     */
     @PostMapping("/undo")
-    String undo(Cause cause) {
+    String undo(Cause cause, @RequestParam int shown) {
         contract(cause)
+                .filter(contract -> contracts.text(contract).hashCode() == shown)
                 .flatMap(contracts::previousText)
                 .ifPresent(yaml -> editor.apply(yaml, Operators.actingAs(null), "undo the last change"));
         return "redirect:" + cause.address("");
@@ -247,6 +251,7 @@ record IncidentPages(
                 boolean mayUndo =
                         editor.isEditable() && contracts.previousText(contract).isPresent();
                 model.addAttribute("now", preview(contract, cause)).addAttribute("mayUndo", mayUndo);
+                model.addAttribute("shown", contracts.text(contract).hashCode());
             }
             return;
         }

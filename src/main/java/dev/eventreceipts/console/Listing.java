@@ -43,15 +43,19 @@ record Listing<T>(String columns, Function<Paging, Page<T>> pages) {
         Writer out = new OutputStreamWriter(response.getOutputStream(), StandardCharsets.UTF_8);
         out.write(isCsv ? columns + "\n" : "");
         String cursor = null;
+        String lineEnd = "";
         do {
             Page<T> page = pages.apply(new Paging(Paging.MAX_LIMIT, cursor));
             for (T row : page.items()) {
-                out.write((isCsv ? toCsv(json.valueToTree(row)) : json.writeValueAsString(row)) + "\n");
+                out.write(isCsv ? toCsv(json.valueToTree(row)) + "\n" : lineEnd + json.writeValueAsString(row));
+                lineEnd = isCsv ? "" : "\n";
             }
             cursor = page.next();
-            // only writing tells a search without results that its client has gone
-            out.append(page.items().isEmpty() && cursor != null ? "\n" : "").flush();
+            // Only writing tells a search without results that its client has gone. JSON ignores spaces.
+            out.append(page.items().isEmpty() && cursor != null ? isCsv ? "\n" : " " : "")
+                    .flush();
         } while (cursor != null);
+        out.append(lineEnd).flush();
     }
 
     private String toCsv(JsonNode row) {

@@ -65,7 +65,11 @@ record OutboxPages(Outbox outbox, OutboxMessages messages, OutboxStore store, Au
             return "redirect:/console/outage";
         }
         if (form.message == null) {
-            return outbox("undecided", filter, paging, model.addAttribute("mistake", "Select at least one event."));
+            return outbox(
+                    "pending".equals(filter.state()) ? "waiting" : "undecided",
+                    filter,
+                    paging,
+                    model.addAttribute("mistake", "Select at least one event."));
         }
         store.decide(form.message, command);
         return "redirect:/console/outbox";

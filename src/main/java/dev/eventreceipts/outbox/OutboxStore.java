@@ -136,10 +136,19 @@ public record OutboxStore(
         return stored;
     }
 
-    /** Gives up messages whose sender has not stored a result in time, since it was killed or cut off. */
-    void expire(Target target) {
+    /**
+     * Gives up messages whose sender has not stored a result in time, since it was killed or cut off. A handler that
+     * hangs cannot be stopped, so its message is only shown as failed.
+     */
+    void expire(Target target, Collection<UUID> running) {
         transactions.executeWithoutResult(status -> {
             ledger.takeTurn();
+            if (target.handler() != null) {
+                String late =
+                        "update event_receipts_outbox set result = ?, failed_at = current_timestamp where receipt = any(?) and claim is not null and due_at < "
+                                + LATER;
+                jdbc.update(late, Attempt.timedOut(true, target.timeout()).text(), ids(running), seconds(GRACE));
+            }
             int maxAttempts = target.isIdempotent() ? Attempt.MAX_ATTEMPTS : 0;
             jdbc.update("""
                     update event_receipts_outbox set result = ?, failed_at = current_timestamp, retry = true,

@@ -38,7 +38,7 @@ record TargetProperties(@DefaultValue List<Target> targets) implements TargetNam
         return targets.stream().map(Target::name).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Adds a target for each bean that none names. */
+    /** Adds a target for each handler that has none configured. */
     TargetProperties withHandlers(String... beans) {
         Stream<Target> more = Stream.of(beans)
                 .filter(bean -> targets.stream().noneMatch(target -> bean.equals(target.handler)))

@@ -155,7 +155,7 @@ final class TargetWorker {
             long start = System.nanoTime();
             try {
                 if (start - expiredAt >= POLL_NANOS) {
-                    store.expire(target);
+                    store.expire(target, sending.keySet());
                     expiredAt = start;
                 }
                 exchange();

@@ -41,6 +41,7 @@ final class RequestOrigin {
             return isOtherMachine((HttpServletRequest) wrapper.getRequest());
         }
         return !request.getRemoteAddr().equals(request.getLocalAddr())
+                || !request.getLocalAddr().matches("127\\..*|[0:]+1") // Tomcat's RemoteIpValve believes the headers too
                 || PROXY_HEADERS.stream().anyMatch(name -> request.getHeader(name) != null)
                 || !LOCAL_NAME.matcher(request.getServerName()).matches();
     }

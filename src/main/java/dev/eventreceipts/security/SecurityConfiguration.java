@@ -96,7 +96,7 @@ class SecurityConfiguration {
 
     /** Without credentials configured, everybody on this machine has all roles. */
     private HttpSecurity authorize(HttpSecurity http) {
-        // The host has the same session: its users are no operators, and operators are not its users.
+        // The host has the same session: its users are not operators, and operators are not its users.
         HttpSessionSecurityContextRepository logins = new HttpSessionSecurityContextRepository();
         logins.setSpringSecurityContextKey("EVENT_RECEIPTS_OPERATOR");
         http.securityContext(context -> context.securityContextRepository(logins));

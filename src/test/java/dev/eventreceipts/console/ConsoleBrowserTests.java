@@ -370,8 +370,8 @@ class ConsoleBrowserTests {
 
     private static void open(String path) {
         browser.get("http://127.0.0.1:" + running.port() + path);
-        await().until(() ->
-                browser.findElements(By.cssSelector("[hx-trigger=load]")).isEmpty());
+        await().until(() -> browser.findElements(By.cssSelector("[hx-trigger=load], .htmx-request"))
+                .isEmpty());
     }
 
     private static byte[] wholePage() {

@@ -205,8 +205,11 @@ class ConsoleIntegrationTests {
             HtmlPage applied = button(incident, "Apply contract").click();
             assertThat(contracts.resolve("letters@1.yaml")).content().contains("version: 2");
 
-            HtmlPage undone =
-                    button(applied, "Undo the last change of the contract").click();
+            HtmlButton undo = button(applied, "Undo the last change of the contract");
+            var twice = undo.getEnclosingForm().getWebRequest(undo);
+            twice.setUrl(applied.getFullyQualifiedUrl(undo.getAttribute("formaction")));
+            undo.click();
+            HtmlPage undone = browser.getPage(twice);
             assertThat(contracts.resolve("letters@1.yaml")).hasContent(before);
 
             HtmlButton dismiss = button(undone, "Dismiss 1 event");

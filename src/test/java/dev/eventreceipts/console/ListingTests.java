@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,6 +37,19 @@ class ListingTests {
                 .export("events", true, JsonMapper.shared(), response);
 
         assertThat(response.getContentAsString()).isEqualTo("id,absent\n" + cell + ",\"\"\n");
+    }
+
+    @Test
+    void pagesWithoutRowsLeaveEachLineValidJson() throws IOException {
+        String next = new Position(Instant.EPOCH).toString();
+        Page<Integer> empty = new Page<>(List.of(), next);
+        var pages = List.of(empty, new Page<>(List.of(1, 2), next), empty, new Page<Integer>(List.of(), null))
+                .iterator();
+        var response = new MockHttpServletResponse();
+
+        new Listing<>("id", paging -> pages.next()).export("events", false, JsonMapper.shared(), response);
+
+        assertThat(response.getContentAsString()).isEqualTo(" 1\n2 \n");
     }
 
     @ParameterizedTest

@@ -28,6 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.htmlunit.WebClient;
 import org.htmlunit.html.HtmlButton;
+import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
@@ -607,6 +608,33 @@ class OutboxIntegrationTests {
             awaitState(deliver(Receiver.newId(), "invoices", "order-1"), "confirmed");
             release(held);
             awaitState(message, "confirmed");
+        }
+
+        @Test
+        void handlerThatHangsIsAnOutageAndItsEventCanBeDismissed() throws IOException {
+            String held = Receiver.newId();
+            String message = deliver(held, "invoices", "held");
+            await().until(() -> HELD.containsKey(held));
+            jdbc.update(
+                    "update event_receipts_outbox set due_at = due_at - interval '11' second where receipt = ?",
+                    UUID.fromString(message));
+
+            await().untilAsserted(() -> assertThat(
+                            receiver.get("/console/outage?target=invoices").text())
+                    .contains("No answer within 10 s"));
+            try (WebClient browser = new WebClient()) {
+                browser.getOptions().setJavaScriptEnabled(false);
+                browser.getOptions().setCssEnabled(false);
+                HtmlPage page = browser.getPage(receiver.request("/console/outbox?show=waiting&id=" + held)
+                        .build()
+                        .uri()
+                        .toURL());
+                page.<HtmlInput>getElementByName("reason").setValue("it never ends");
+                page.getElementById("dismiss").click();
+            } finally {
+                release(held);
+            }
+            awaitState(message, "dismissed");
         }
 
         @Test

@@ -69,6 +69,9 @@ class RequestOriginTests {
         direct.setRemoteAddr("192.0.2.1");
         assertThat(RequestOrigin.isOtherMachine(direct)).isTrue();
 
+        direct.setLocalAddr("192.0.2.1"); // as after a forged X-Forwarded-For
+        assertThat(RequestOrigin.isOtherMachine(direct)).isTrue();
+
         MockHttpServletRequest proxied = request("localhost");
         proxied.addHeader("X-Forwarded-For", "192.0.2.1");
         assertThat(RequestOrigin.isOtherMachine(proxied)).isTrue();
