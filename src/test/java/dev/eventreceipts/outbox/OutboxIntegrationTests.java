@@ -616,7 +616,7 @@ class OutboxIntegrationTests {
             String message = deliver(held, "invoices", "held");
             await().until(() -> HELD.containsKey(held));
             jdbc.update(
-                    "update event_receipts_outbox set due_at = due_at - interval '11' second where receipt = ?",
+                    "update event_receipts_outbox set due_at = current_timestamp + interval '29' second where receipt = ?",
                     UUID.fromString(message));
 
             await().untilAsserted(() -> assertThat(

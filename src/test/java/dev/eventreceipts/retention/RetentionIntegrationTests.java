@@ -234,9 +234,9 @@ class RetentionIntegrationTests {
             receiver.binary(Receiver.newId(), Receiver.data(1, "paid"));
             jdbc.update("""
                     insert into event_receipts_receipt (id, event, recorded_at, last_repeated_at, kind, schema_version, result_version, consumer, projection)
-                    select cast(lpad(cast(n as varchar), 32, '0') as uuid), event, recorded_at - n * interval '1' second,
-                        recorded_at + interval '20' day, kind, 1, 1, consumer, projection
-                    from event_receipts_receipt, generate_series(1, 10100) as s (n)""");
+                    select cast(lpad(cast(n as varchar), 32, '0') as uuid), cast(repeat('0', 32) as uuid),
+                        current_timestamp - (n + 60) * interval '1' second, current_timestamp + interval '20' day, 0, 1, 1, 'a', '{}'
+                    from generate_series(1, 10100) as s (n)""");
             RetentionJob job = new RetentionJob(LIMITS, ledger, jdbc, transactions, clock);
             Instant later = Instant.now().plus(Duration.ofDays(31));
 
