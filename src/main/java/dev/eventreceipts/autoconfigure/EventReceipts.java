@@ -71,11 +71,8 @@ public final class EventReceipts implements AutoCloseable {
         security.setFilters(
                 List.of(new RequestContextFilter(), context.getBean("springSecurityFilterChain", Filter.class)));
         String own = settings.get(HostProperties.class).path();
-        path = application
-                        .getEnvironment()
-                        .getProperty("spring.mvc.servlet.path", "")
-                        .replaceFirst("/$", "")
-                + own;
+        String servletPath = application.getEnvironment().getProperty("spring.mvc.servlet.path", "");
+        path = servletPath.replaceFirst("/$", "") + own;
         roots = own.isEmpty() ? findRoots() : List.of(path);
 
         context.getBeansOfType(MeterBinder.class).values().forEach(binder -> binder.bindTo(metrics));

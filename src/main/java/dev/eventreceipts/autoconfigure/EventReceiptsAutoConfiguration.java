@@ -50,9 +50,7 @@ public final class EventReceiptsAutoConfiguration {
         return new EventReceipts(host, settings, dataSource);
     }
 
-    /**
-     * With the jar that reads contracts, the host's controllers would offer YAML, which ignores their JSON settings.
-     */
+    /** With the jar that reads contracts, the host's controllers would offer YAML and ignore their JSON settings. */
     @Bean
     @ConditionalOnMissingBean(JacksonYamlHttpMessageConverter.class)
     ServerHttpMessageConvertersCustomizer eventReceiptsWithoutYaml() {

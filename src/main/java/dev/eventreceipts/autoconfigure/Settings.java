@@ -2,6 +2,7 @@ package dev.eventreceipts.autoconfigure;
 
 import dev.eventreceipts.contract.InvalidContractException;
 import dev.eventreceipts.webhook.Webhook;
+import java.lang.reflect.Field;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.Arrays;
@@ -89,24 +90,16 @@ public final class Settings {
         known.add(ConfigurationPropertyName.of(key));
         if (type.isRecord()) {
             for (RecordComponent component : type.getRecordComponents()) {
-                Name name = Objects.requireNonNull(ReflectionUtils.findField(type, component.getName()))
-                        .getAnnotation(Name.class);
-                addKeys(
-                        ResolvableType.forType(component.getGenericType())
-                                .asCollection()
-                                .getGeneric()
-                                .resolve(component.getType()),
-                        key + "."
-                                + (name == null
-                                        ? DataObjectPropertyName.toDashedForm(component.getName())
-                                        : name.value()));
+                Field field = Objects.requireNonNull(ReflectionUtils.findField(type, component.getName()));
+                Name name = field.getAnnotation(Name.class);
+                String child = name == null ? DataObjectPropertyName.toDashedForm(field.getName()) : name.value();
+                var item = ResolvableType.forField(field).asCollection().getGeneric();
+                addKeys(item.resolve(field.getType()), key + "." + child);
             }
         }
     }
 
-    /**
-     * The keys of the application, without environment variables: Kubernetes sets some for a service called receiver.
-     */
+    /** The application's keys, without environment variables: Kubernetes sets some for a service called receiver. */
     public Stream<ConfigurationPropertyName> keys() {
         return sources()
                 .filter(new UnboundElementsSourceFilter()::apply)
@@ -144,10 +137,7 @@ public final class Settings {
         return ConfigurationPropertyName.of(key.toString().replaceAll("\\[\\d+]", ""));
     }
 
-    /**
-     * Runs a part of the start. If a setting or a contract makes it fail, Spring Boot prints that without a stack
-     * trace.
-     */
+    /** Runs a part of the start. Spring Boot prints a mistake in a setting or a contract without a stack trace. */
     public void explainingFailures(Runnable start) {
         try {
             start.run();
@@ -189,10 +179,8 @@ public final class Settings {
 
     /** @param message begins with a key; gets the place of that key, or of what stands nearest to it */
     public FailureAnalyzedException mistake(String message) {
-        String place = Stream.iterate(
-                        ConfigurationPropertyName.ofIfValid(message.split(" ", 2)[0]),
-                        key -> key != null && !key.isEmpty(),
-                        ConfigurationPropertyName::getParent)
+        var named = ConfigurationPropertyName.ofIfValid(message.split(" ", 2)[0]);
+        String place = Stream.iterate(named, key -> key != null && !key.isEmpty(), ConfigurationPropertyName::getParent)
                 .flatMap(key -> sources()
                         .flatMap(source -> source.stream()
                                 .filter(name -> key.equals(name) || key.isAncestorOf(name))

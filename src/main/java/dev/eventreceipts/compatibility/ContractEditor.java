@@ -19,11 +19,7 @@ import org.springframework.stereotype.Component;
 
 /** Reads contracts that operators write, and puts them in force. */
 @Component
-public class ContractEditor {
-
-    private final ContractFiles contracts;
-    private final AuditLog audit;
-    private final boolean editable;
+public record ContractEditor(ContractFiles contracts, AuditLog audit, Properties properties, Host host) {
 
     /**
      * Who may change contracts.
@@ -34,16 +30,10 @@ public class ContractEditor {
     @ConfigurationProperties("receiver")
     record Properties(@Nullable Boolean contractsEditable) {}
 
-    ContractEditor(ContractFiles contracts, AuditLog audit, Properties properties, Host host) {
-        String database = host.context().getEnvironment().getProperty("spring.datasource.url", "");
-        this.contracts = contracts;
-        this.audit = audit;
-        this.editable = !contracts.isPackaged()
-                && Objects.requireNonNullElse(properties.contractsEditable, database.startsWith("jdbc:h2:"));
-    }
-
     public boolean isEditable() {
-        return editable;
+        String database = host.context().getEnvironment().getProperty("spring.datasource.url", "");
+        return !contracts.isPackaged()
+                && Objects.requireNonNullElse(properties.contractsEditable, database.startsWith("jdbc:h2:"));
     }
 
     /** @throws ProblemException with 400 if the text is not a contract */
@@ -63,11 +53,8 @@ public class ContractEditor {
      *     files, or cannot
      */
     public synchronized ConsumerContract apply(String yaml, String operator, String reason) {
-        if (!editable) {
-            throw new ProblemException(
-                    ProblemType.FORBIDDEN,
-                    "This receiver does not write contract files (receiver.contracts-editable).");
-        }
+        ProblemType.FORBIDDEN.throwIf(
+                !isEditable(), "This receiver does not write contract files (receiver.contracts-editable).");
         ConsumerContract contract = parse(yaml);
         if (findApplied(yaml).isPresent()) { // saving it again would replace the previous version
             return contract;

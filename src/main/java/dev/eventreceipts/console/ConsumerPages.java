@@ -13,7 +13,6 @@ import dev.eventreceipts.query.Usages.Usage;
 import dev.eventreceipts.security.Operators;
 import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.web.ProblemException;
-import dev.eventreceipts.web.ProblemType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -63,10 +62,7 @@ record ConsumerPages(
     /** @param usage whether to count what the consumer got, which takes a while in a large database */
     @GetMapping("/console/consumer")
     String contract(@RequestParam String id, @RequestParam(defaultValue = "false") boolean usage, Model model) {
-        ConsumerContract contract = contracts
-                .current()
-                .find(id)
-                .orElseThrow(() -> new ProblemException(ProblemType.NOT_FOUND, "There is no consumer with this id."));
+        var contract = contracts.current().find(id).orElseThrow(() -> ProblemException.notFound("consumer"));
         Map<Field, List<Place>> fields = new LinkedHashMap<>();
         for (Field field : contract.reads()) {
             var places = contract.accepts().stream().map(version -> place(field, version));

@@ -21,7 +21,6 @@ import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemException;
-import dev.eventreceipts.web.ProblemType;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -93,11 +92,6 @@ record EventPages(
         return "events";
     }
 
-    /** The address of the next page; null on the last one. */
-    static @Nullable String older(Page<?> page) {
-        return page.next() == null ? null : address("cursor", page.next());
-    }
-
     /** The first page of the current list, with other values of a parameter or without it. */
     static String address(String parameter, Object... values) {
         var address = ServletUriComponentsBuilder.fromCurrentRequest().replaceQueryParam("cursor");
@@ -114,9 +108,8 @@ record EventPages(
     }
 
     private static <T> List<List<T>> groups(List<T> rows, Function<T, Object> key) {
-        return List.copyOf(rows.stream()
-                .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()))
-                .values());
+        var groups = rows.stream().collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()));
+        return List.copyOf(groups.values());
     }
 
     /** Leads to the event with this id, subject or receipt, or lists them if there are several. */
@@ -172,18 +165,15 @@ record EventPages(
     /** The event of a rejection, with the input that was refused. */
     @GetMapping("/console/rejections/{id}")
     String rejection(@PathVariable UUID id, Model model) {
-        Rejection rejection = rejections
-                .findById(id)
-                .orElseThrow(() -> new ProblemException(ProblemType.NOT_FOUND, "There is no rejection with this id."));
+        Rejection rejection = rejections.findById(id).orElseThrow(() -> ProblemException.notFound("rejection"));
         EventSummary event = rejection.event();
         model.addAttribute("rejection", rejection)
                 .addAttribute("payload", texts.pretty(rejection.delivery().body()))
                 .addAttribute("curl", texts.curl(rejection.delivery()));
-        return show(
-                event.source() == null || event.id() == null
-                        ? new History(event, List.of(), List.of(), List.of(rejection))
-                        : histories.find(event.source(), event.id()),
-                model);
+        if (event.source() == null || event.id() == null) {
+            return show(new History(event, List.of(), List.of(), List.of(rejection)), model);
+        }
+        return show(histories.find(event.source(), event.id()), model);
     }
 
     private String show(History history, Model model) {

@@ -95,12 +95,10 @@ record IncidentPages(
 
         /** The address of the page, relative to the context path. */
         public String address(String path) {
-            return UriComponentsBuilder.fromPath("/console/incident" + path)
-                    .query(
-                            "reason={reason}&consumer={consumer}&type={type}&schemaVersion={version}&producer={producer}")
-                    .encode()
-                    .buildAndExpand(reason, consumer, type, schemaVersion, producer)
-                    .toUriString();
+            String query = "?reason={reason}&consumer={consumer}&type={type}&schemaVersion={version}&producer={name}";
+            return UriComponentsBuilder.fromUriString("/console/incident" + path + query)
+                    .build(reason, consumer, type, schemaVersion, producer)
+                    .toString();
         }
     }
 
@@ -128,12 +126,7 @@ record IncidentPages(
     String apply(Cause cause, @RequestParam String yaml, @RequestParam String why, boolean anyway, Model model) {
         try {
             AuditEntry applied = editor.findApplied(yaml).orElse(null);
-            if (applied == null
-                    && (anyway
-                            || preview(editor.parse(yaml), cause)
-                                            .newlyAccepted()
-                                            .count()
-                                    > 0)) {
+            if (applied == null && (anyway || acceptsAny(editor.parse(yaml), cause))) {
                 editor.apply(yaml, Operators.actingAs(null), why);
                 return "redirect:" + cause.address("");
             }
@@ -144,12 +137,16 @@ record IncidentPages(
         return show(cause, Map.of(), yaml, model.addAttribute("typedReason", why));
     }
 
+    private boolean acceptsAny(ConsumerContract contract, Cause cause) {
+        return preview(contract, cause).newlyAccepted().count() > 0;
+    }
+
     @PostMapping("/file")
     ResponseEntity<String> download(@RequestParam String yaml) {
         String name = editor.parse(yaml).id() + ".yaml";
+        var attachment = ContentDisposition.attachment().filename(name).build();
         return ResponseEntity.ok()
-                .headers(headers -> headers.setContentDisposition(
-                        ContentDisposition.attachment().filename(name).build()))
+                .headers(headers -> headers.setContentDisposition(attachment))
                 .contentType(MediaType.APPLICATION_YAML)
                 .body(yaml);
     }
@@ -197,18 +194,14 @@ record IncidentPages(
                 .addAttribute("editable", editor.isEditable())
                 .addAttribute("origin", contracts.origin())
                 .addAttribute("isOpen", open.isPresent())
-                .addAttribute("isFixed", false)
-                .addAttribute(
-                        "replay",
-                        replays.findTop50ByOrderByCreatedAtDesc().stream()
-                                .filter(replay -> replay.selection().equals(cause.selection()))
-                                .findFirst()
-                                .orElse(null));
-        List<Rejection> newest = NEWEST.newestFirst(
-                        rejections, cause.selection().openRejections(), "firstSeenAt", "input")
-                .items();
-        if (!newest.isEmpty()) {
-            addEvents(cause, newest, parameters, yaml, model);
+                .addAttribute("isFixed", false);
+        replays.findTop50ByOrderByCreatedAtDesc().stream()
+                .filter(replay -> replay.selection().equals(cause.selection()))
+                .findFirst()
+                .ifPresent(replay -> model.addAttribute("replay", replay));
+        var newest = NEWEST.newestFirst(rejections, cause.selection().openRejections(), "firstSeenAt", "input");
+        if (!newest.items().isEmpty()) {
+            addEvents(cause, newest.items(), parameters, yaml, model);
         }
         return "incident";
     }
@@ -238,9 +231,7 @@ record IncidentPages(
         model.addAttribute("newest", newest.get(0)).addAttribute("why", texts.firstViolation(newest.get(0)));
         List<CloudEvent> samples = newest.stream()
                 .map(rejection -> draft.read(rejection.delivery()))
-                .flatMap(result -> result instanceof ReadResult.Valid valid
-                        ? valid.events().stream().map(ReadResult.Item::event)
-                        : Stream.empty())
+                .flatMap(result -> result.events().stream().map(ReadResult.Item::event))
                 .filter(event -> event.type().equals(cause.type))
                 .toList();
         ConsumerContract contract = contract(cause).orElse(null);

@@ -30,7 +30,7 @@ record Listing<T>(String columns, Function<Paging, Page<T>> pages) {
     List<T> show(Paging paging, Model model) {
         Page<T> page = pages.apply(paging);
         model.addAttribute("listing", this)
-                .addAttribute("older", EventPages.older(page))
+                .addAttribute("older", page.next() == null ? null : EventPages.address("cursor", page.next()))
                 .addAttribute("export", page.items().isEmpty() ? null : EventPages.address("export", ""));
         return page.items();
     }

@@ -51,22 +51,20 @@ record PayloadDiff(JsonPointer version) {
         Map<Key, String> right = new LinkedHashMap<>();
         print(before, JsonPointer.empty(), "", "", "", left);
         print(now, JsonPointer.empty(), "", "", "", right);
-        return merge(List.copyOf(left.keySet()), List.copyOf(right.keySet())).stream()
-                .map(key -> {
-                    String old = left.get(key);
-                    String text = right.get(key);
-                    boolean same = old != null && text != null && (!key.place.equals(version) || old.equals(text));
-                    String style = same ? "" : "changed";
-                    String lost = readBefore.get(key.place);
-                    Cell missing = lost == null || !now.at(key.place).isMissingNode() || readNow.containsValue(lost)
-                            ? GAP
-                            : new Cell(indent(old) + lost + " is missing here", "missing", null);
-                    return new Line(
-                            old == null ? GAP : cell(old, key, style, readBefore, Map.of()),
-                            text == null ? missing : cell(text, key, style, readNow, similar),
-                            same);
-                })
-                .toList();
+        List<Line> lines = new ArrayList<>();
+        for (Key key : merge(List.copyOf(left.keySet()), List.copyOf(right.keySet()))) {
+            String old = left.get(key);
+            String text = right.get(key);
+            boolean same = old != null && text != null && (!key.place.equals(version) || old.equals(text));
+            String style = same ? "" : "changed";
+            String lost = readBefore.get(key.place);
+            Cell missing = lost == null || !now.at(key.place).isMissingNode() || readNow.containsValue(lost)
+                    ? GAP
+                    : new Cell(indent(old) + lost + " is missing here", "missing", null);
+            Cell oldCell = old == null ? GAP : cell(old, key, style, readBefore, Map.of());
+            lines.add(new Line(oldCell, text == null ? missing : cell(text, key, style, readNow, similar), same));
+        }
+        return lines;
     }
 
     private static Cell cell(
@@ -89,9 +87,8 @@ record PayloadDiff(JsonPointer version) {
         String type = node.getNodeType().name();
         if (!node.isContainer() || node.isEmpty()) {
             String text = node.toString();
-            lines.put(
-                    new Key(place, type),
-                    indent + name + (text.length() > MAX_LENGTH ? text.substring(0, MAX_LENGTH) + "…" : text) + comma);
+            String shown = text.length() > MAX_LENGTH ? text.substring(0, MAX_LENGTH) + "…" : text;
+            lines.put(new Key(place, type), indent + name + shown + comma);
             return;
         }
         lines.put(new Key(place, type), indent + name + (node.isObject() ? "{" : "["));
@@ -99,13 +96,9 @@ record PayloadDiff(JsonPointer version) {
         int index = 0;
         for (JsonNode child : node) {
             String member = node.isObject() ? names.next() : "";
-            print(
-                    child,
-                    node.isObject() ? place.appendProperty(member) : place.appendIndex(index),
-                    indent + "  ",
-                    node.isObject() ? StringNode.valueOf(member) + ": " : "",
-                    ++index < node.size() ? "," : "",
-                    lines);
+            JsonPointer childPlace = node.isObject() ? place.appendProperty(member) : place.appendIndex(index);
+            String label = node.isObject() ? StringNode.valueOf(member) + ": " : "";
+            print(child, childPlace, indent + "  ", label, ++index < node.size() ? "," : "", lines);
         }
         lines.put(new Key(place, type + " end"), indent + (node.isObject() ? "}" : "]") + comma);
     }

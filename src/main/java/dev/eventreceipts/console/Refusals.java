@@ -69,10 +69,8 @@ record Refusals(DeliveryService deliveries, ContractFiles contracts, Rejections 
                 && deliveries.read(input, contracts.current()) instanceof ReadResult.Valid valid) {
             CloudEvent event = valid.events().get(0).event();
             Map<String, JsonPointer> places = new HashMap<>(Map.of(location, JsonPointer.compile(location)));
-            contracts
-                    .current()
-                    .find(String.valueOf(rejection.consumer()))
-                    .map(contract -> IncidentPages.read(contract, ContractDraft.accepted(contract, event)))
+            var consumer = contracts.current().find(String.valueOf(rejection.consumer()));
+            consumer.map(contract -> IncidentPages.read(contract, ContractDraft.accepted(contract, event)))
                     .ifPresent(fields -> fields.forEach((place, field) -> places.put(field, place)));
             value = places.containsKey(name) ? event.json().at(places.get(name)).toString() : "";
         } else if (value.isEmpty() && body != null) {

@@ -46,9 +46,8 @@ record Texts(JsonMapper json, Incidents incidents, Replays replays) {
     /** The replay that an action was about; null if there is none, or retention has removed it. */
     public @Nullable Replay replay(AuditEntry action) {
         String id = action.target().replaceFirst(".*/", "");
-        return action.action().startsWith("replay-")
-                ? replays.findById(UUID.fromString(id)).orElse(null)
-                : null;
+        boolean isReplay = action.action().startsWith("replay-");
+        return isReplay ? replays.findById(UUID.fromString(id)).orElse(null) : null;
     }
 
     /** Such as "1 attempt" and "1,200 events". */

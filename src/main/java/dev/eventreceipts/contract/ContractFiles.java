@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,11 +63,11 @@ public class ContractFiles implements MeterBinder {
     private final boolean isPackaged;
     private final TargetNames targets;
 
-    /** The text of each file at the last look; empty if it cannot be read. */
+    /** The text of each file when it was last read; empty if it cannot be read. */
     private Map<Path, Optional<String>> seen;
 
     /** The texts that were last put in force or found invalid. */
-    private volatile Map<Path, Optional<String>> judged;
+    private volatile Map<Path, Optional<String>> checked;
 
     private volatile Contracts current;
     private volatile boolean isSample;
@@ -78,16 +78,13 @@ public class ContractFiles implements MeterBinder {
         this.targets = targets;
         String configured = properties.contracts();
         isPackaged = configured != null && configured.startsWith("classpath:");
-        directory = find(configured == null ? "contracts" : configured)
-                .toAbsolutePath()
-                .normalize();
+        Path location = find(configured == null ? "contracts" : configured);
+        directory = location.toAbsolutePath().normalize();
         isSample = configured == null && !Files.exists(directory);
-        seen = look();
-        judged = seen;
-        current = isSample
-                ? new Contracts(
-                        List.of(read(new ContractYaml("", SAMPLE.getContentAsString(StandardCharsets.UTF_8)), seen)))
-                : read(seen);
+        seen = readFiles();
+        checked = seen;
+        String sample = SAMPLE.getContentAsString(StandardCharsets.UTF_8);
+        current = isSample ? new Contracts(List.of(parse(sample))) : read(seen);
     }
 
     private Path find(String location) throws IOException {
@@ -138,12 +135,12 @@ public class ContractFiles implements MeterBinder {
      * @throws InvalidContractException if it is invalid
      */
     public ConsumerContract parse(String yaml) {
-        return read(new ContractYaml("", yaml), judged);
+        return read(new ContractYaml("", yaml), checked);
     }
 
     /** The text of the file that declares a consumer; for the sample contract, the contract as text. */
     public String text(ConsumerContract contract) {
-        Map<Path, Optional<String>> texts = judged;
+        Map<Path, Optional<String>> texts = checked;
         return file(contract.id(), texts)
                 .flatMap(file -> texts.getOrDefault(file, Optional.empty()))
                 .orElseGet(contract::toYaml);
@@ -151,7 +148,7 @@ public class ContractFiles implements MeterBinder {
 
     /** The text that {@link #save} has replaced; empty if there is none. */
     public Optional<String> previousText(ConsumerContract contract) {
-        return file(contract.id(), judged).flatMap(file -> text(previous(file)));
+        return file(contract.id(), checked).flatMap(file -> text(previous(file)));
     }
 
     private static Path previous(Path file) {
@@ -179,7 +176,7 @@ public class ContractFiles implements MeterBinder {
      * @throws InvalidContractException if the files would be invalid; nothing is changed then
      */
     public synchronized void save(ConsumerContract contract, String yaml) throws IOException {
-        Map<Path, Optional<String>> texts = look();
+        Map<Path, Optional<String>> texts = readFiles();
         Path sample = directory.resolve("orders-projection.yaml");
         String sampleText = SAMPLE.getContentAsString(StandardCharsets.UTF_8);
         if (isSample) {
@@ -206,18 +203,18 @@ public class ContractFiles implements MeterBinder {
     }
 
     /**
-     * Puts changed files in force once two looks agree, since editors write in several steps. There is no
+     * Puts changed files in force once two reads agree, since editors write in several steps. There is no
      * {@code WatchService}, which misses changes on mounted volumes.
      */
     @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS)
     synchronized void reload() {
-        Map<Path, Optional<String>> texts = look();
+        Map<Path, Optional<String>> texts = readFiles();
         boolean isStable = texts.equals(seen);
         seen = texts;
-        if (!isStable || texts.equals(judged)) {
+        if (!isStable || texts.equals(checked)) {
             return;
         }
-        judged = texts;
+        checked = texts;
         try {
             Contracts next = read(texts);
             LOG.info("Contracts reloaded from {}: {}", directory, changes(current, next));
@@ -231,20 +228,18 @@ public class ContractFiles implements MeterBinder {
     }
 
     private static String changes(Contracts before, Contracts after) {
-        String changes = Stream.concat(
-                        after.all().stream()
-                                .filter(contract -> !before.all().contains(contract))
-                                .map(contract -> contract.id()
-                                        + (before.find(contract.id()).isEmpty() ? " added" : " changed")),
-                        before.all().stream()
-                                .filter(contract -> after.find(contract.id()).isEmpty())
-                                .map(contract -> contract.id() + " removed"))
-                .collect(Collectors.joining(", "));
-        return changes.isEmpty() ? "no contract differs" : changes;
+        StringJoiner changes = new StringJoiner(", ").setEmptyValue("no contract differs");
+        after.all().stream()
+                .filter(contract -> !before.all().contains(contract))
+                .forEach(each -> changes.add(each.id() + (before.find(each.id()).isEmpty() ? " added" : " changed")));
+        before.all().stream()
+                .filter(contract -> after.find(contract.id()).isEmpty())
+                .forEach(contract -> changes.add(contract.id() + " removed"));
+        return changes.toString();
     }
 
     /** All contracts, and all schemas here and one level below. */
-    private Map<Path, Optional<String>> look() {
+    private Map<Path, Optional<String>> readFiles() {
         Map<Path, Optional<String>> texts = new TreeMap<>();
         for (Path file : list(directory)) {
             if (Files.isDirectory(file)) {
@@ -309,9 +304,8 @@ public class ContractFiles implements MeterBinder {
     private ConsumerContract read(ContractYaml yaml, Map<Path, Optional<String>> texts) {
         ConsumerContract contract = yaml.read(location -> schema(location, texts));
         if (contract.deliverTo() != null && !targets.names().contains(contract.deliverTo())) {
-            throw yaml.invalid(
-                    "/deliver-to",
-                    "must be the name of a target in receiver.targets, or of an EventHandler bean: " + targets.names());
+            String rule = "must be the name of a target in receiver.targets, or of an EventHandler bean: ";
+            throw yaml.invalid("/deliver-to", rule + targets.names());
         }
         return contract;
     }

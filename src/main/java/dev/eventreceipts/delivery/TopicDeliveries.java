@@ -75,8 +75,7 @@ class TopicDeliveries implements DisposableBean, HealthIndicator {
 
     TopicDeliveries(SecurityProperties properties, DeliveryService deliveries, Host host) {
         ConsumerFactory<?, ?> configured = host.find(ConsumerFactory.class).orElseThrow(Topic::missingKafka);
-        Map<String, Object> settings =
-                new HashMap<>(Map.of("auto.offset.reset", "earliest", "max.poll.records", 3_000));
+        var settings = new HashMap<String, Object>(Map.of("auto.offset.reset", "earliest", "max.poll.records", 3_000));
         settings.putAll(configured.getConfigurationProperties());
         settings.putAll(Map.of("isolation.level", "read_committed", "enable.auto.commit", false));
         if (!"consumer".equalsIgnoreCase(String.valueOf(settings.get("group.protocol")))) {
@@ -142,12 +141,9 @@ class TopicDeliveries implements DisposableBean, HealthIndicator {
             deliveries.keepAll(
                     records.stream().map(record -> toDelivery(topic, record)).toList(), Ledger.TIMEOUT);
         } catch (ProblemException e) {
-            log.warn(
-                    "The topic {} waits. {}",
-                    topic.name(),
-                    e instanceof LedgerUnavailableException
-                            ? e.getBody().getTitle()
-                            : e.getBody().getDetail());
+            var problem = e.getBody();
+            String why = e instanceof LedgerUnavailableException ? problem.getTitle() : problem.getDetail();
+            log.warn("The topic {} waits. {}", topic.name(), why);
             throw e;
         }
     }
@@ -174,9 +170,8 @@ class TopicDeliveries implements DisposableBean, HealthIndicator {
                 if (container.isRunning()) {
                     failures.remove(container);
                 } else if (areBrokerNamesUnknown()) {
-                    log.warn(
-                            "{} waits, because no name in spring.kafka.bootstrap-servers resolves",
-                            container.getBeanName());
+                    String name = container.getBeanName();
+                    log.warn("{} waits, because no name in spring.kafka.bootstrap-servers resolves", name);
                 } else {
                     container.start();
                 }

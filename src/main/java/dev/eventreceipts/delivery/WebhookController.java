@@ -15,9 +15,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -30,29 +28,15 @@ import org.springframework.web.bind.annotation.RestController;
  * and switches an address off after errors.
  */
 @RestController
-class WebhookController {
+record WebhookController(
+        SecurityProperties security,
+        ProducerAuthentication authentication,
+        DeliveryService deliveries,
+        BodyReader bodies,
+        Clock clock) {
 
     /** Slack and Zoom wait three seconds for the answer. */
     private static final Duration TIMEOUT = Duration.ofMillis(2_500);
-
-    private final Map<String, Producer> producers;
-    private final ProducerAuthentication authentication;
-    private final DeliveryService deliveries;
-    private final BodyReader bodies;
-    private final Clock clock;
-
-    WebhookController(
-            SecurityProperties security,
-            ProducerAuthentication authentication,
-            DeliveryService deliveries,
-            BodyReader bodies,
-            Clock clock) {
-        this.producers = security.producers().stream().collect(Collectors.toMap(Producer::name, producer -> producer));
-        this.authentication = authentication;
-        this.deliveries = deliveries;
-        this.bodies = bodies;
-        this.clock = clock;
-    }
 
     @Operation(
             summary = "Receives a provider's webhook, or answers its verification request",
@@ -62,19 +46,20 @@ class WebhookController {
             path = "/webhooks/{producer}",
             method = {RequestMethod.POST, RequestMethod.GET})
     ResponseEntity<Object> receiveWebhook(@PathVariable("producer") String name, HttpServletRequest request) {
-        Producer producer = producers.get(name);
+        Producer producer = security.producers().stream()
+                .filter(each -> each.name().equals(name))
+                .findFirst()
+                .orElse(null);
         Webhook webhook = producer == null ? null : producer.webhook();
         if (producer == null || webhook == null) {
-            throw new ProblemException(
-                    ProblemType.NOT_FOUND,
-                    "The path must end in the name of a producer that is configured with a webhook.");
+            String detail = "The path must end in the name of a producer that is configured with a webhook.";
+            throw new ProblemException(ProblemType.NOT_FOUND, detail);
         }
         if (request.getMethod().equals("HEAD")) { // some providers check that the address exists
             return ResponseEntity.ok().build();
         }
         return bodies.read(request, body -> {
-            WebhookRequest received =
-                    new WebhookRequest(request::getHeader, request.getQueryString(), producer.url(), body);
+            var received = new WebhookRequest(request::getHeader, request.getQueryString(), producer.url(), body);
             byte[] answer = webhook.answerVerification(
                     request.getMethod(), received, producer.secrets(), producer.verifyToken(), clock.instant());
             if (answer != null) {

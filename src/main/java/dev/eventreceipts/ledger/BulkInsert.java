@@ -46,14 +46,10 @@ record BulkInsert<T>(String table, List<Column<T, ?>> columns) {
     }
 
     private String insert(String condition) {
+        String names = columns.stream().map(Column::name).collect(Collectors.joining(", "));
+        var arrays = columns.stream().map(column -> "?::" + SQL_TYPES.get(column.type()) + " array");
         return "insert into %1$s (%2$s) select %2$s from unnest(%3$s) as input (%2$s) %4$s"
-                .formatted(
-                        table,
-                        columns.stream().map(Column::name).collect(Collectors.joining(", ")),
-                        columns.stream()
-                                .map(column -> "?::" + SQL_TYPES.get(column.type()) + " array")
-                                .collect(Collectors.joining(", ")),
-                        condition);
+                .formatted(table, names, arrays.collect(Collectors.joining(", ")), condition);
     }
 
     /** The parameters of the statement. */
@@ -67,8 +63,7 @@ record BulkInsert<T>(String table, List<Column<T, ?>> columns) {
 
     /** The driver sends an array in binary form only if it has the very type of its elements. */
     static <T, V> SqlArrayValue array(Class<V> type, Collection<T> rows, Function<T, @Nullable V> value) {
-        return new SqlArrayValue(
-                Objects.requireNonNull(SQL_TYPES.get(type)),
-                rows.stream().map(value).toArray(size -> (Object[]) Array.newInstance(type, size)));
+        Object[] values = rows.stream().map(value).toArray(size -> (Object[]) Array.newInstance(type, size));
+        return new SqlArrayValue(Objects.requireNonNull(SQL_TYPES.get(type)), values);
     }
 }

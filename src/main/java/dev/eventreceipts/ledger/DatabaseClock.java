@@ -41,9 +41,8 @@ public final class DatabaseClock {
     public Instant instant() {
         Instant own = local.instant();
         Instant database = origin.plusNanos(System.nanoTime());
-        return Duration.between(own, database).abs().compareTo(TOLERANCE) < 0
-                ? own
-                : database.truncatedTo(ChronoUnit.MICROS);
+        boolean agree = Duration.between(own, database).abs().compareTo(TOLERANCE) < 0;
+        return agree ? own : database.truncatedTo(ChronoUnit.MICROS);
     }
 
     @Scheduled(fixedDelay = 10, timeUnit = TimeUnit.SECONDS)
@@ -60,8 +59,7 @@ public final class DatabaseClock {
     }
 
     private Instant readOrigin() {
-        return Objects.requireNonNull(jdbc.queryForObject("select current_timestamp", OffsetDateTime.class))
-                .toInstant()
-                .minusNanos(System.nanoTime());
+        OffsetDateTime now = jdbc.queryForObject("select current_timestamp", OffsetDateTime.class);
+        return Objects.requireNonNull(now).toInstant().minusNanos(System.nanoTime());
     }
 }

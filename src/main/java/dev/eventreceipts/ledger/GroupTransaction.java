@@ -115,13 +115,9 @@ final class GroupTransaction {
         for (Candidate candidate : candidates) {
             if (candidate instanceof Candidate.Valid event) {
                 RecordedEvent copy = stored.get(event.contentHash());
-                RecordedEvent recorded = copy == null
-                        ? new RecordedEvent(
-                                RecordedEvent.key(now, event.contentHash()),
-                                event.event(),
-                                event.delivery().producer(),
-                                now)
-                        : new RecordedEvent(copy.id(), event.event(), copy.producer(), now);
+                UUID key = copy == null ? RecordedEvent.key(now, event.contentHash()) : copy.id();
+                String producer = copy == null ? event.delivery().producer() : copy.producer();
+                RecordedEvent recorded = new RecordedEvent(key, event.event(), producer, now);
                 for (int i = 0; i < event.verdicts().size(); i++) {
                     UUID id = event.receiptIds().get(i);
                     if (!(event.verdicts().get(i) instanceof Verdict.Accepted accepted)) {
@@ -179,16 +175,11 @@ final class GroupTransaction {
         LocalDate period = Kind.periodOf(now);
         List<Kind> kinds = new ArrayList<>();
         for (Receipt receipt : free) {
-            CloudEvent event =
-                    Objects.requireNonNull(claimants.get(receipt.id())).event();
-            kinds.add(new Kind(
-                    period,
-                    event.source(),
-                    event.type(),
-                    receipt.schemaVersion(),
-                    receipt.producer(),
-                    receipt.consumer(),
-                    Kind.shapeOf(event)));
+            var event = Objects.requireNonNull(claimants.get(receipt.id())).event();
+            long version = receipt.schemaVersion();
+            String consumer = receipt.consumer();
+            long shape = Kind.shapeOf(event);
+            kinds.add(new Kind(period, event.source(), event.type(), version, receipt.producer(), consumer, shape));
         }
         Iterator<Tally> registered = traffic.register(sql.jdbc, kinds, now).iterator();
         for (Receipt receipt : free) {
@@ -225,12 +216,9 @@ final class GroupTransaction {
     private Outcome decide(Candidate candidate) {
         if (candidate instanceof Candidate.Invalid invalid) {
             ReadResult.Invalid result = invalid.result();
-            Outcome.Refusal refusal =
-                    new Outcome.Refusal(State.REJECTED, null, result.violations(), invalid.rejectionId());
-            return new Outcome(
-                    result.event(),
-                    List.of(),
-                    List.of(keep(new RefusedInput(refusal, result.event(), null, invalid.delivery()))));
+            var refusal = new Outcome.Refusal(State.REJECTED, null, result.violations(), invalid.rejectionId());
+            var kept = keep(new RefusedInput(refusal, result.event(), null, invalid.delivery()));
+            return new Outcome(result.event(), List.of(), List.of(kept));
         }
         Candidate.Valid event = (Candidate.Valid) candidate;
         List<Outcome.Entry> entries = new ArrayList<>();
@@ -243,17 +231,14 @@ final class GroupTransaction {
                 entries.add(new Outcome.Entry(receipt, false));
             } else if (receipt != null && isDuplicate(event, verdict, receipt)) {
                 entries.add(duplicate(event, receipt));
-                if (store == null
-                        && deliver
-                        && verdict instanceof Verdict.Accepted accepted
-                        && accepted.deliverTo() != null) {
-                    receipt.addMessage(accepted.deliverTo());
+                String target = verdict instanceof Verdict.Accepted accepted ? accepted.deliverTo() : null;
+                if (store == null && deliver && target != null) {
+                    receipt.addMessage(target);
                     missingMessages.add(receipt);
                 }
             } else if (verdict instanceof Verdict.Refused refused) {
-                boolean isMalformed = ProblemType.MALFORMED_EVENT
-                        .code()
-                        .equals(refused.violations().get(0).reason());
+                String reason = refused.violations().get(0).reason();
+                boolean isMalformed = reason.equals(ProblemType.MALFORMED_EVENT.code());
                 State state = isMalformed ? State.REJECTED : State.CONTRACT_UPDATE_REQUIRED;
                 refusals.add(refuse(event, state, refused.consumer(), refused.violations()));
             } else {

@@ -81,8 +81,7 @@ public class Ledger implements AutoCloseable {
      * written again by itself: one bad row never fails its neighbours.
      */
     private void write(List<Pending> group) {
-        GroupTransaction transaction =
-                new GroupTransaction(database.deliveries, traffic, rejections, clock.instant(), true);
+        var transaction = new GroupTransaction(database.deliveries, traffic, rejections, clock.instant(), true);
         List<Candidate> candidates = new ArrayList<>();
         group.forEach(delivery -> candidates.addAll(delivery.candidates));
         try {
@@ -143,9 +142,8 @@ public class Ledger implements AutoCloseable {
         if (failure == null && !available) {
             log.info("The database records deliveries again");
         } else if (failure != null && available) {
-            log.warn(
-                    "The database does not record deliveries, which are answered 503: {}",
-                    failure.getMostSpecificCause().getMessage());
+            String reason = failure.getMostSpecificCause().getMessage();
+            log.warn("The database does not record deliveries, which are answered 503: {}", reason);
         }
         available = failure == null;
     }
@@ -158,8 +156,7 @@ public class Ledger implements AutoCloseable {
      * @return the outcome of each event, in their order; true once the caller's transaction is committed
      */
     public List<Outcome> replay(List<Candidate.Valid> events, boolean deliver) {
-        GroupTransaction transaction =
-                new GroupTransaction(database.background, traffic, null, clock.instant(), deliver);
+        var transaction = new GroupTransaction(database.background, traffic, null, clock.instant(), deliver);
         List<Outcome> outcomes = transaction.record(events, false);
         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
             @Override

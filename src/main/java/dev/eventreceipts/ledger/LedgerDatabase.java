@@ -85,11 +85,8 @@ class LedgerDatabase implements AutoCloseable {
     }
 
     private static PostgresSql postgresSql(DataSource source) {
-        return new JdbcTemplate(source)
-                        .queryForList("select 1 from pg_extension where extname = 'citus'")
-                        .isEmpty()
-                ? new PostgresSql(source)
-                : new PostgresSql.Citus(source);
+        var citus = new JdbcTemplate(source).queryForList("select 1 from pg_extension where extname = 'citus'");
+        return citus.isEmpty() ? new PostgresSql(source) : new PostgresSql.Citus(source);
     }
 
     /** How many groups may be written at the same time. */

@@ -163,21 +163,14 @@ class LedgerSql {
     /** Each event once. */
     static List<RecordedEvent> events(Collection<Receipt> receipts) {
         Set<UUID> seen = new HashSet<>();
-        return receipts.stream()
-                .map(Receipt::event)
-                .filter(event -> seen.add(event.id()))
-                .toList();
+        var all = receipts.stream().map(Receipt::event);
+        return all.filter(event -> seen.add(event.id())).toList();
     }
 
     /** Inserts outbox messages for receipts that have a target and no message. */
     void addMessages(Collection<Receipt> receipts) {
-        insert(
-                MESSAGES,
-                receipts.stream()
-                        .filter(receipt -> receipt.target() != null)
-                        .distinct()
-                        .sorted(Comparator.comparing(Receipt::id))
-                        .toList());
+        var withTarget = receipts.stream().filter(each -> each.target() != null).distinct();
+        insert(MESSAGES, withTarget.sorted(Comparator.comparing(Receipt::id)).toList());
     }
 
     private <T> void insert(BulkInsert<T> table, Collection<T> rows) {
@@ -213,14 +206,9 @@ class LedgerSql {
      * @param events for each, any id about it
      */
     List<UUID> findIdsAbout(Collection<UUID> events) {
+        String select = "select id from event_receipts_receipt where id between ? and ?";
         return events.stream()
-                .flatMap(event -> jdbc
-                        .queryForList(
-                                "select id from event_receipts_receipt where id between ? and ?",
-                                UUID.class,
-                                Ids.lowest(event),
-                                Ids.highest(event))
-                        .stream())
+                .flatMap(id -> jdbc.queryForList(select, UUID.class, Ids.lowest(id), Ids.highest(id)).stream())
                 .toList();
     }
 
@@ -248,14 +236,11 @@ class LedgerSql {
                     insert into event_receipts_rejection (id, first_seen_at, size, state, reason, consumer, violations, source, event_id,
                         type, subject, schema_version, producer, headers, body, cause, source_hash, last_seen_at)
                     values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)""", inputs.stream().map(input -> columns(input, now)).toList());
-            int[] updated = jdbc.batchUpdate(
-                    """
+            var seen = inputs.stream().map(input -> new Object[] {timestamp(now), input.id()});
+            int[] updated = jdbc.batchUpdate("""
                     update event_receipts_rejection set seen = seen + 1, last_seen_at = ?,
                         resolution = 'open', closed_at = null, receipts = null
-                    where id = ?""",
-                    inputs.stream()
-                            .map(input -> new Object[] {timestamp(now), input.id()})
-                            .toList());
+                    where id = ?""", seen.toList());
             if (IntStream.of(updated).anyMatch(rows -> rows == 0)) {
                 throw new ConcurrencyFailureException("Retention has removed a rejection between both statements");
             }

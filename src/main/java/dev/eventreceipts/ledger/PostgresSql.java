@@ -144,15 +144,9 @@ sealed class PostgresSql extends LedgerSql {
 
     @Override
     Collection<UUID> claim(Collection<Receipt> receipts) {
-        return jdbc.queryForList(
-                CLAIM,
-                UUID.class,
-                Stream.of(
-                                RECEIPTS.parameters(receipts),
-                                EVENTS.parameters(events(receipts)),
-                                MESSAGES.parameters(receipts))
-                        .flatMap(parameters -> parameters)
-                        .toArray());
+        var recorded = Stream.concat(RECEIPTS.parameters(receipts), EVENTS.parameters(events(receipts)));
+        var parameters = Stream.concat(recorded, MESSAGES.parameters(receipts));
+        return jdbc.queryForList(CLAIM, UUID.class, parameters.toArray());
     }
 
     /** The subqueries hide the number of events, and the limit that of receipts: both would start the JIT compiler. */

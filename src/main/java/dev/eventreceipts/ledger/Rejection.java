@@ -182,9 +182,7 @@ public class Rejection {
     @JsonProperty("receipts")
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     List<String> receiptLinks() {
-        return receipts().stream()
-                .map(receipt -> Links.to("/receipts/" + receipt))
-                .toList();
+        return receipts().stream().map(each -> Links.to("/receipts/" + each)).toList();
     }
 
     public @Nullable Instant lastTriedAt() {

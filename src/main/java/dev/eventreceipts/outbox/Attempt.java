@@ -1,6 +1,5 @@
 package dev.eventreceipts.outbox;
 
-import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -86,15 +85,13 @@ record Attempt(Outcome outcome, boolean unavailable, int retryAfter, String text
      * @param retryAfter the header's value
      */
     static Attempt ofResponse(int status, @Nullable String retryAfter, Instant now) {
-        Outcome outcome;
+        Outcome outcome = Outcome.REFUSED;
         if (status >= 200 && status < 300) {
             outcome = Outcome.CONFIRMED;
         } else if (status == 407 || status == 425 || status == 429) {
             outcome = Outcome.NOT_PROCESSED;
         } else if (status == 408 || status == 409 || status >= 500) {
             outcome = Outcome.UNKNOWN;
-        } else {
-            outcome = Outcome.REFUSED;
         }
         int seconds = retryAfter == null ? 0 : parseRetryAfter(retryAfter, now);
         return new Attempt(outcome, UNAVAILABLE.contains(status), seconds, "status " + status, "");
@@ -103,9 +100,7 @@ record Attempt(Outcome outcome, boolean unavailable, int retryAfter, String text
     /** Seconds or a date (RFC 9110 section 10.2.3). */
     private static int parseRetryAfter(String value, Instant now) {
         if (value.matches("\\d+")) {
-            return new BigInteger(value)
-                    .min(BigInteger.valueOf(MAX_RETRY_AFTER))
-                    .intValue();
+            return (int) Math.min(Double.parseDouble(value), MAX_RETRY_AFTER); // may be too large for a long
         }
         Instant date = DateUtils.parseStandardDate(value);
         return date == null || date.isBefore(now)

@@ -59,7 +59,6 @@ final class HttpSender implements TargetWorker.Sender {
     private static final ThreadLocal<HttpResponse> RESPONSE = new ThreadLocal<>();
 
     private final Target target;
-    private final @Nullable String signingKey;
     private final JsonMapper json;
     private final Clock clock;
     private final CloseableHttpClient client;
@@ -81,7 +80,6 @@ final class HttpSender implements TargetWorker.Sender {
 
     HttpSender(Target target, SslBundles sslBundles, JsonMapper json, Clock clock) {
         this.target = target;
-        this.signingKey = target.signingKey();
         this.json = json.rebuild().addMixIn(Receipt.class, Unchanging.class).build();
         this.clock = clock;
         Timeout timeout = Timeout.of(target.timeout());
@@ -135,6 +133,7 @@ final class HttpSender implements TargetWorker.Sender {
         HttpPost request = new HttpPost(target.url());
         delivery.headers().forEach(header -> request.addHeader(header.name(), header.value()));
         request.addHeader("Idempotency-Key", "\"" + receipt.id() + "\"");
+        String signingKey = target.signingKey();
         if (signingKey != null) { // Standard Webhooks 1.0.0, "Signature scheme"
             long timestamp = clock.instant().getEpochSecond();
             request.addHeader("webhook-id", receipt.id());
@@ -170,10 +169,9 @@ final class HttpSender implements TargetWorker.Sender {
             String why = e instanceof UnknownHostException
                     ? "unknown host"
                     : e instanceof SSLException ? "TLS failed" : "no connection";
-            return isBegun.get()
-                    ? Attempt.unanswered(Outcome.UNKNOWN, "sent, no answer").causedBy(e)
-                    : Attempt.unanswered(Outcome.NOT_PROCESSED, "not sent: " + why)
-                            .causedBy(e);
+            Outcome outcome = isBegun.get() ? Outcome.UNKNOWN : Outcome.NOT_PROCESSED;
+            String text = isBegun.get() ? "sent, no answer" : "not sent: " + why;
+            return Attempt.unanswered(outcome, text).causedBy(e);
         } finally {
             timer.cancel(false);
             RESPONSE.remove();
@@ -192,13 +190,11 @@ final class HttpSender implements TargetWorker.Sender {
 
     private Delivery toDelivery(Receipt receipt) {
         if (target.send() == Body.RECEIPT) {
-            return new Delivery(
-                    null,
-                    List.of(new Header(HttpHeaders.CONTENT_TYPE, "application/json")),
-                    json.writeValueAsBytes(receipt));
+            Header type = new Header(HttpHeaders.CONTENT_TYPE, "application/json");
+            return new Delivery(null, List.of(type), json.writeValueAsBytes(receipt));
         }
         CloudEvent event = receipt.event().toCloudEvent();
-        // A signature covers the body only.
-        return signingKey == null ? CloudEventWriter.toBinaryDelivery(event) : CloudEventWriter.toDelivery(event, null);
+        boolean isUnsigned = target.signingKey() == null; // a signature covers the body only
+        return isUnsigned ? CloudEventWriter.toBinaryDelivery(event) : CloudEventWriter.toDelivery(event, null);
     }
 }

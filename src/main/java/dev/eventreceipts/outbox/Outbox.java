@@ -111,18 +111,15 @@ public class Outbox implements DisposableBean, HealthIndicator {
     private static TargetWorker.Sender call(Host host, Target target, OutboxStore store) {
         EventHandler handler = host.context().getBean(String.valueOf(target.handler()), EventHandler.class);
         DataSource database = host.context().getBean(DataSource.class);
-        TransactionTemplate transaction =
-                new TransactionTemplate(host.context().getBean(PlatformTransactionManager.class));
+        var transaction = new TransactionTemplate(host.context().getBean(PlatformTransactionManager.class));
         transaction.setTimeout(Math.max(1, Math.toIntExact(target.timeout().toSeconds())));
         return message -> {
             transaction.executeWithoutResult(status -> {
-                Assert.state(
-                        TransactionSynchronizationManager.hasResource(database),
-                        "The primary transaction manager must manage the primary DataSource");
+                boolean isManaged = TransactionSynchronizationManager.hasResource(database);
+                Assert.state(isManaged, "The primary transaction manager must manage the primary DataSource");
                 Instant start = Instant.now();
-                handler.handle(
-                        message.receipt(),
-                        CloudEventWriter.toSdkEvent(message.receipt().event().toCloudEvent()));
+                var event = message.receipt().event().toCloudEvent();
+                handler.handle(message.receipt(), CloudEventWriter.toSdkEvent(event));
                 status.flush();
                 store.confirm(target, message, start);
             });
@@ -220,11 +217,8 @@ public class Outbox implements DisposableBean, HealthIndicator {
     /** Down while a worker cannot use the database. A target that is down does not count: its events can wait. */
     @Override
     public Health health() {
-        return workers.stream().anyMatch(TargetWorker::isStuck)
-                ? Health.down()
-                        .withDetail("reason", "The outbox has not reached its table for 10 s")
-                        .build()
-                : Health.up().build();
+        var down = Health.down().withDetail("reason", "The outbox has not reached its table for 10 s");
+        return (workers.stream().anyMatch(TargetWorker::isStuck) ? down : Health.up()).build();
     }
 
     @EventListener(ApplicationReadyEvent.class)
@@ -257,9 +251,8 @@ public class Outbox implements DisposableBean, HealthIndicator {
                 Tags target = Tags.of("target", each.target());
                 counts.add(MultiGauge.Row.of(target.and("state", each.state()), count));
                 if (each.state().equals("pending")) {
-                    ages.add(MultiGauge.Row.of(
-                            target,
-                            Duration.between(each.since(), clock.instant()).toMillis() / 1000.0));
+                    Duration age = Duration.between(each.since(), clock.instant());
+                    ages.add(MultiGauge.Row.of(target, age.toMillis() / 1000.0));
                 }
             }
             unfinished.register(counts, true);

@@ -48,17 +48,14 @@ record OutboxController(OutboxMessages messages, OutboxStore store, Outbox outbo
     @GetMapping("/outbox/{id}")
     @Operation(summary = "A message, its attempts and their last result")
     OutboxMessage get(@PathVariable UUID id) {
-        return messages.findById(id)
-                .orElseThrow(() -> new ProblemException(ProblemType.NOT_FOUND, "There is no message with this id."));
+        return messages.findById(id).orElseThrow(() -> ProblemException.notFound("message"));
     }
 
     @PostMapping("/outbox/{id}/" + DECISION)
     @Operation(summary = "Retries, confirms or dismisses a message; needs a reason")
     OutboxMessage decide(@PathVariable UUID id, @PathVariable String decision, @RequestBody DecisionRequest request) {
-        if (store.decide(List.of(id), toCommand(decision, get(id).state(), request)) == 0) {
-            throw new ProblemException(
-                    ProblemType.MESSAGE_NOT_IN_STATE, "The message is being sent, or is confirmed already.");
-        }
+        int changed = store.decide(List.of(id), toCommand(decision, get(id).state(), request));
+        ProblemType.MESSAGE_NOT_IN_STATE.throwIf(changed == 0, "The message is being sent, or is confirmed already.");
         return get(id);
     }
 
@@ -74,11 +71,8 @@ record OutboxController(OutboxMessages messages, OutboxStore store, Outbox outbo
     }
 
     private OutboxStore.Command toCommand(String decision, String state, DecisionRequest request) {
-        return new OutboxStore.Command(
-                OutboxStore.Decision.valueOf(decision.toUpperCase(Locale.ROOT)),
-                List.of(state),
-                messages.now(),
-                Operators.actingAs(request.operator),
-                request.reason);
+        var chosen = OutboxStore.Decision.valueOf(decision.toUpperCase(Locale.ROOT));
+        String operator = Operators.actingAs(request.operator);
+        return new OutboxStore.Command(chosen, List.of(state), messages.now(), operator, request.reason);
     }
 }

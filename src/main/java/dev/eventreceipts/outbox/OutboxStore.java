@@ -20,6 +20,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.SqlArrayValue;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.StringUtils;
 
 /**
  * Changes messages. All times are the database's, so that any number of receivers can share the work. A sender claims a
@@ -70,17 +71,12 @@ public record OutboxStore(
         transactions.executeWithoutResult(status -> {
             ledger.takeTurn();
             store(target, results);
+            double lease = seconds(target.timeout().plus(GRACE));
             int free = slots;
             for (Share share : shares) {
                 int limit = Math.min(free, share.limit());
                 if (limit > 0) {
-                    free -= jdbc.update(
-                            share.queue().claimSql,
-                            claimedState(target),
-                            seconds(target.timeout().plus(GRACE)),
-                            claim,
-                            target.name(),
-                            limit);
+                    free -= jdbc.update(share.queue.claimSql, claimedState(target), lease, claim, target.name(), limit);
                 }
             }
         });
@@ -105,12 +101,13 @@ public record OutboxStore(
     /** Returns how many messages still carried their claims. */
     private int store(Target target, Collection<Result> results) {
         int stored = 0;
-        for (var group : results.stream()
-                .collect(Collectors.groupingBy(result -> Change.of(target, result)))
-                .entrySet()) {
+        var groups = results.stream().collect(Collectors.groupingBy(result -> Change.of(target, result)));
+        for (var group : groups.entrySet()) {
             Change change = group.getKey();
             List<Result> same = group.getValue();
             List<UUID> ids = same.stream().map(each -> each.message.id()).toList();
+            Object[] histories = same.stream().map(Result::history).toArray();
+            var claims = same.stream().map(each -> Objects.requireNonNull(each.message.claim()));
             stored += jdbc.update(
                     """
                     update event_receipts_outbox set state = ?, due_at = %s, result = ?, retry = true, claim = null,
@@ -125,13 +122,9 @@ public record OutboxStore(
                     change.state(),
                     change.state(),
                     ids(ids),
-                    new SqlArrayValue(
-                            "varchar", same.stream().map(Result::history).toArray()),
+                    new SqlArrayValue("varchar", histories),
                     ids(ids.stream().sorted().toList()),
-                    ids(same.stream()
-                            .map(each -> Objects.requireNonNull(each.message.claim()))
-                            .distinct()
-                            .toList()));
+                    ids(claims.distinct().toList()));
         }
         return stored;
     }
@@ -212,9 +205,7 @@ public record OutboxStore(
      * @throws ProblemException with 400 if there is no reason
      */
     public int decide(List<UUID> messages, Command command) {
-        if (command.reason == null || command.reason.isBlank()) {
-            throw new ProblemException(ProblemType.INVALID_PARAMETER, "reason is required.");
-        }
+        ProblemType.INVALID_PARAMETER.throwIf(!StringUtils.hasText(command.reason), "reason is required.");
         String state = command.decision.state;
         return transactions.execute(status -> {
             ledger.takeTurn();
@@ -234,12 +225,9 @@ public record OutboxStore(
                     where receipt = any(?)""", state, state, state, state, state, ids(unchanged));
             if (decided > 0) {
                 boolean isSingle = messages.size() == 1;
-                audit.add(
-                        command.operator,
-                        "outbox-" + command.decision.name().toLowerCase(Locale.ROOT),
-                        isSingle ? "/outbox/" + messages.get(0) : "/outbox",
-                        command.reason,
-                        isSingle ? state : decided + " " + state);
+                String action = "outbox-" + command.decision.name().toLowerCase(Locale.ROOT);
+                String path = isSingle ? "/outbox/" + messages.get(0) : "/outbox";
+                audit.add(command.operator, action, path, command.reason, isSingle ? state : decided + " " + state);
             }
             return decided;
         });

@@ -28,9 +28,8 @@ record TargetProperties(@DefaultValue List<Target> targets) implements TargetNam
 
     TargetProperties {
         targets = List.copyOf(targets);
-        if (targets.stream().map(Target::name).distinct().count() < targets.size()) {
-            throw new IllegalArgumentException("targets has the same name twice");
-        }
+        long names = targets.stream().map(Target::name).distinct().count();
+        Assert.isTrue(names == targets.size(), "targets has the same name twice");
     }
 
     @Override
@@ -84,24 +83,21 @@ record TargetProperties(@DefaultValue List<Target> targets) implements TargetNam
             Assert.isTrue(!name.isBlank(), "name is missing");
             Dependency.HTTP_CLIENT.requireIf(url != null, "url");
             Dependency.KAFKA.requireIf(topic != null, "topic");
-            Assert.isTrue(
-                    Stream.of(url, topic, handler).filter(Objects::nonNull).count() == 1,
-                    "url, topic or handler is missing: a target needs one of them");
-            Assert.isTrue(
-                    url == null || isHttpUrl(url),
-                    "url must be a valid http:// or https:// URL without user or password");
-            Assert.isTrue(
-                    sslBundle == null || (url != null && url.startsWith("https:")),
-                    "ssl-bundle needs a url that begins with https://");
+            var destinations = Stream.of(url, topic, handler).filter(Objects::nonNull);
+            Assert.isTrue(destinations.count() == 1, "url, topic or handler is missing: a target needs one of them");
+            if (url != null) {
+                Assert.isTrue(isHttpUrl(url), "url must be a valid http:// or https:// URL without user or password");
+            }
+            boolean isHttps = url != null && url.startsWith("https:");
+            Assert.isTrue(sslBundle == null || isHttps, "ssl-bundle needs a url that begins with https://");
             Assert.isTrue(
                     url == null || idempotent != null,
                     "idempotent is missing: may this URL get the same message again after an unknown outcome?");
             Assert.isTrue(timeout.compareTo(Duration.ofMillis(100)) >= 0, "timeout must be at least 100ms");
             concurrency = concurrency != 0 ? concurrency : url != null ? 16 : topic != null ? 100 : 4;
             Assert.isTrue(concurrency >= 1 && concurrency <= 1000, "concurrency must be between 1 and 1000");
-            Assert.isTrue(
-                    url != null || (signingKey == null && send == Body.EVENT),
-                    "url is missing: signing-key and send are for URLs only");
+            boolean needsUrl = signingKey != null || send != Body.EVENT;
+            Assert.isTrue(url != null || !needsUrl, "url is missing: signing-key and send are for URLs only");
             if (signingKey != null) {
                 Assert.isTrue(signingKey.startsWith("whsec_"), "signing-key must begin with whsec_");
                 StandardWebhooks.requireKey(signingKey);

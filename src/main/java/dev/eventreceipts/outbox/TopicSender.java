@@ -50,10 +50,9 @@ final class TopicSender implements TargetWorker.Sender {
         CloudEvent event = message.receipt().event().toCloudEvent();
         Object key = event.extensions().getOrDefault("partitionkey", event.subject());
         var record = new ProducerRecord<>(target.topic(), key == null ? null : utf8(key.toString()), event.data());
-        CloudEventWriter.writeHeaders(
-                event,
-                (name, value) ->
-                        record.headers().add(name.toLowerCase(Locale.ROOT).replaceFirst("^ce-", "ce_"), utf8(value)));
+        CloudEventWriter.writeHeaders(event, (name, value) -> {
+            record.headers().add(name.toLowerCase(Locale.ROOT).replaceFirst("^ce-", "ce_"), utf8(value));
+        });
         try {
             // all threads share one, which cannot be made while the names of the brokers are unknown
             producers.createProducer().send(record).get(target.timeout().toMillis(), TimeUnit.MILLISECONDS);

@@ -44,9 +44,8 @@ public record EventHistories(Receipts receipts, Rejections rejections) {
                 .items();
         List<Rejection> refused = MOST.newestFirst(rejections, RecordedEvent.isAbout("", source, id), "firstSeenAt")
                 .items();
-        if (recorded.isEmpty() && refused.isEmpty()) {
-            throw new ProblemException(ProblemType.NOT_FOUND, "No event with this source and id was delivered.");
-        }
+        boolean isUnknown = recorded.isEmpty() && refused.isEmpty();
+        ProblemType.NOT_FOUND.throwIf(isUnknown, "No event with this source and id was delivered.");
         EventSummary event = recorded.isEmpty()
                 ? refused.get(0).event()
                 : recorded.get(0).event().summary();

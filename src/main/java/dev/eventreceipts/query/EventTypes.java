@@ -130,10 +130,8 @@ public record EventTypes(Traffic traffic, Receipts receipts, ContractFiles contr
                     long weight = (events + i) / sample.size();
                     examined += weight;
                     Set<String> seen = new HashSet<>();
-                    walk(
-                            receipt.event().toCloudEvent().json(),
-                            "",
-                            (path, value) -> add(fields, path, value, seen.add(path) ? weight : 0, row));
+                    JsonNode data = receipt.event().toCloudEvent().json();
+                    walk(data, "", (path, value) -> add(fields, path, value, seen.add(path) ? weight : 0, row));
                 }
             }
         }
@@ -176,20 +174,18 @@ public record EventTypes(Traffic traffic, Receipts receipts, ContractFiles contr
     /** The consumers that read a field, a part of it, or something that contains it. */
     private List<String> readers(Row row, String path) {
         String place = path.replaceAll("/\\d+(?=/|$)", "/*") + "/";
-        return consumers(
-                row.kind().type(),
-                contract -> contract.accepts().stream()
-                        .filter(version -> name(version).equals(version(row)))
-                        .flatMap(version -> contract.reads().stream().map(field -> pointer(field, version) + "/"))
-                        .map(read -> read.replaceAll("/\\d+(?=/)", "/*"))
-                        .anyMatch(read -> read.startsWith(place) || place.startsWith(read)));
+        Predicate<ConsumerContract> readsIt = contract -> contract.accepts().stream()
+                .filter(version -> name(version).equals(version(row)))
+                .flatMap(version -> contract.reads().stream().map(field -> pointer(field, version) + "/"))
+                .map(read -> read.replaceAll("/\\d+(?=/)", "/*"))
+                .anyMatch(read -> read.startsWith(place) || place.startsWith(read));
+        return consumers(row.kind().type(), readsIt);
     }
 
     /** Where a field stands in the data of a schema version. */
     public static JsonPointer pointer(Field field, AcceptedVersion version) {
-        return version.adapter(field.name())
-                .map(AcceptedVersion.Adapter::pointer)
-                .orElse(field.pointer());
+        var adapter = version.adapter(field.name());
+        return adapter.map(AcceptedVersion.Adapter::pointer).orElse(field.pointer());
     }
 
     private List<String> consumers(String type, Predicate<ConsumerContract> condition) {

@@ -62,22 +62,16 @@ public record Incidents(JdbcClient jdbc, SecurityProperties security) {
             String consumer = row.getString("consumer");
             String reason = row.getString("reason");
             String type = row.getString("type");
-            String schemaVersion = row.getString("schema_version");
+            String version = row.getString("schema_version");
             String producer = row.getString("producer");
-            return new Incident(
-                    title(consumer, reason, type, schemaVersion) + (producer == null ? "" : " from " + producer),
-                    incidents.fixedBy(reason, producer),
-                    consumer,
-                    reason,
-                    type,
-                    schemaVersion,
-                    producer,
-                    row.getLong("inputs"),
-                    row.getTimestamp("first_at").toInstant(),
-                    row.getTimestamp("last_at").toInstant(),
-                    Stream.of((Object[]) row.getArray("trend").getArray())
-                            .map(Long.class::cast)
-                            .toList());
+            String title = title(consumer, reason, type, version) + (producer == null ? "" : " from " + producer);
+            String fixedBy = incidents.fixedBy(reason, producer);
+            long count = row.getLong("inputs");
+            Instant first = row.getTimestamp("first_at").toInstant();
+            Instant last = row.getTimestamp("last_at").toInstant();
+            Object[] counts = (Object[]) row.getArray("trend").getArray();
+            List<Long> trend = Stream.of(counts).map(Long.class::cast).toList();
+            return new Incident(title, fixedBy, consumer, reason, type, version, producer, count, first, last, trend);
         }
 
         private static String title(
@@ -102,18 +96,12 @@ public record Incidents(JdbcClient jdbc, SecurityProperties security) {
         }
 
         private static Incident of(ProducerAuthentication.Failures failures) {
+            String title = "Not authenticated: " + failures.detail();
+            String reason = ProblemType.UNAUTHORIZED.code();
+            Instant first = failures.firstSeenAt();
+            Instant last = failures.lastSeenAt();
             return new Incident(
-                    "Not authenticated: " + failures.detail(),
-                    "producer",
-                    null,
-                    ProblemType.UNAUTHORIZED.code(),
-                    null,
-                    null,
-                    null,
-                    failures.count(),
-                    failures.firstSeenAt(),
-                    failures.lastSeenAt(),
-                    List.of());
+                    title, "producer", null, reason, null, null, null, failures.count(), first, last, List.of());
         }
     }
 
@@ -135,9 +123,8 @@ public record Incidents(JdbcClient jdbc, SecurityProperties security) {
 
     /** The number of events that these open incidents keep; empty if there are too many to compare. */
     public OptionalLong countEvents(List<Incident> open) {
-        long inputs = open.stream()
-                .mapToLong(each -> each.trend.isEmpty() ? 0 : each.count)
-                .sum();
+        var kept = open.stream().filter(each -> !each.trend.isEmpty());
+        long inputs = kept.mapToLong(Incident::count).sum();
         var consumers = open.stream().flatMap(each -> Stream.ofNullable(each.consumer));
         if (consumers.distinct().count() < 2) {
             return OptionalLong.of(inputs);
@@ -151,9 +138,8 @@ public record Incidents(JdbcClient jdbc, SecurityProperties security) {
 
     /** The open incidents, the largest first, and then the failed authentications. */
     public List<Incident> findOpen(Limit limit, ProducerAuthentication producers) {
-        return Stream.concat(
-                        findOpen(limit).stream(), producers.failures().stream().map(Incident::of))
-                .toList();
+        Stream<Incident> unauthenticated = producers.failures().stream().map(Incident::of);
+        return Stream.concat(findOpen(limit).stream(), unauthenticated).toList();
     }
 
     /** The open incidents, the largest first. */

@@ -55,9 +55,8 @@ record QueryController(
     /** A receipt with its event as received. */
     @GetMapping("/receipts/{id}")
     Details getReceipt(@PathVariable UUID id) {
-        return receipts.findById(id)
-                .map(receipt -> new Details(receipt, receipt.event()))
-                .orElseThrow(() -> new ProblemException(ProblemType.NOT_FOUND, "There is no receipt with this id."));
+        Receipt receipt = receipts.findById(id).orElseThrow(() -> ProblemException.notFound("receipt"));
+        return new Details(receipt, receipt.event());
     }
 
     record Details(
@@ -123,9 +122,7 @@ record QueryController(
     /** A rejection with its input as received. */
     @GetMapping("/rejections/{id}")
     Rejection getRejection(@PathVariable UUID id) {
-        return rejections
-                .findById(id)
-                .orElseThrow(() -> new ProblemException(ProblemType.NOT_FOUND, "There is no rejection with this id."));
+        return rejections.findById(id).orElseThrow(() -> ProblemException.notFound("rejection"));
     }
 
     /** Open rejections, grouped by their cause, the largest group first; then failed authentications. */
@@ -156,10 +153,7 @@ record QueryController(
     /** A contract in force. */
     @GetMapping("/consumers/{id}")
     ConsumerContract getConsumer(@PathVariable String id) {
-        return contracts
-                .current()
-                .find(id)
-                .orElseThrow(() -> new ProblemException(ProblemType.NOT_FOUND, "There is no consumer with this id."));
+        return contracts.current().find(id).orElseThrow(() -> ProblemException.notFound("consumer"));
     }
 
     /** Who sends what to a consumer, by source and schema version. */

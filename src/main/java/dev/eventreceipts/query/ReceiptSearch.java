@@ -41,10 +41,7 @@ public record ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, J
 
     private static final Duration MAX_SCAN = Duration.ofMillis(500);
 
-    /**
-     * Receipts with their events, newest first. Where no index helps, a page may be short or empty and still have a
-     * next one.
-     */
+    /** Receipts with their events, newest first. Where no index helps, a short or empty page may have a next one. */
     public Page<Receipt> find(ReceiptFilter filter, Paging paging) {
         if (filter.hasOnlyTimes()) {
             return paging.newestFirst(receipts, filter.conditions(), "recordedAt", "event");
@@ -96,11 +93,9 @@ public record ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, J
             return null;
         }
         if (id != null || rows.isEmpty()) {
-            return ledger.findReceiptIds(rows.stream()
-                    .map(row -> row.kind().source())
-                    .distinct()
-                    .map(source -> Ids.lowest(source, String.valueOf(id)))
-                    .toList());
+            var sources = rows.stream().map(row -> row.kind().source()).distinct();
+            var events = sources.map(source -> Ids.lowest(source, String.valueOf(id)));
+            return ledger.findReceiptIds(events.toList());
         }
         return filter.subject() == null ? findNewest(rows, filter, paging) : null;
     }
@@ -144,19 +139,16 @@ public record ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, J
         if (rows.isEmpty()) {
             return;
         }
-        Instant start = Objects.requireNonNullElse(
-                filter.from(),
-                rows.get(rows.size() - 1).kind().period().atStartOfDay().toInstant(ZoneOffset.UTC));
-        Position last = new Position(
-                        rows.get(0).kind().period().plusMonths(1).atStartOfDay().toInstant(ZoneOffset.UTC))
-                .before(filter.to());
+        var firstMonth = rows.get(rows.size() - 1).kind().period().atStartOfDay(ZoneOffset.UTC);
+        var lastMonth = rows.get(0).kind().period().atStartOfDay(ZoneOffset.UTC);
+        Instant start = Objects.requireNonNullElse(filter.from(), firstMonth.toInstant());
+        Position last = new Position(lastMonth.plusMonths(1).toInstant()).before(filter.to());
         AtomicLong previous = new AtomicLong(); // several consumers may have recorded an event at once
         while (start != null && start.isBefore(last.time())) {
             Instant end = findTime("> ? order by recorded_at", start).orElse(null);
             var slice = filter.conditions().and(Conditions.between("recordedAt", start, end));
             Paging.all(receipts, slice, "recordedAt", "event.content")
-                    .filter(receipt ->
-                            receipt.recordedAt().equals(receipt.event().receivedAt()))
+                    .filter(each -> each.recordedAt().equals(each.event().receivedAt()))
                     .map(Receipt::event)
                     .filter(event ->
                             !event.dataRemoved() && previous.getAndSet(event.contentHash()) != event.contentHash())

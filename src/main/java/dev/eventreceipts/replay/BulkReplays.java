@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,18 @@ import org.springframework.transaction.support.TransactionTemplate;
  * can process the next one. So a replay continues if a receiver dies, and no input is lost or counted twice.
  */
 @Service
-public class BulkReplays implements SchedulingConfigurer {
+public record BulkReplays(
+        Replays replays,
+        RejectionReplays inputReplays,
+        Rejections rejections,
+        Events events,
+        Traffic traffic,
+        ContractFiles contracts,
+        Ledger ledger,
+        AuditLog audit,
+        TransactionTemplate transactions,
+        DatabaseClock clock)
+        implements SchedulingConfigurer {
 
     /** Inputs are in memory several times until their page is committed. */
     private static final int MAX_BYTES = 256 * 1024;
@@ -57,42 +69,6 @@ public class BulkReplays implements SchedulingConfigurer {
     private static final Duration PAUSE = Duration.ofMillis(20);
 
     private static final Logger log = LoggerFactory.getLogger(BulkReplays.class);
-
-    private final Replays replays;
-    private final RejectionReplays inputReplays;
-    private final Rejections rejections;
-    private final Events events;
-    private final Traffic traffic;
-    private final ContractFiles contracts;
-    private final Ledger ledger;
-    private final AuditLog audit;
-    private final TransactionTemplate transactions;
-    private final DatabaseClock clock;
-
-    private Duration rest = IDLE;
-
-    BulkReplays(
-            Replays replays,
-            RejectionReplays inputReplays,
-            Rejections rejections,
-            Events events,
-            Traffic traffic,
-            ContractFiles contracts,
-            Ledger ledger,
-            AuditLog audit,
-            TransactionTemplate transactions,
-            DatabaseClock clock) {
-        this.replays = replays;
-        this.inputReplays = inputReplays;
-        this.rejections = rejections;
-        this.events = events;
-        this.traffic = traffic;
-        this.contracts = contracts;
-        this.ledger = ledger;
-        this.audit = audit;
-        this.transactions = transactions;
-        this.clock = clock;
-    }
 
     /**
      * How many inputs a replay would process. Of many events, it is an upper estimate from the traffic of whole months
@@ -113,9 +89,8 @@ public class BulkReplays implements SchedulingConfigurer {
             return events.count(filter.conditions(consumer));
         }
         Set<Kind> counted = new HashSet<>();
-        return traffic
-                .count(new Traffic.Filter(null, null, filter.source(), filter.type(), null, filter.from(), filter.to()))
-                .stream()
+        var kinds = new Traffic.Filter(null, null, filter.source(), filter.type(), null, filter.from(), filter.to());
+        return traffic.count(kinds).stream()
                 .filter(row -> (row.kind().isRest() || consumer.takes(row.kind().type()))
                         && counted.add(row.kind().withoutConsumer()))
                 .mapToLong(Traffic.Row::events)
@@ -158,18 +133,18 @@ public class BulkReplays implements SchedulingConfigurer {
 
     @Override
     public void configureTasks(ScheduledTaskRegistrar registrar) {
-        registrar.addTriggerTask(
-                this::run, context -> context.getClock().instant().plus(rest));
+        var rest = new AtomicReference<>(IDLE);
+        registrar.addTriggerTask(() -> run(rest), context -> Instant.now().plus(rest.get()));
     }
 
     /** Processes a page of each replay, so that they share the time, and rests for as long as that took. */
-    private void run() {
+    private void run(AtomicReference<Duration> rest) {
         Instant start = clock.instant();
-        rest = IDLE;
+        rest.set(IDLE);
         try {
             for (Replay replay : replays.findByState(State.RUNNING)) {
                 runPage(replay.id());
-                rest = Duration.between(start, clock.instant()).plus(PAUSE);
+                rest.set(Duration.between(start, clock.instant()).plus(PAUSE));
             }
         } catch (DataAccessException | TransactionException e) {
             log.debug("Replays continue when the database does", e);

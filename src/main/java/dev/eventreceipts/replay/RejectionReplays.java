@@ -149,10 +149,9 @@ public record RejectionReplays(
         jdbc.batchUpdate(
                 "update event_receipts_rejection set resolution = 'resolved', closed_at = current_timestamp, receipts = ? where id = ?",
                 accepted);
-        jdbc.batchUpdate(
-                "update event_receipts_rejection set tries = tries + 1, last_tried_at = current_timestamp, last_try_reason = ?"
-                        + " where id = ?",
-                refused);
+        jdbc.batchUpdate("""
+                update event_receipts_rejection set tries = tries + 1, last_tried_at = current_timestamp,
+                    last_try_reason = ? where id = ?""", refused);
         return results;
     }
 

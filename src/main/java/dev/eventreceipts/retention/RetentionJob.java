@@ -155,12 +155,9 @@ class RetentionJob implements SchedulingConfigurer {
             Row end = rows.get(rows.size() - 1);
             jdbc.update(
                     "update event_receipts_retention set recorded_at = ?, receipt = ?", end.recordedAt, end.receipt);
-            jdbc.batchUpdate(
-                    "update event_receipts_outbox set keeps_data = true where receipt between ? and ? and "
-                            + UNFINISHED,
-                    rows.stream()
-                            .map(row -> new Object[] {Ids.lowest(row.receipt), Ids.highest(row.receipt)})
-                            .toList());
+            String keep = "update event_receipts_outbox set keeps_data = true where receipt between ? and ? and ";
+            var ranges = rows.stream().map(row -> new Object[] {Ids.lowest(row.receipt), Ids.highest(row.receipt)});
+            jdbc.batchUpdate(keep + UNFINISHED, ranges.toList());
             emptyEvents(rows);
         }
         return rows;
@@ -184,13 +181,11 @@ class RetentionJob implements SchedulingConfigurer {
         jdbc.update(
                 "update event_receipts_outbox set history = null where receipt = any(?) and keeps_data is not true",
                 array(rows.stream().map(Row::receipt).toList()));
-        jdbc.batchUpdate(
-                """
+        var events =
+                rows.stream().map(row -> new Object[] {row.event, Ids.lowest(row.receipt), Ids.highest(row.receipt)});
+        jdbc.batchUpdate("""
                 update event_receipts_event set data = null, data_removed = true where id = ? and not data_removed
-                    and (select bool_or(keeps_data) from event_receipts_outbox where receipt between ? and ?) is not true""",
-                rows.stream()
-                        .map(row -> new Object[] {row.event, Ids.lowest(row.receipt), Ids.highest(row.receipt)})
-                        .toList());
+                    and (select bool_or(keeps_data) from event_receipts_outbox where receipt between ? and ?) is not true""", events.toList());
     }
 
     /** Removes receipts, and events that no receipt refers to. */

@@ -56,9 +56,8 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
                 throw settings.mistake(first + " is not a setting. The settings of this program begin with receiver");
             }
         });
-        if (environment
-                .getProperty("spring.datasource.url", "")
-                .matches("(?i)jdbc:h2:(.*mem:|(?!.*;WRITE_DELAY=0(;|$))).*")) {
+        String database = environment.getProperty("spring.datasource.url", "");
+        if (database.matches("(?i)jdbc:h2:(.*mem:|(?!.*;WRITE_DELAY=0(;|$))).*")) {
             throw new FailureAnalyzedException(
                     "This H2 database would lose events that were acknowledged.",
                     "Use a file with WRITE_DELAY=0 in spring.datasource.url, as in jdbc:h2:file:./data/receiver;WRITE_DELAY=0");

@@ -5,6 +5,7 @@ import dev.eventreceipts.cloudevent.CloudEventReader;
 import dev.eventreceipts.cloudevent.EventRules.Boundary;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.contract.ContractFiles.TargetNames;
 import dev.eventreceipts.security.SecurityProperties;
 import java.net.InetAddress;
 import java.util.Set;
@@ -25,27 +26,11 @@ import org.springframework.stereotype.Component;
 
 /** Logs one line when the receiver is ready: where it listens, to whom, and what it accepts and records. */
 @Component
-class StartupLog {
+record StartupLog(Environment environment, JdbcConnectionDetails database, EventReceipts receiver) {
 
     private static final Logger LOG = LoggerFactory.getLogger(StartupLog.class);
 
     private static final String SOURCES = "receiver.boundary.sources";
-
-    private final Environment environment;
-    private final SecurityProperties security;
-    private final JdbcConnectionDetails database;
-    private final Boundary boundary;
-    private final ContractFiles contracts;
-    private final ContractFiles.TargetNames targets;
-
-    StartupLog(Environment environment, JdbcConnectionDetails database, EventReceipts receiver) {
-        this.environment = environment;
-        this.database = database;
-        this.security = receiver.context().getBean(SecurityProperties.class);
-        this.boundary = receiver.context().getBean(CloudEventReader.class).boundary();
-        this.targets = receiver.context().getBean(ContractFiles.TargetNames.class);
-        this.contracts = receiver.context().getBean(ContractFiles.class);
-    }
 
     @EventListener
     void ready(ApplicationReadyEvent event) {
@@ -53,6 +38,9 @@ class StartupLog {
                 && context.getWebServer() instanceof TomcatWebServer server)) {
             return;
         }
+        SecurityProperties security = receiver.context().getBean(SecurityProperties.class);
+        Boundary boundary = receiver.context().getBean(CloudEventReader.class).boundary();
+        ContractFiles contracts = receiver.context().getBean(ContractFiles.class);
         LOG.info(
                 "Event Receipts {} listens on {} {}. Database: {}. Boundary {}: {}. Contracts: {} from {}",
                 environment.getProperty("spring.application.version", "(development)"),
@@ -65,10 +53,10 @@ class StartupLog {
                 String.join(", ", boundary.sources()),
                 contracts.current().all().stream().map(ConsumerContract::id).collect(Collectors.joining(", ")),
                 contracts.origin());
-        warnAboutMistakes();
+        warnAboutMistakes(security, boundary, contracts);
     }
 
-    private void warnAboutMistakes() {
+    private void warnAboutMistakes(SecurityProperties security, Boundary boundary, ContractFiles contracts) {
         Set<String> sources = new TreeSet<>(boundary.sources());
         for (SecurityProperties.Producer producer : security.producers()) {
             if (producer.webhook() == null) {
@@ -84,33 +72,24 @@ class StartupLog {
                         source,
                         source.replaceFirst("[:/]?\\*$", ""),
                         source.startsWith("urn:") ? ":" : "/"));
-        targets.names().stream()
-                .filter(name ->
-                        contracts.current().all().stream().noneMatch(contract -> name.equals(contract.deliverTo())))
-                .forEach(name ->
-                        LOG.warn("The target {} gets no events. Add \"deliver-to: {}\" to a contract", name, name));
+        for (String name : receiver.context().getBean(TargetNames.class).names()) {
+            if (contracts.current().all().stream().noneMatch(contract -> name.equals(contract.deliverTo()))) {
+                LOG.warn("The target {} gets no events. Add \"deliver-to: {}\" to a contract", name, name);
+            }
+        }
         if (security.hasCredentials() && security.operators().isEmpty()) {
             LOG.warn("Nobody can open the console or query receipts. Configure receiver.operators");
         }
-        if (!contracts.isSample()
-                && security.producers().isEmpty()
-                && !Binder.get(environment)
-                        .bind(SOURCES, Bindable.listOf(String.class))
-                        .isBound()) {
-            LOG.warn(
-                    "{} is not configured. Events are refused unless their source begins with {}",
-                    SOURCES,
-                    String.join(" or ", boundary.sources()));
+        var configured = Binder.get(environment).bind(SOURCES, Bindable.listOf(String.class));
+        if (!contracts.isSample() && security.producers().isEmpty() && !configured.isBound()) {
+            String allowed = String.join(" or ", boundary.sources());
+            LOG.warn("{} is not configured. Events are refused unless their source begins with {}", SOURCES, allowed);
         }
     }
 
     private static String address(Connector connector, String path) {
         String host = connector.getProperty("address") instanceof InetAddress address ? address.getHostAddress() : "*";
-        return "%s://%s:%s%s"
-                .formatted(
-                        connector.getScheme(),
-                        host.contains(":") ? "[" + host + "]" : host,
-                        connector.getLocalPort(),
-                        path);
+        String authority = (host.contains(":") ? "[" + host + "]" : host) + ":" + connector.getLocalPort();
+        return connector.getScheme() + "://" + authority + path;
     }
 }

@@ -15,9 +15,8 @@ class UnusedAutoConfigurations implements AutoConfigurationImportFilter, Environ
     @Override
     public void setEnvironment(Environment environment) {
         unused = environment.getProperty("standalone.unused", ""); // absent in the receiver's own context
-        if (!Binder.get(environment)
-                .bind("spring.kafka.bootstrap-servers", String[].class)
-                .isBound()) {
+        var brokers = Binder.get(environment).bind("spring.kafka.bootstrap-servers", String[].class);
+        if (!brokers.isBound()) {
             unused += "|kafka";
         }
     }

@@ -18,14 +18,9 @@ class YamlFileLoader extends YamlPropertySourceLoader {
             return super.load(name, resource);
         } catch (MarkedYAMLException e) {
             Mark mark = e.getProblemMark();
+            String place = resource + " - " + (mark.getLine() + 1) + ":" + (mark.getColumn() + 1);
             throw new FailureAnalyzedException(
-                    "%s - %s:%s: not valid YAML: %s%n%n%s"
-                            .formatted(
-                                    resource,
-                                    mark.getLine() + 1,
-                                    mark.getColumn() + 1,
-                                    e.getProblem(),
-                                    mark.get_snippet()),
+                    "%s: not valid YAML: %s%n%n%s".formatted(place, e.getProblem(), mark.get_snippet()),
                     "Indent with spaces only, and all keys of one level equally.");
         }
     }

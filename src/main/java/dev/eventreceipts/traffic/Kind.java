@@ -43,14 +43,10 @@ public record Kind(
 
     /** The key of its row. */
     public long id() {
-        return ByteBuffer.wrap(new Fingerprint()
-                        .text(period + " " + schemaVersion + " " + shape)
-                        .text(source)
-                        .text(type)
-                        .text(producer)
-                        .text(consumer)
-                        .digest())
-                .getLong();
+        Fingerprint hash = new Fingerprint().text(period + " " + schemaVersion + " " + shape);
+        byte[] digest =
+                hash.text(source).text(type).text(producer).text(consumer).digest();
+        return ByteBuffer.wrap(digest).getLong();
     }
 
     /** Whether it stands for events of any source, type, schema version and producer. */
@@ -81,14 +77,10 @@ public record Kind(
         for (Map.Entry<String, JsonNode> member : node.properties()) {
             sum += mix(member.getKey().hashCode() + shape(member.getValue()));
         }
-        return mix(
-                node.isArray()
-                        ? sum
-                                + node.valueStream()
-                                        .mapToLong(Kind::shape)
-                                        .distinct()
-                                        .sum()
-                        : sum);
+        if (node.isArray()) {
+            sum += node.valueStream().mapToLong(Kind::shape).distinct().sum();
+        }
+        return mix(sum);
     }
 
     private static long mix(long value) {

@@ -48,6 +48,8 @@ public record Traffic(JdbcClient jdbc, TrafficCounter counter) {
 
     /** The kinds that may have such receipts, the newest month first. */
     public List<Row> find(Filter filter) {
+        var firstMonth = Kind.periodOf(Objects.requireNonNullElse(filter.from, Instant.EPOCH));
+        var lastMonth = Kind.periodOf(Position.END.before(filter.to).time());
         return jdbc.sql("""
                         select id, greatest(events, 1), first_at, last_at, %s from event_receipts_traffic t
                         where period between ? and ? and consumer = coalesce(?, consumer)
@@ -56,14 +58,9 @@ public record Traffic(JdbcClient jdbc, TrafficCounter counter) {
                                 and coalesce(cast(schema_version as varchar) = ?, true))
                             and (events > 0 or (select kind from event_receipts_receipt where kind >= t.id order by kind limit 1) = t.id)
                         order by period desc, events desc, id""".formatted(COLUMNS))
-                .params(Arrays.asList(
-                        Kind.periodOf(Objects.requireNonNullElse(filter.from, Instant.EPOCH)),
-                        Kind.periodOf(Position.END.before(filter.to).time()),
-                        filter.consumer,
-                        filter.producer,
-                        filter.source,
-                        filter.type,
-                        filter.schemaVersion))
+                .params(firstMonth, lastMonth)
+                .params(Arrays.asList(filter.consumer, filter.producer, filter.source, filter.type))
+                .param(filter.schemaVersion)
                 .query((row, number) -> new Row(
                         row.getLong(1),
                         Kind.fromRow(row, number),

@@ -126,10 +126,8 @@ public class TrafficCounter implements AutoCloseable {
     private synchronized List<Tally> findTallies(JdbcTemplate writer, List<Kind> kinds, Instant now) {
         LocalDate current = Kind.periodOf(now);
         if (!current.equals(period)) {
-            List<Kind> stored = writer.query(
-                    "select " + Traffic.COLUMNS + " from event_receipts_traffic where period = ?",
-                    Kind::fromRow,
-                    current);
+            String select = "select " + Traffic.COLUMNS + " from event_receipts_traffic where period = ?";
+            List<Kind> stored = writer.query(select, Kind::fromRow, current);
             known.clear();
             shapes.clear();
             period = current;
@@ -162,10 +160,8 @@ public class TrafficCounter implements AutoCloseable {
         if (missing.isEmpty()) {
             return;
         }
-        writer.queryForList(
-                        "select id from event_receipts_traffic where id = any(?)",
-                        Long.class,
-                        new SqlArrayValue("bigint", missing.keySet().toArray()))
+        var ids = new SqlArrayValue("bigint", missing.keySet().toArray());
+        writer.queryForList("select id from event_receipts_traffic where id = any(?)", Long.class, ids)
                 .forEach(missing::remove);
         writer.batchUpdate(
                 "insert into event_receipts_traffic (id, first_at, last_at, " + Traffic.COLUMNS
@@ -255,34 +251,23 @@ public class TrafficCounter implements AutoCloseable {
     private void write(List<Tally> tallies, NavigableMap<Long, Minute> times) {
         insert(jdbc, tallies.stream()); // a failover may have lost a row
         for (Tally tally : tallies) {
-            jdbc.query(
-                            "select sample from event_receipts_traffic where id = ? for update",
-                            Traffic::readSample,
-                            tally.id)
-                    .forEach(sample -> sample.forEach(tally::addToSample));
-            jdbc.update(
-                    "update event_receipts_traffic set events = events + ?, last_at = greatest(last_at, ?), sample = ? where id = ?",
-                    tally.events,
-                    tally.last.atOffset(ZoneOffset.UTC),
-                    new SqlArrayValue("uuid", tally.sample.toArray()),
-                    tally.id);
+            String lock = "select sample from event_receipts_traffic where id = ? for update";
+            jdbc.query(lock, Traffic::readSample, tally.id).forEach(sample -> sample.forEach(tally::addToSample));
+            String add = """
+                    update event_receipts_traffic set events = events + ?, last_at = greatest(last_at, ?), sample = ?
+                    where id = ?""";
+            var ids = new SqlArrayValue("uuid", tally.sample.toArray());
+            jdbc.update(add, tally.events, tally.last.atOffset(ZoneOffset.UTC), ids, tally.id);
         }
         times.forEach((id, minute) -> {
-            jdbc.update(
-                    onConflict.isEmpty()
-                            ? "merge into event_receipts_traffic_minute (id) values (?)"
-                            : "insert into event_receipts_traffic_minute (id) values (?)" + onConflict,
-                    id);
-            jdbc.update(
-                    "update event_receipts_traffic_minute set accepted = accepted + ?, repeats = repeats + ?, refused = refused + ? where id = ?",
-                    minute.accepted,
-                    minute.repeats,
-                    minute.refused,
-                    id);
+            String verb = onConflict.isEmpty() ? "merge" : "insert";
+            jdbc.update(verb + " into event_receipts_traffic_minute (id) values (?)" + onConflict, id);
+            jdbc.update("""
+                    update event_receipts_traffic_minute set accepted = accepted + ?, repeats = repeats + ?,
+                        refused = refused + ? where id = ?""", minute.accepted, minute.repeats, minute.refused, id);
         });
-        jdbc.update(
-                "delete from event_receipts_traffic_minute where id < ?",
-                times.firstKey() - Duration.ofDays(1).toMinutes());
+        long dayBefore = times.firstKey() - Duration.ofDays(1).toMinutes();
+        jdbc.update("delete from event_receipts_traffic_minute where id < ?", dayBefore);
     }
 
     @Override

@@ -81,12 +81,9 @@ class ApiDescription {
     /** In that list, springdoc replaces the host's converters with the receiver's. This puts them back. */
     @Bean
     static SmartInitializingSingleton restoreConverters(Host host) {
+        var converters = host.context().getBeanProvider(ModelConverter.class);
         return () -> host.find(SpringDocConfigProperties.class)
-                .ifPresent(settings -> new ModelConverterRegistrar(
-                        host.context()
-                                .getBeanProvider(ModelConverter.class)
-                                .orderedStream()
-                                .toList(),
-                        settings));
+                .ifPresent(settings ->
+                        new ModelConverterRegistrar(converters.orderedStream().toList(), settings));
     }
 }

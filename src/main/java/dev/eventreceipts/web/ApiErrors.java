@@ -59,12 +59,9 @@ class ApiErrors extends ResponseEntityExceptionHandler {
             responseCode = "default",
             description = "A problem (RFC 9457)",
             content =
-                    @Content(
-                            mediaType = MediaType.APPLICATION_PROBLEM_JSON_VALUE,
-                            schema = @Schema(implementation = Problem.class)))
-    @Nullable
-    ResponseEntity<Object> problem(ProblemException e, WebRequest request) {
-        return handleExceptionInternal(e, null, e.getHeaders(), e.getStatusCode(), request);
+                    @Content(mediaType = "application/problem+json", schema = @Schema(implementation = Problem.class)))
+    ResponseEntity<Object> problem(ProblemException e) {
+        return response(e.getBody(), e.getHeaders());
     }
 
     @ExceptionHandler({
@@ -75,9 +72,8 @@ class ApiErrors extends ResponseEntityExceptionHandler {
         RecoverableDataAccessException.class,
         TransientDataAccessException.class
     })
-    @Nullable
-    ResponseEntity<Object> databaseUnavailable(WebRequest request) {
-        return problem(new ProblemException(ProblemType.LEDGER_UNAVAILABLE, "Try again in a moment."), request);
+    ResponseEntity<Object> databaseUnavailable() {
+        return problem(new ProblemException(ProblemType.LEDGER_UNAVAILABLE, "Try again in a moment."));
     }
 
     @Override
@@ -90,8 +86,7 @@ class ApiErrors extends ResponseEntityExceptionHandler {
     @RequestMapping("/error")
     ResponseEntity<Object> error(HttpServletRequest request) {
         Object status = request.getAttribute(RequestDispatcher.ERROR_STATUS_CODE);
-        ProblemDetail problem =
-                problem(status instanceof Integer code ? HttpStatusCode.valueOf(code) : HttpStatus.NOT_FOUND);
+        var problem = problem(status instanceof Integer code ? HttpStatusCode.valueOf(code) : HttpStatus.NOT_FOUND);
         Object path = request.getAttribute(RequestDispatcher.ERROR_REQUEST_URI);
         problem.setInstance(path == null ? null : URI.create(path.toString().replaceFirst("^/+", "/")));
         return response(problem, HttpHeaders.EMPTY);

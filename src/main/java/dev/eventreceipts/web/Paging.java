@@ -37,9 +37,8 @@ public record Paging(
     private static final int ROWS_IN_MEMORY = 50;
 
     public Paging {
-        ProblemType.INVALID_PARAMETER.throwIf(
-                limit != null && (limit < 1 || limit > MAX_LIMIT),
-                "limit must be an integer from 1 to " + MAX_LIMIT + ".");
+        boolean isOutOfRange = limit != null && (limit < 1 || limit > MAX_LIMIT);
+        ProblemType.INVALID_PARAMETER.throwIf(isOutOfRange, "limit must be an integer from 1 to " + MAX_LIMIT + ".");
         ProblemType.INVALID_PARAMETER.throwIf(
                 cursor != null && !cursor.matches("\\d{1,18}-\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}"),
                 "cursor must be a cursor that a page returned as next.");
