@@ -9,6 +9,7 @@ import dev.eventreceipts.outbox.OutboxStore.Command;
 import dev.eventreceipts.outbox.OutboxStore.Decision;
 import dev.eventreceipts.security.Operators;
 import dev.eventreceipts.web.Paging;
+import dev.eventreceipts.web.ProblemType;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -52,10 +53,9 @@ record OutboxPages(Outbox outbox, OutboxMessages messages, OutboxStore store, Au
      */
     record Form(@Nullable List<UUID> message, @Nullable String all, Decision decision, String reason, Instant seenAt) {}
 
-    @PostMapping(
-            path = "/console/outbox",
-            params = {"decision", "seenAt"})
+    @PostMapping("/console/outbox")
     String decide(Form form, MessageFilter filter, Paging paging, Model model, RedirectAttributes next) {
+        ProblemType.INVALID_PARAMETER.throwIf(form.decision == null || form.seenAt == null, "Choose a decision.");
         String target = filter.target();
         List<String> states = "safe".equals(form.all) ? outbox.statesSafeToRetry(target) : filter.stateOr(UNDECIDED);
         Command command = new Command(form.decision, states, form.seenAt, Operators.actingAs(null), form.reason);
