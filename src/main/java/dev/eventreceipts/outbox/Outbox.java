@@ -155,9 +155,9 @@ public class Outbox implements DisposableBean, HealthIndicator {
                 .map(name -> new Status(
                         name,
                         findWorker(name).anyMatch(TargetWorker::isPaused),
-                        messages.countMessages("pending", name) + messages.countMessages("sending", name),
+                        messages.countMessages(name, List.of("pending", "sending")),
                         since.get(name),
-                        messages.countMessages("refused", name) + messages.countMessages("uncertain", name),
+                        messages.countMessages(name, List.of("refused", "uncertain")),
                         messages.countConfirmed(name, hourAgo)))
                 .toList();
     }
@@ -247,7 +247,7 @@ public class Outbox implements DisposableBean, HealthIndicator {
         List<MultiGauge.Row<?>> ages = new ArrayList<>();
         try {
             for (Group each : messages.findGroups(OutboxMessages.UNFINISHED)) {
-                long count = messages.countMessages(each.state(), each.target());
+                long count = messages.countMessages(each.target(), List.of(each.state()));
                 Tags target = Tags.of("target", each.target());
                 counts.add(MultiGauge.Row.of(target.and("state", each.state()), count));
                 if (each.state().equals("pending")) {

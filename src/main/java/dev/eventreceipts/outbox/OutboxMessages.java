@@ -81,10 +81,13 @@ public interface OutboxMessages extends Repository<OutboxMessage, UUID>, JpaSpec
                 .toList();
     }
 
-    /** The first condition leads to the smallest index. */
+    /**
+     * The first condition leads to the smallest index. Two statements would miss messages that change their state
+     * between them.
+     */
     @NativeQuery(
-            "select count(*) from event_receipts_outbox where keeps_data in (false, true) and state = ?1 and target = ?2")
-    long countMessages(String state, String target);
+            "select count(*) from event_receipts_outbox where keeps_data in (false, true) and state in (?2) and target = ?1")
+    long countMessages(String target, List<String> states);
 
     /** How many messages were confirmed at this time or later; at most 100,000. */
     @NativeQuery("""

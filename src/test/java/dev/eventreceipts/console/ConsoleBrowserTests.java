@@ -157,9 +157,13 @@ class ConsoleBrowserTests {
                 "Emulation.setEmulatedMedia",
                 Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", colours))));
         browser.executeCdpCommand("Emulation.setTimezoneOverride", Map.of("timezoneId", "UTC"));
+        open("/console/activity");
+        browser.manage().logs().get(LogType.BROWSER); // forgets the requests that the test before has left behind
         List<String> findings = new ArrayList<>();
         for (Map.Entry<String, String> page : PAGES.entrySet()) {
             open(page.getValue());
+            await().until(() ->
+                    browser.findElements(By.className("htmx-request")).isEmpty());
             Files.write(SCREENSHOTS.resolve(page.getKey() + "-" + width + "-" + colours + ".png"), wholePage());
             assertThat(browser.executeScript("return document.documentElement.scrollWidth"))
                     .as("the width of %s", page)
@@ -370,8 +374,8 @@ class ConsoleBrowserTests {
 
     private static void open(String path) {
         browser.get("http://127.0.0.1:" + running.port() + path);
-        await().until(() -> browser.findElements(By.cssSelector("[hx-trigger=load], .htmx-request"))
-                .isEmpty());
+        await().until(() ->
+                browser.findElements(By.cssSelector("[hx-trigger=load]")).isEmpty());
     }
 
     private static byte[] wholePage() {
