@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets deliveries that wait at the same moment share a transaction. A writer takes all that wait when the group before
- * it is written, or has had a head start: larger groups are cheaper. A delivery that comes alone waits for nobody.
+ * it is written, or held up by a lock or a distant database: larger groups are cheaper. A delivery that comes alone
+ * waits for nobody.
  */
 final class GroupCommit implements AutoCloseable {
 
@@ -36,10 +37,8 @@ final class GroupCommit implements AutoCloseable {
     /** Bytes of input in a group: they are in memory several times while it is written. */
     private static final int MAX_BYTES = 1 << 20;
 
-    /**
-     * After how many microseconds the next group starts too. With 5,000, a fifth of the processor time was left idle.
-     */
-    private static final long HELD_UP = 600;
+    /** After how many milliseconds a group counts as held up. */
+    private static final long HELD_UP = 5;
 
     /** How often to look for deliveries that take too long, in milliseconds. */
     private static final long TICK = 50;
@@ -135,7 +134,7 @@ final class GroupCommit implements AutoCloseable {
 
     /** Waits for the next group; empty if there is none yet. One writer at a time waits here. */
     private synchronized List<Pending> next(CountDownLatch written) throws InterruptedException {
-        previousGroup.await(HELD_UP, TimeUnit.MICROSECONDS);
+        previousGroup.await(HELD_UP, TimeUnit.MILLISECONDS);
         List<Pending> group = new ArrayList<>();
         int events = 0;
         int bytes = 0;
