@@ -43,7 +43,8 @@ record OutboxPages(Outbox outbox, OutboxMessages messages, OutboxStore store, Au
                 "changedAt,event/source,event/id,event/type,event/subject,target,state,attempts,result,id",
                 page -> filter.find(messages, states, page, "receipt.event"));
         model.addAttribute("show", show)
-                .addAttribute("causes", filter.target() == null ? messages.findCauses() : List.of())
+                .addAttribute(
+                        "causes", filter.target() == null && !"done".equals(show) ? messages.findCauses() : List.of())
                 .addAttribute("messages", listing.show(paging, model));
         return "outbox";
     }

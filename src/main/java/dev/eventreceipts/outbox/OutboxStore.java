@@ -136,7 +136,7 @@ public record OutboxStore(
     void expire(Target target, Collection<UUID> running) {
         transactions.executeWithoutResult(status -> {
             ledger.takeTurn();
-            if (target.handler() != null) {
+            if (target.handler() != null && !running.isEmpty()) {
                 String late =
                         "update event_receipts_outbox set result = ?, failed_at = current_timestamp where receipt = any(?) and claim is not null and due_at < "
                                 + LATER;
