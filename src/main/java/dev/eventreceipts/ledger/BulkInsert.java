@@ -2,6 +2,7 @@ package dev.eventreceipts.ledger;
 
 import java.lang.reflect.Array;
 import java.time.OffsetDateTime;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +10,6 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.support.SqlArrayValue;
 
@@ -29,7 +29,17 @@ record BulkInsert<T>(String table, List<Column<T, ?>> columns) {
             OffsetDateTime.class, "timestamp with time zone",
             byte[].class, "bytea");
 
-    record Column<T, V>(String name, Class<V> type, Function<T, @Nullable V> value) {}
+    record Column<T, V>(String name, Class<V> type, Function<T, @Nullable V> value) {
+
+        /** All rows have the time of the first, which is sent once: an array of times would be sent as text. */
+        boolean isTime() {
+            return type == OffsetDateTime.class;
+        }
+
+        String placeholder() {
+            return "?::" + SQL_TYPES.get(type);
+        }
+    }
 
     /**
      * For H2, whose writers take turns. It knows {@code on conflict} only with {@code MODE=PostgreSQL}. The first
@@ -46,15 +56,32 @@ record BulkInsert<T>(String table, List<Column<T, ?>> columns) {
     }
 
     private String insert(String condition) {
-        String names = columns.stream().map(Column::name).collect(Collectors.joining(", "));
-        var arrays = columns.stream().map(column -> "?::" + SQL_TYPES.get(column.type()) + " array");
-        return "insert into %1$s (%2$s) select %2$s from unnest(%3$s) as input (%2$s) %4$s"
-                .formatted(table, names, arrays.collect(Collectors.joining(", ")), condition);
+        var arrays = columns.stream().filter(column -> !column.isTime()).toList();
+        return "insert into %s (%s) select %s from unnest(%s) as input (%s) %s"
+                .formatted(
+                        table,
+                        join(columns, Column::name),
+                        join(columns, column -> column.isTime() ? column.placeholder() : column.name),
+                        join(arrays, column -> column.placeholder() + " array"),
+                        join(arrays, Column::name),
+                        condition);
     }
 
-    /** The parameters of the statement. */
-    Stream<Object> parameters(Collection<T> rows) {
-        return columns.stream().map(column -> array(column, rows));
+    private String join(List<Column<T, ?>> some, Function<Column<T, ?>, String> sql) {
+        return some.stream().map(sql).collect(Collectors.joining(", "));
+    }
+
+    /** The parameters of the statement for at least one row. */
+    List<@Nullable Object> parameters(Collection<T> rows) {
+        List<@Nullable Object> parameters = new ArrayList<>();
+        for (Column<T, ?> column : columns) {
+            if (column.isTime()) {
+                parameters.add(0, column.value.apply(rows.iterator().next()));
+            } else {
+                parameters.add(array(column, rows));
+            }
+        }
+        return parameters;
     }
 
     private static <T, V> SqlArrayValue array(Column<T, V> column, Collection<T> rows) {
@@ -63,7 +90,11 @@ record BulkInsert<T>(String table, List<Column<T, ?>> columns) {
 
     /** The driver sends an array in binary form only if it has the very type of its elements. */
     static <T, V> SqlArrayValue array(Class<V> type, Collection<T> rows, Function<T, @Nullable V> value) {
-        Object[] values = rows.stream().map(value).toArray(size -> (Object[]) Array.newInstance(type, size));
+        @Nullable Object[] values = (Object[]) Array.newInstance(type, rows.size());
+        int next = 0;
+        for (T row : rows) {
+            values[next++] = value.apply(row);
+        }
         return new SqlArrayValue(Objects.requireNonNull(SQL_TYPES.get(type)), values);
     }
 }

@@ -9,9 +9,10 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -20,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets deliveries that wait at the same moment share a transaction. A writer takes all that wait when the group before
- * it is written, or held up by a lock or a distant database: larger groups are cheaper. A delivery that comes alone
- * waits for nobody.
+ * Lets deliveries that wait at the same moment share a transaction. One writer takes all that wait, group after group:
+ * larger groups are cheaper. Another takes over only when it is held up by a lock or a distant database. A delivery
+ * that comes alone waits for nobody.
  */
 final class GroupCommit implements AutoCloseable {
 
@@ -37,18 +38,26 @@ final class GroupCommit implements AutoCloseable {
     /** Bytes of input in a group: they are in memory several times while it is written. */
     private static final int MAX_BYTES = 1 << 20;
 
-    /** After how many milliseconds a group counts as held up. */
-    private static final long HELD_UP = 5;
+    /** After how many nanoseconds a group counts as held up. */
+    private static final long HELD_UP = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** How often to look for deliveries that take too long, in milliseconds. */
-    private static final long TICK = 50;
+    /** How often threads without work look for some, in nanoseconds. */
+    private static final long TICK = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private static final long NOT_WRITING = Long.MIN_VALUE;
 
     private final BlockingQueue<Pending> waiting = new ArrayBlockingQueue<>(CAPACITY);
     private final Set<Pending> unanswered = ConcurrentHashMap.newKeySet();
 
     private final Consumer<List<Pending>> write;
     private final List<Thread> writers;
-    private CountDownLatch previousGroup = new CountDownLatch(0);
+
+    /** Only the writer that has this permit takes deliveries. */
+    private final Semaphore lead = new Semaphore(1);
+
+    /** When that writer began its group. Whoever resets it decides who takes the next one. */
+    private final AtomicLong writingSince = new AtomicLong(NOT_WRITING);
+
     private volatile boolean open = true;
 
     /**
@@ -61,7 +70,7 @@ final class GroupCommit implements AutoCloseable {
         this.writers = IntStream.rangeClosed(1, writers)
                 .mapToObj(number -> new Thread(this::writeGroups, "ledger-writer-" + number))
                 .toList();
-        Thread timeouts = new Thread(this::failLateOnes, "ledger-timeouts");
+        Thread timeouts = new Thread(this::watchTimes, "ledger-timeouts");
         Stream.concat(this.writers.stream(), Stream.of(timeouts)).forEach(thread -> {
             thread.setDaemon(true);
             thread.start();
@@ -115,30 +124,32 @@ final class GroupCommit implements AutoCloseable {
     }
 
     private void writeGroups() {
+        boolean leads = false;
         while (open || !waiting.isEmpty()) {
             List<Pending> group = List.of();
-            CountDownLatch written = new CountDownLatch(1);
+            long start = NOT_WRITING;
             try {
-                group = next(written);
+                leads = leads || lead.tryAcquire(TICK, TimeUnit.NANOSECONDS);
+                group = leads ? next() : group;
                 if (!group.isEmpty()) {
+                    start = System.nanoTime();
+                    writingSince.set(start);
                     write.accept(group);
                 }
             } catch (Throwable e) { // those who wait are told, and the thread goes on
                 LOG.error("A group of deliveries has failed", e);
                 group.forEach(pending -> pending.completeExceptionally(e));
-            } finally {
-                written.countDown();
             }
+            leads = leads && writingSince.compareAndSet(start, NOT_WRITING);
         }
     }
 
-    /** Waits for the next group; empty if there is none yet. One writer at a time waits here. */
-    private synchronized List<Pending> next(CountDownLatch written) throws InterruptedException {
-        previousGroup.await(HELD_UP, TimeUnit.MILLISECONDS);
+    /** Waits for the next group; empty if there is none yet. */
+    private List<Pending> next() throws InterruptedException {
         List<Pending> group = new ArrayList<>();
         int events = 0;
         int bytes = 0;
-        Pending next = waiting.poll(TICK, TimeUnit.MILLISECONDS);
+        Pending next = waiting.poll(TICK, TimeUnit.NANOSECONDS);
         while (next != null) {
             if (!next.isDone()) {
                 next.begun = true;
@@ -150,16 +161,21 @@ final class GroupCommit implements AutoCloseable {
             }
             next = events < MAX_EVENTS && bytes < MAX_BYTES ? waiting.poll() : null;
         }
-        previousGroup = written;
         return group;
     }
 
     /**
-     * Request threads do not look at the time: on Java 25 a timed wait of a virtual thread wakes another thread twice.
+     * Replaces a writer that is held up, and fails deliveries that take too long. Request threads do not look at the
+     * time: on Java 25 a timed wait of a virtual thread wakes another thread twice.
      */
-    private void failLateOnes() {
+    private void watchTimes() {
         while (open || !unanswered.isEmpty()) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TICK));
+            long since = writingSince.get();
+            long left = since == NOT_WRITING ? HELD_UP : since + HELD_UP - System.nanoTime();
+            if (left <= 0 && writingSince.compareAndSet(since, NOT_WRITING)) {
+                lead.release();
+            }
+            LockSupport.parkNanos(unanswered.isEmpty() ? TICK : left);
             for (Pending pending : unanswered) {
                 if (System.nanoTime() - pending.deadline > 0) {
                     pending.completeExceptionally(new TimeoutException());

@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessResourceFailureException;
@@ -36,8 +35,13 @@ sealed class PostgresSql extends LedgerSql {
                 and current_setting(case current_setting('fsync') when 'on' then 'fsync' else 'fsync is off' end) <> '')""";
 
     /** With {@code is true}, PostgreSQL always hashes what was claimed, whatever size of group it has planned for. */
-    private static final String CLAIM = "with claimed as (" + RECEIPTS.sql("") + " returning id, event), recorded as ("
-            + EVENTS.sql("where (id in (select event from claimed)) is true order by id") + "), messages as ("
+    private static final String INSERTS =
+            "with claimed as (" + RECEIPTS.sql("") + " returning id, event), recorded as ("
+                    + EVENTS.sql("where (id in (select event from claimed)) is true order by id") + ")";
+
+    private static final String CLAIM = INSERTS + " select id from claimed where " + DURABLE;
+
+    private static final String CLAIM_WITH_MESSAGES = INSERTS + ", messages as ("
             + MESSAGES.sql("where target is not null and (receipt in (select id from claimed)) is true")
             + ") select id from claimed where " + DURABLE;
 
@@ -144,9 +148,13 @@ sealed class PostgresSql extends LedgerSql {
 
     @Override
     Collection<UUID> claim(Collection<Receipt> receipts) {
-        var recorded = Stream.concat(RECEIPTS.parameters(receipts), EVENTS.parameters(events(receipts)));
-        var parameters = Stream.concat(recorded, MESSAGES.parameters(receipts));
-        return jdbc.queryForList(CLAIM, UUID.class, parameters.toArray());
+        List<@Nullable Object> parameters = RECEIPTS.parameters(receipts);
+        parameters.addAll(EVENTS.parameters(events(receipts)));
+        boolean hasMessages = receipts.stream().anyMatch(receipt -> receipt.target() != null);
+        if (hasMessages) {
+            parameters.addAll(MESSAGES.parameters(receipts));
+        }
+        return jdbc.queryForList(hasMessages ? CLAIM_WITH_MESSAGES : CLAIM, UUID.class, parameters.toArray());
     }
 
     /** The subqueries hide the number of events, and the limit that of receipts: both would start the JIT compiler. */
@@ -200,10 +208,12 @@ sealed class PostgresSql extends LedgerSql {
                 List<Receipt> first = receipts.stream()
                         .filter(receipt -> claimed.contains(receipt.id()))
                         .toList();
-                jdbc.update(
-                        EVENTS.sql(ON_ITS_NODE + " order by id"),
-                        EVENTS.parameters(events(first)).toArray());
-                addMessages(first);
+                if (!first.isEmpty()) {
+                    jdbc.update(
+                            EVENTS.sql(ON_ITS_NODE + " order by id"),
+                            EVENTS.parameters(events(first)).toArray());
+                    addMessages(first);
+                }
                 return claimed;
             });
         }
