@@ -3,6 +3,8 @@ package dev.eventreceipts.cloudevent;
 import java.math.BigDecimal;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +82,8 @@ public final class Fingerprint {
     public Fingerprint json(JsonNode node) {
         return switch (node.getNodeType()) {
             case OBJECT -> {
-                List<String> names = node.propertyNames().stream().sorted().toList();
+                List<String> names = new ArrayList<>(node.propertyNames());
+                Collections.sort(names);
                 mark('o', names.size());
                 names.forEach(name -> text(name).json(node.get(name)));
                 yield this;

@@ -29,36 +29,37 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Receives events in binary, structured and batched mode. Reads the raw request: message converters would refuse media
- * types on their own and negotiate by {@code Accept}.
+ * types on their own and negotiate by {@code Accept}. Deliveries pass no {@code HandlerInterceptor}:
+ * {@code EventReceipts} calls {@link #receive} itself.
  */
 @RestController
-record DeliveryController(
+public record DeliveryController(
         ProducerAuthentication producers, DeliveryService deliveries, BodyReader bodies, JsonMapper mapper) {
 
     private static final Logger log = LoggerFactory.getLogger(DeliveryController.class);
 
     @DeliveryOperation
     @PostMapping("/events")
-    void receive(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    public void receive(HttpServletRequest request, HttpServletResponse response) throws IOException {
         Function<byte[], @Nullable String> producer = producers.authenticate(request);
-        ResponseEntity<Object> result = bodies.read(
+        DeliveryResponses.Response result = bodies.read(
                 request,
                 body -> DeliveryResponses.respond(
                         deliveries.process(new Delivery(producer.apply(body), eventHeaders(request), body))));
-        String location = result.getHeaders().getFirst(HttpHeaders.LOCATION);
+        String location = result.location();
         if (location != null) {
             response.setHeader(HttpHeaders.LOCATION, location);
         }
-        int status = result.getStatusCode().value();
+        int status = result.status();
         if (prefersNoBody(request) && (status == 200 || status == 201)) {
             // a 200 without a body is no success for senders (CloudEvents webhooks 1.0.2 section 2.2), a 204 is
             response.setStatus(location == null ? 204 : 201);
             return;
         }
         // Spring MVC would send the response in two parts, which takes a tenth more of a delivery's processor time
-        byte[] json = mapper.writeValueAsBytes(result.getBody());
+        byte[] json = mapper.writeValueAsBytes(result.body());
         response.setStatus(status);
-        response.setHeader(HttpHeaders.CONTENT_TYPE, result.getHeaders().getFirst(HttpHeaders.CONTENT_TYPE));
+        response.setHeader(HttpHeaders.CONTENT_TYPE, result.contentType());
         response.setContentLength(json.length);
         response.getOutputStream().write(json);
     }

@@ -8,6 +8,7 @@ import dev.eventreceipts.ledger.Outcome.State;
 import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.web.Links;
 import dev.eventreceipts.web.ProblemType;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -49,8 +50,21 @@ public final class DeliveryResponses {
      */
     public record Batch(List<Object> items) {}
 
+    /** @param location of the first new receipt */
+    public record Response(int status, @Nullable String location, Object body) {
+
+        String contentType() {
+            return status < 400 ? MediaType.APPLICATION_JSON_VALUE : MediaType.APPLICATION_PROBLEM_JSON_VALUE;
+        }
+
+        public ResponseEntity<Object> toEntity() {
+            var entity = ResponseEntity.status(status).header(HttpHeaders.CONTENT_TYPE, contentType());
+            return (location == null ? entity : entity.header(HttpHeaders.LOCATION, location)).body(body);
+        }
+    }
+
     /** The response to a delivery or a replay. */
-    public static ResponseEntity<Object> respond(DeliveryService.Result result) {
+    public static Response respond(DeliveryService.Result result) {
         List<Outcome> outcomes = result.outcomes();
         return result.batch() ? batch(outcomes) : single(outcomes.get(0));
     }
@@ -66,26 +80,25 @@ public final class DeliveryResponses {
                 .map(Outcome::state)
                 .max(Comparator.naturalOrder())
                 .orElse(State.DUPLICATE_OR_REPLAY_SUPPRESSED);
-        return json(200).body(items.size() == 1 ? items.get(0) : Map.of("state", state, "items", items));
+        return new Response(200, null, items.size() == 1 ? items.get(0) : Map.of("state", state, "items", items))
+                .toEntity();
     }
 
-    private static ResponseEntity<Object> single(Outcome outcome) {
+    private static Response single(Outcome outcome) {
         Object body = body(outcome, null);
         if (body instanceof ProblemDetail problem) {
-            return refuse(problem);
+            return new Response(problem.getStatus(), null, problem);
         }
         for (Outcome.Entry entry : outcome.receipts()) {
             if (!entry.duplicate()) {
-                return json(201)
-                        .header(HttpHeaders.LOCATION, entry.receipt().href())
-                        .body(body);
+                return new Response(201, entry.receipt().href(), body);
             }
         }
-        return json(200).body(body);
+        return new Response(200, null, body);
     }
 
     /** 200 if every event is recorded, 207 if some are refused, or their common status if all are. */
-    private static ResponseEntity<Object> batch(List<Outcome> outcomes) {
+    private static Response batch(List<Outcome> outcomes) {
         List<Object> items = outcomes.stream()
                 .map(outcome -> body(outcome, outcome.hasEffect() ? 201 : 200))
                 .toList();
@@ -99,15 +112,15 @@ public final class DeliveryResponses {
             problem.setProperty("state", first.state());
             problem.setProperty("effect", outcomes.stream().anyMatch(Outcome::hasEffect));
             problem.setProperty("items", items);
-            return refuse(problem);
+            return new Response(problem.getStatus(), null, problem);
         }
-        return json(statuses.size() > 1 ? 207 : 200).body(new Batch(items));
+        return new Response(statuses.size() > 1 ? 207 : 200, null, new Batch(items));
     }
 
     /** A {@link Recorded} with this status, or the problem of the first refusal. */
     private static Object body(Outcome outcome, @Nullable Integer status) {
-        List<Receipt> receipts =
-                outcome.receipts().stream().map(Outcome.Entry::receipt).toList();
+        List<Receipt> receipts = new ArrayList<>(1);
+        outcome.receipts().forEach(entry -> receipts.add(entry.receipt()));
         if (outcome.refusals().isEmpty()) {
             return new Recorded(status, outcome.state(), outcome.hasEffect(), outcome.event(), receipts);
         }
@@ -129,15 +142,5 @@ public final class DeliveryResponses {
     private static ProblemDetail problem(List<Violation> violations) {
         Violation first = violations.get(0);
         return ProblemType.forReason(first.reason()).problem(first.detail(), first.reason());
-    }
-
-    private static ResponseEntity<Object> refuse(ProblemDetail problem) {
-        return ResponseEntity.status(problem.getStatus())
-                .contentType(MediaType.APPLICATION_PROBLEM_JSON)
-                .body(problem);
-    }
-
-    private static ResponseEntity.BodyBuilder json(int status) {
-        return ResponseEntity.status(status).contentType(MediaType.APPLICATION_JSON);
     }
 }

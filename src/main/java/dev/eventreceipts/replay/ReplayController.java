@@ -41,8 +41,9 @@ record ReplayController(RejectionReplays rejections, BulkReplays bulk, Replays r
     @PostMapping("/rejections/{id}/replay")
     ResponseEntity<Object> replay(
             @PathVariable UUID id, @RequestBody(required = false) @Nullable ActionRequest request) {
-        ResponseEntity<Object> response =
-                DeliveryResponses.respond(rejections.replay(id, operator(request), reason(request)));
+        ResponseEntity<Object> response = DeliveryResponses.respond(
+                        rejections.replay(id, operator(request), reason(request)))
+                .toEntity();
         if (response.getBody() instanceof ProblemDetail problem) {
             problem.setProperty("rejection", Links.to(RejectionReplays.path(id)));
         }
