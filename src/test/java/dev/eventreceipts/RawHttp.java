@@ -51,7 +51,7 @@ public final class RawHttp implements Closeable {
         }
     }
 
-    private void endRequest() {
+    public void endRequest() {
         try {
             socket.shutdownOutput();
         } catch (IOException e) {

@@ -11,6 +11,7 @@ import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
 import dev.eventreceipts.traffic.Kind;
 import dev.eventreceipts.traffic.Traffic;
+import dev.eventreceipts.web.Client;
 import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Links;
 import dev.eventreceipts.web.Page;
@@ -63,6 +64,7 @@ public record CompatibilityCheck(
         List<UUID> ids = List.copyOf(weights.keySet());
         Set<Long> tried = new HashSet<>(); // several consumers record one event
         for (int i = 0; i < ids.size(); i += PAGE) {
+            Client.stopIfGone();
             List<Receipt> page = new ArrayList<>(receipts.findBy(
                     filter.<Receipt>conditions("event.", "recordedAt")
                             .and(Conditions.idIn(ids.subList(i, Math.min(ids.size(), i + PAGE)))),
@@ -80,6 +82,7 @@ public record CompatibilityCheck(
                 filter.<Rejection>conditions("", "firstSeenAt").and(solvableBy(current));
         String cursor = null;
         for (int i = 0; i == 0 || (cursor != null && i < MAX_REJECTIONS); i += PAGE) {
+            Client.stopIfGone();
             Page<Rejection> page = new Paging(PAGE, cursor).newestFirst(rejections, open, "firstSeenAt", "input");
             page.items().forEach(each -> comparison.addRefused(reader.read(each.delivery(), next), each.href()));
             cursor = page.next();
@@ -107,6 +110,7 @@ public record CompatibilityCheck(
         Set<Kind> counted = new HashSet<>();
         Map<UUID, Long> weights = new LinkedHashMap<>();
         for (Traffic.Row row : newShapesFirst.subList(0, Math.min(rows.size(), MAX_KINDS))) {
+            Client.stopIfGone();
             List<Position> newest = traffic.newest(row, filter.from, Position.END.before(filter.to), each + 1);
             newest.forEach(position -> weights.put(position.id(), 1L));
             if (newest.size() > each) {

@@ -52,7 +52,17 @@ record Texts(JsonMapper json, Incidents incidents, Replays replays) {
 
     /** Such as "1 attempt" and "1,200 events". */
     public static String quantity(long count, String noun) {
-        return NumberFormat.getInstance(Locale.US).format(count) + " " + noun + (count == 1 ? "" : "s");
+        return count(count, false) + " " + noun + (count == 1 ? "" : "s");
+    }
+
+    /** Such as "1,200", or "100,000+" if counting has stopped. */
+    public static String count(long count, boolean mayBeMore) {
+        return NumberFormat.getInstance(Locale.US).format(count) + (mayBeMore ? "+" : "");
+    }
+
+    /** Such as "1 event", or "100,000+ events" if counting has stopped. */
+    public static String events(long count, boolean mayBeMore) {
+        return mayBeMore ? count(count, true) + " events" : quantity(count, "event");
     }
 
     /** The page about what an action changed. */

@@ -89,8 +89,9 @@ record BulkInsert<T>(String table, List<Column<T, ?>> columns) {
     }
 
     /** The driver sends an array in binary form only if it has the very type of its elements. */
+    @SuppressWarnings("NullAway") // an SQL array may have nulls
     static <T, V> SqlArrayValue array(Class<V> type, Collection<T> rows, Function<T, @Nullable V> value) {
-        @Nullable Object[] values = (Object[]) Array.newInstance(type, rows.size());
+        Object[] values = (Object[]) Array.newInstance(type, rows.size());
         int next = 0;
         for (T row : rows) {
             values[next++] = value.apply(row);

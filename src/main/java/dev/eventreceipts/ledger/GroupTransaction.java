@@ -152,12 +152,13 @@ final class GroupTransaction {
         }
     }
 
-    /** Finds what other consumers have recorded, by content. A delivery for a single consumer is spared this search. */
+    /**
+     * Finds what other consumers have recorded, by content. A type that has only ever had one is spared this search.
+     */
     private Map<Long, RecordedEvent> findStored(List<? extends Candidate> candidates) {
         List<UUID> events = new ArrayList<>();
         for (Candidate candidate : candidates) {
-            if (candidate instanceof Candidate.Valid event
-                    && (store == null || event.verdicts().size() != 1)) {
+            if (candidate instanceof Candidate.Valid event && (store == null || hasOtherConsumer(event))) {
                 events.add(event.eventId());
             }
         }
@@ -169,6 +170,13 @@ final class GroupTransaction {
                 .map(Receipt::event)
                 .filter(event -> !event.dataRemoved())
                 .collect(Collectors.toMap(RecordedEvent::contentHash, event -> event, (one, other) -> one));
+    }
+
+    private boolean hasOtherConsumer(Candidate.Valid event) {
+        List<Verdict> verdicts = event.verdicts();
+        return verdicts.size() != 1
+                || traffic.hasOtherConsumer(
+                        sql.jdbc, event.event().type(), verdicts.get(0).consumer(), now);
     }
 
     private void assignKinds(Collection<Receipt> free, Map<UUID, Candidate.Valid> claimants) {

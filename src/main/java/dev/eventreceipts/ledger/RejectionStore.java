@@ -35,8 +35,11 @@ class RejectionStore {
     /** Rejections in a transaction. */
     private static final int BATCH = 500;
 
-    /** Batches of open rejections that one run checks. The next run goes on from there. */
+    /** Batches of open rejections that one run checks at most. The next run goes on from there. */
     private static final int BATCHES_PER_RUN = 20;
+
+    /** A run ends after so many batches that resolve nothing. */
+    private static final int BATCHES_IN_VAIN = 4;
 
     private static final UUID START = new UUID(0, 0);
 
@@ -143,7 +146,12 @@ class RejectionStore {
     void maintain() {
         try {
             resolve();
-            if (clock.instant().isAfter(measuredAt.plusSeconds(60))) {
+            boolean isDue = clock.instant().isAfter(measuredAt.plusSeconds(60));
+            if (isDue || open < BATCH * BATCHES_PER_RUN) { // many are counted less often
+                open = Objects.requireNonNull(sql.jdbc.queryForObject(
+                        "select count(*) from event_receipts_rejection where resolution = 'open'", Long.class));
+            }
+            if (isDue) {
                 makeSpace();
             }
         } catch (DataAccessException | TransactionException e) {
@@ -152,7 +160,8 @@ class RejectionStore {
     }
 
     private synchronized void resolve() {
-        for (int i = 0; i < BATCHES_PER_RUN; i++) {
+        int inVain = 0;
+        for (int i = 0; i < BATCHES_PER_RUN && inVain < BATCHES_IN_VAIN; i++) {
             List<Map.Entry<UUID, Boolean>> checked = sql.jdbc.query(
                     NEXT_OPEN,
                     (row, number) -> Map.entry(row.getObject(1, UUID.class), row.getBoolean(2)),
@@ -161,7 +170,9 @@ class RejectionStore {
                     .filter(Map.Entry::getValue)
                     .map(each -> new Object[] {each.getKey()})
                     .toList();
-            if (!resolved.isEmpty()) {
+            if (resolved.isEmpty()) {
+                inVain++;
+            } else {
                 sql.writeWithoutWaiting(() -> sql.jdbc.batchUpdate(RESOLVE, resolved));
             }
             if (checked.size() < BATCH) {
@@ -170,8 +181,6 @@ class RejectionStore {
             }
             lastChecked = checked.get(BATCH - 1).getKey();
         }
-        open = Objects.requireNonNull(sql.jdbc.queryForObject(
-                "select count(*) from event_receipts_rejection where resolution = 'open'", Long.class));
     }
 
     void makeSpace() {

@@ -6,6 +6,7 @@ import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.outbox.OutboxMessages.Cause;
 import dev.eventreceipts.outbox.OutboxMessages.Group;
 import dev.eventreceipts.outbox.TargetProperties.Target;
+import dev.eventreceipts.web.Position;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
@@ -131,7 +132,7 @@ public class Outbox implements DisposableBean, HealthIndicator {
      * What operators want to know of a target.
      *
      * @param paused whether this receiver tries only single messages, because the target is unavailable
-     * @param waiting how many messages are still to be sent
+     * @param waiting how many messages are still to be sent; at most a million, like {@code undecided}
      * @param since when the oldest of these was recorded
      * @param undecided how many messages are {@code refused} or {@code uncertain}
      * @param delivered how many were confirmed in the last hour; at most 100,000
@@ -142,7 +143,13 @@ public class Outbox implements DisposableBean, HealthIndicator {
             long waiting,
             @Nullable Instant since,
             long undecided,
-            long delivered) {}
+            long delivered) {
+
+        /** Whether there may be more unfinished messages than were counted. */
+        public boolean mayHaveMore() {
+            return Math.max(waiting, undecided) >= OutboxMessages.MAX_COUNT;
+        }
+    }
 
     /** All targets, also those that are no longer configured and still have messages. */
     public List<Status> status() {
@@ -158,7 +165,8 @@ public class Outbox implements DisposableBean, HealthIndicator {
                         messages.countMessages(name, List.of("pending", "sending")),
                         since.get(name),
                         messages.countMessages(name, List.of("refused", "uncertain")),
-                        messages.countConfirmed(name, hourAgo)))
+                        messages.countMessages(
+                                name, List.of("confirmed"), hourAgo, Position.END.time(), OutboxMessages.MAX_DETAIL)))
                 .toList();
     }
 
@@ -166,7 +174,8 @@ public class Outbox implements DisposableBean, HealthIndicator {
      * A target with unfinished messages that have failed.
      *
      * @param causes first those that are still retried, and of these the largest
-     * @param trend how many of the unfinished messages came in each five minutes of the last two hours
+     * @param trend how many of the unfinished messages came in each five minutes of the last two hours; at most 100,000
+     *     in each
      */
     public record Outage(
             Status target,
@@ -189,7 +198,12 @@ public class Outbox implements DisposableBean, HealthIndicator {
                         .orElse(null);
                 List<Long> trend = Stream.iterate(start, from -> from.plusSeconds(300))
                         .limit(24)
-                        .map(from -> messages.countUnfinished(target.name, from, from.plusSeconds(300)))
+                        .map(from -> messages.countMessages(
+                                target.name,
+                                OutboxMessages.UNFINISHED,
+                                from,
+                                from.plusSeconds(300),
+                                OutboxMessages.MAX_DETAIL))
                         .toList();
                 var last = messages.findTop5ByTargetAndFailedAtAfterOrderByFailedAtDesc(target.name, Instant.EPOCH);
                 outages.add(new Outage(target, causes.get(target.name), next, trend, last));

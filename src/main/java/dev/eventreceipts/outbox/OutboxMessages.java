@@ -1,8 +1,13 @@
 package dev.eventreceipts.outbox;
 
 import dev.eventreceipts.web.Conditions;
+import dev.eventreceipts.web.Position;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -20,32 +25,76 @@ public interface OutboxMessages extends Repository<OutboxMessage, UUID>, JpaSpec
 
     List<String> UNFINISHED = List.of("pending", "sending", "refused", "uncertain");
 
+    /** Counts of a target's messages stop here. */
+    int MAX_COUNT = 1_000_000;
+
+    /** Counts by cause or by time stop here. */
+    int MAX_DETAIL = 100_000;
+
     @EntityGraph(attributePaths = "receipt.event")
     Optional<OutboxMessage> findById(UUID id);
 
     List<OutboxMessage> findByIdInOrderByTarget(List<UUID> ids);
 
-    /** The unfinished messages of a target whose last attempt had the same result. */
-    record Cause(String target, String result, long events, long refused, long uncertain, Instant since) {}
+    /** The unfinished messages of a target whose last attempt had the same result; at most 100,000 in each state. */
+    record Cause(String target, String result, long events, long refused, long uncertain, Instant since) {
 
-    /** Counts in the index {@code outbox_by_result}. The largest come first. */
+        private Cause plus(Cause more) {
+            Instant first = Collections.min(List.of(since, more.since));
+            return new Cause(
+                    target, result, events + more.events, refused + more.refused, uncertain + more.uncertain, first);
+        }
+    }
+
+    /** Those of a cause that have the same state. */
+    record Failed(String target, String result, String state, long events, Instant since) {
+
+        private Cause toCause() {
+            return new Cause(
+                    target,
+                    result,
+                    events,
+                    state.equals("refused") ? events : 0,
+                    state.equals("uncertain") ? events : 0,
+                    since);
+        }
+    }
+
+    /**
+     * The largest come first. Reads the index {@code outbox_by_result} in slices, and skips the rest of what fills a
+     * slice.
+     */
+    default List<Cause> findCauses() {
+        Map<List<String>, Cause> causes = new LinkedHashMap<>();
+        Failed last = new Failed("", "", "", 0, Instant.EPOCH);
+        boolean isFull = true;
+        while (isFull) {
+            List<Failed> slice = countFailedAfter(last.target, last.result, last.state);
+            isFull = slice.stream().mapToLong(Failed::events).sum() == MAX_DETAIL;
+            // what the slice has cut off begins the next one
+            for (Failed each : isFull && slice.size() > 1 ? slice.subList(0, slice.size() - 1) : slice) {
+                causes.merge(List.of(each.target, each.result), each.toCause(), Cause::plus);
+                last = each;
+            }
+        }
+        return causes.values().stream()
+                .sorted(Comparator.comparing(cause -> -cause.events))
+                .toList();
+    }
+
     @Query("""
-            select new dev.eventreceipts.outbox.OutboxMessages$Cause(m.target, m.result, count(*),
-                count(*) filter (where m.state = 'refused'), count(*) filter (where m.state = 'uncertain'), min(m.changedAt))
-            from OutboxMessage m where m.failedAt is not null and m.state in ('pending', 'sending', 'refused', 'uncertain')
-            group by m.target, m.result order by count(*) desc, m.result""")
-    List<Cause> findCauses();
+            select new dev.eventreceipts.outbox.OutboxMessages$Failed(s.target, s.result, s.state, count(*), min(s.since))
+            from (select m.target as target, m.result as result, m.state as state, m.changedAt as since from OutboxMessage m
+                where m.failedAt is not null and (m.target, m.result, m.state) > (?1, ?2, ?3)
+                order by m.target, m.result, m.state, m.changedAt limit 100000) s
+            group by s.target, s.result, s.state order by s.target, s.result, s.state""")
+    List<Failed> countFailedAfter(String target, String result, String state);
 
     @EntityGraph(attributePaths = "receipt.event")
     List<OutboxMessage> findTop5ByTargetAndFailedAtAfterOrderByFailedAtDesc(String target, Instant after);
 
     @Query("select min(m.dueAt) from OutboxMessage m where m.target = ?1 and m.state = 'pending' and m.retry = ?2")
     Optional<Instant> findFirstDue(String target, boolean retry);
-
-    @NativeQuery("""
-            select count(*) from event_receipts_outbox where state in ('pending', 'sending', 'refused', 'uncertain')
-                and target = ?1 and changed_at >= ?2 and changed_at < ?3""")
-    long countUnfinished(String target, Instant from, Instant to);
 
     /** The database's time. */
     @Query("select instant")
@@ -81,19 +130,16 @@ public interface OutboxMessages extends Repository<OutboxMessage, UUID>, JpaSpec
                 .toList();
     }
 
-    /**
-     * The first condition leads to the smallest index. Two statements would miss messages that change their state
-     * between them.
-     */
-    @NativeQuery(
-            "select count(*) from event_receipts_outbox where keeps_data in (false, true) and state in (?2) and target = ?1")
-    long countMessages(String target, List<String> states);
-
-    /** How many messages were confirmed at this time or later; at most 100,000. */
+    /** One statement counts all the states: two would miss messages that change their state between them. */
     @NativeQuery("""
-            select count(*) from (select 1 as one from event_receipts_outbox where state = 'confirmed' and target = ?1 and changed_at >= ?2
-                order by state, target, changed_at limit 100000) recent""")
-    long countConfirmed(String target, Instant since);
+            select count(*) from (select 1 as one from event_receipts_outbox
+                where state in (?2) and target = ?1 and changed_at >= ?3 and changed_at < ?4
+                order by state, target, changed_at limit ?5) counted""")
+    long countMessages(String target, List<String> states, Instant from, Instant to, int most);
+
+    default long countMessages(String target, List<String> states) {
+        return countMessages(target, states, Instant.EPOCH, Position.END.time(), MAX_COUNT);
+    }
 
     /**
      * The messages of a claim with all that is sent. Hibernate would translate a query with an entity graph or a list

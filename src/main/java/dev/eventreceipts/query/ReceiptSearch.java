@@ -7,6 +7,7 @@ import dev.eventreceipts.ledger.Receipts;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.traffic.Kind;
 import dev.eventreceipts.traffic.Traffic;
+import dev.eventreceipts.web.Client;
 import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
@@ -67,6 +68,7 @@ public record ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, J
             if (!page.items().isEmpty() || System.nanoTime() - deadline > 0) {
                 return new Page<>(page.items(), start.toString());
             }
+            Client.stopIfGone();
         }
     }
 
@@ -145,6 +147,7 @@ public record ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, J
         Position last = new Position(lastMonth.plusMonths(1).toInstant()).before(filter.to());
         AtomicLong previous = new AtomicLong(); // several consumers may have recorded an event at once
         while (start != null && start.isBefore(last.time())) {
+            Client.stopIfGone();
             Instant end = findTime("> ? order by recorded_at", start).orElse(null);
             var slice = filter.conditions().and(Conditions.between("recordedAt", start, end));
             Paging.all(receipts, slice, "recordedAt", "event.content")

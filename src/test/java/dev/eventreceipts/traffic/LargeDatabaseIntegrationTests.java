@@ -5,8 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.LargeDatabase;
 import dev.eventreceipts.PostgresServer;
+import dev.eventreceipts.RawHttp;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.outbox.OutboxMessages;
+import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -77,6 +80,72 @@ class LargeDatabaseIntegrationTests {
                         .single())
                 .as("searches that use the index of refused subjects")
                 .isGreaterThanOrEqualTo(6);
+    }
+
+    @Test
+    void longOutageIsCountedUpToALimitAndHidesNoOtherCause() {
+        String url = PostgresServer.newDatabase();
+        JdbcClient jdbc = JdbcClient.create(new DriverManagerDataSource(url, "postgres", "postgres"));
+        RunningReceiver.start(url).close();
+        jdbc.sql("""
+                insert into event_receipts_outbox (receipt, target, state, result, failed_at)
+                select cast(lpad(to_hex(n), 32, '0') as uuid), 'billing', case when n <= 3 then 'uncertain' else 'pending' end,
+                    case when n = 4 then 'status 500' when n in (5, 6) then 'status 504' else 'status 503' end, now()
+                from generate_series(1, 200000) n""").update();
+        jdbc.sql("vacuum analyze event_receipts_outbox").update();
+        List<String> before = scannedRows(jdbc);
+
+        try (RunningReceiver running = RunningReceiver.start(url)) {
+            assertThat(running.bean(OutboxMessages.class).findCauses())
+                    .map(cause -> cause.result() + ": " + cause.events() + ", " + cause.uncertain())
+                    .containsExactly("status 503: 100003, 3", "status 504: 2, 0", "status 500: 1, 0");
+            assertThat(running.client().get("/console/outage?target=billing").text())
+                    .contains("200,000 events wait", "100,003+", "3 events may have arrived");
+        }
+
+        assertThat(scannedRows(jdbc)).isEqualTo(before);
+    }
+
+    /**
+     * The client closes only its own direction, which looks the same to the receiver, so that it can read how the
+     * request ended.
+     */
+    @Test
+    void checkSearchAndExportEndWhenTheirClientHasGone() throws Exception {
+        String url = PostgresServer.newDatabase();
+        DataSource database = new DriverManagerDataSource(url, "postgres", "postgres");
+        JdbcClient jdbc = JdbcClient.create(database);
+        try (RunningReceiver running = RunningReceiver.start(url);
+                Connection lock = database.getConnection()) {
+            LargeDatabase.fill(jdbc, 11_000);
+            jdbc.sql("update event_receipts_traffic set source = '', type = ''").update(); // no index helps
+            lock.setAutoCommit(false);
+            String contract = LargeDatabase.CHECK.split(" ", 3)[2];
+            for (String address :
+                    List.of("POST /contracts/check", "GET /receipts?type=unknown", "GET /events.jsonl?type=unknown")) {
+                String body = address.startsWith("POST") ? contract : "";
+                String request = "%s HTTP/1.1\r\nHost: localhost\r\nContent-Length: %s\r\n\r\n%s"
+                        .formatted(address, body.length(), body);
+                try (RawHttp stays = new RawHttp(running.port());
+                        RawHttp leaves = new RawHttp(running.port())) {
+                    lock.createStatement().execute("lock table event_receipts_traffic");
+                    stays.send(request);
+                    leaves.send(request);
+                    await().until(() -> jdbc.sql(
+                                    "select count(*) >= 2 from pg_stat_activity where datname = current_database() and wait_event = 'relation'")
+                            .query(Boolean.class)
+                            .single());
+                    stays.send("GET /consumers HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"); // pipelined
+                    leaves.endRequest();
+                    lock.commit();
+
+                    assertThat(leaves.response()).as(address).contains("The client has closed the connection.");
+                    assertThat(stays.response() + stays.response())
+                            .as(address)
+                            .matches("(?s)HTTP/1.1 200.*HTTP/1.1 200.*");
+                }
+            }
+        }
     }
 
     /** A connection reports its counts when it ends, and PostgreSQL 13 shows them up to half a second later. */
