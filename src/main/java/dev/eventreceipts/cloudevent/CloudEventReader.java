@@ -44,11 +44,12 @@ public final class CloudEventReader {
         // a tab is a space there (RFC 9110 section 5.6.3), and must not get into an attribute
         String contentType = contentTypes.isEmpty() ? null : contentTypes.get(0).replace('\t', ' ');
         boolean binary = contentType == null || !isEventFormat(contentType);
-        if (delivery.headers("Content-Encoding").stream()
-                .anyMatch(encoding -> !encoding.isEmpty() && !encoding.equalsIgnoreCase("identity"))) {
-            EventSummary event = binary ? readHeaders(delivery, contentType).summary() : UNREADABLE;
-            return new Invalid(
-                    "unsupported-content-encoding", "The body must be sent without a content encoding.", event);
+        for (String encoding : delivery.headers("Content-Encoding")) {
+            if (!encoding.isEmpty() && !encoding.equalsIgnoreCase("identity")) {
+                EventSummary event = binary ? readHeaders(delivery, contentType).summary() : UNREADABLE;
+                return new Invalid(
+                        "unsupported-content-encoding", "The body must be sent without a content encoding.", event);
+            }
         }
         if (contentTypes.size() > 1) {
             return new Invalid("unsupported-content-type", "The Content-Type must be given once.", UNREADABLE);

@@ -60,10 +60,12 @@ public record EventRules(
      * never normalised.
      */
     public static boolean contains(List<String> sources, String source) {
-        return sources.stream()
-                .anyMatch(entry -> entry.equals("*")
-                        || entry.equals(source)
-                        || (source.startsWith(entry)
-                                && (entry.endsWith(":") || entry.endsWith("/") || entry.endsWith("#"))));
+        for (String entry : sources) {
+            boolean isPrefix = entry.endsWith(":") || entry.endsWith("/") || entry.endsWith("#");
+            if (entry.equals("*") || (isPrefix ? source.startsWith(entry) : source.equals(entry))) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -113,7 +113,7 @@ final class EventValidator {
     }
 
     private boolean isMissing(String name) {
-        return REQUIRED.contains(name) && (rules.requireSubject() || !name.equals("subject")) && raw.isMissing(name);
+        return raw.isMissing(name) && REQUIRED.contains(name) && (rules.requireSubject() || !name.equals("subject"));
     }
 
     /** The attribute, or null if it is absent or invalid. */

@@ -85,7 +85,9 @@ public final class Fingerprint {
                 List<String> names = new ArrayList<>(node.propertyNames());
                 Collections.sort(names);
                 mark('o', names.size());
-                names.forEach(name -> text(name).json(node.get(name)));
+                for (String name : names) {
+                    text(name).json(node.get(name));
+                }
                 yield this;
             }
             case ARRAY -> {

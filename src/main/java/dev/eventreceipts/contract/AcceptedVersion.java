@@ -124,7 +124,11 @@ public record AcceptedVersion(
 
     /** How a field is read from this version; empty if as declared. */
     public Optional<Adapter> adapter(String field) {
-        return adapt.stream().filter(adapter -> adapter.field().equals(field)).findFirst();
+        return adapt.isEmpty()
+                ? Optional.empty()
+                : adapt.stream()
+                        .filter(adapter -> adapter.field().equals(field))
+                        .findFirst();
     }
 
     /** For people: {@code 2 (2026-05-01)}. */

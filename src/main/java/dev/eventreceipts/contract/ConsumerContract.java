@@ -127,11 +127,12 @@ public record ConsumerContract(
                     ? JsonNodeFactory.instance.stringNode(avroId)
                     : JsonNodeFactory.instance.numberNode(event.defaultVersion());
         }
-        JsonNode name = named;
-        return accepts.stream()
-                .filter(version -> version.isNamed(name))
-                .findFirst()
-                .orElse(null);
+        for (AcceptedVersion version : accepts) {
+            if (version.isNamed(named)) {
+                return version;
+            }
+        }
+        return null;
     }
 
     /** The only version that declares this dataschema; null if none does, or several do. */

@@ -93,7 +93,9 @@ public record DeliveryController(
             if (name.regionMatches(true, 0, "ce-", 0, 3)
                     || name.equalsIgnoreCase("Content-Type")
                     || name.equalsIgnoreCase("Content-Encoding")) {
-                request.getHeaders(name).asIterator().forEachRemaining(value -> headers.add(new Header(name, value)));
+                for (var values = request.getHeaders(name); values.hasMoreElements(); ) {
+                    headers.add(new Header(name, values.nextElement()));
+                }
             }
         }
         return headers;

@@ -14,6 +14,7 @@ import dev.eventreceipts.security.ProducerAuthentication;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.springframework.stereotype.Component;
 
@@ -78,12 +79,14 @@ public record DeliveryService(
 
     /** Step 6: each event gets the verdicts of its consumers. */
     private static List<? extends Candidate> candidates(Delivery delivery, ReadResult read, Contracts snapshot) {
-        return read instanceof ReadResult.Invalid invalid
-                ? List.of(new Candidate.Invalid(delivery, invalid))
-                : read.events().stream()
-                        .map(item ->
-                                new Candidate.Valid(item.event(), item.delivery(), snapshot.verdicts(item.event())))
-                        .toList();
+        if (read instanceof ReadResult.Invalid invalid) {
+            return List.of(new Candidate.Invalid(delivery, invalid));
+        }
+        List<Candidate> candidates = new ArrayList<>();
+        for (ReadResult.Item item : read.events()) {
+            candidates.add(new Candidate.Valid(item.event(), item.delivery(), snapshot.verdicts(item.event())));
+        }
+        return candidates;
     }
 
     private List<Outcome> record(List<? extends Candidate> candidates, Duration timeout) {

@@ -5,6 +5,7 @@ import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.cloudevent.ReadResult;
 import dev.eventreceipts.contract.Verdict;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
@@ -25,14 +26,15 @@ public sealed interface Candidate {
             implements Candidate {
 
         public Valid(CloudEvent event, Delivery delivery, List<Verdict> verdicts) {
-            this(
-                    event,
-                    delivery,
-                    List.copyOf(verdicts),
-                    Ids.eventId(event),
-                    verdicts.stream()
-                            .map(verdict -> Ids.receiptId(event.source(), event.id(), verdict.consumer()))
-                            .toList());
+            this(event, delivery, List.copyOf(verdicts), Ids.eventId(event), receiptIds(event, verdicts));
+        }
+
+        private static List<UUID> receiptIds(CloudEvent event, List<Verdict> verdicts) {
+            List<UUID> ids = new ArrayList<>(verdicts.size());
+            for (Verdict verdict : verdicts) {
+                ids.add(Ids.receiptId(event.source(), event.id(), verdict.consumer()));
+            }
+            return ids;
         }
 
         long contentHash() {

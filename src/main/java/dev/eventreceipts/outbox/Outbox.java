@@ -57,6 +57,8 @@ public class Outbox implements DisposableBean, HealthIndicator {
 
     private static final Logger log = LoggerFactory.getLogger(Outbox.class);
 
+    private static final int MAX_TREND = 10_000;
+
     private final List<TargetWorker> workers = new ArrayList<>();
     private final ExecutorService senders =
             Executors.newCachedThreadPool(new CustomizableThreadFactory("outbox-sender-"));
@@ -174,7 +176,7 @@ public class Outbox implements DisposableBean, HealthIndicator {
      * A target with unfinished messages that have failed.
      *
      * @param causes first those that are still retried, and of these the largest
-     * @param trend how many of the unfinished messages came in each five minutes of the last two hours; at most 100,000
+     * @param trend how many of the unfinished messages came in each five minutes of the last two hours; at most 10,000
      *     in each
      */
     public record Outage(
@@ -199,11 +201,7 @@ public class Outbox implements DisposableBean, HealthIndicator {
                 List<Long> trend = Stream.iterate(start, from -> from.plusSeconds(300))
                         .limit(24)
                         .map(from -> messages.countMessages(
-                                target.name,
-                                OutboxMessages.UNFINISHED,
-                                from,
-                                from.plusSeconds(300),
-                                OutboxMessages.MAX_DETAIL))
+                                target.name, OutboxMessages.UNFINISHED, from, from.plusSeconds(300), MAX_TREND))
                         .toList();
                 var last = messages.findTop5ByTargetAndFailedAtAfterOrderByFailedAtDesc(target.name, Instant.EPOCH);
                 outages.add(new Outage(target, causes.get(target.name), next, trend, last));

@@ -28,7 +28,7 @@ public interface OutboxMessages extends Repository<OutboxMessage, UUID>, JpaSpec
     /** Counts of a target's messages stop here. */
     int MAX_COUNT = 1_000_000;
 
-    /** Counts by cause or by time stop here. */
+    /** Counts by cause, and of confirmed messages, stop here. */
     int MAX_DETAIL = 100_000;
 
     @EntityGraph(attributePaths = "receipt.event")
