@@ -147,9 +147,7 @@ public final class EventReceipts implements AutoCloseable {
         }
     }
 
-    /**
-     * Calls the controller without the {@link DispatcherServlet}, which lets 9 % more deliveries through (measured).
-     */
+    /** Calls the controller directly. Measured: 9 % more deliveries a second than through the dispatcher. */
     private void deliver(HttpServletRequest request, HttpServletResponse response) throws IOException {
         ServerHttpObservationFilter.findObservationContext(request).ifPresent(each -> each.setPathPattern("/events"));
         RequestAttributes ofHost = RequestContextHolder.getRequestAttributes();

@@ -51,6 +51,8 @@ final class GroupCommit implements AutoCloseable {
 
     private final Consumer<List<Pending>> write;
     private final List<Thread> writers;
+    private final Thread timeouts = new Thread(this::watchTimes, "ledger-timeouts");
+    private volatile boolean idle;
 
     /** Only the writer that has this permit takes deliveries. */
     private final Semaphore lead = new Semaphore(1);
@@ -70,7 +72,6 @@ final class GroupCommit implements AutoCloseable {
         this.writers = IntStream.rangeClosed(1, writers)
                 .mapToObj(number -> new Thread(this::writeGroups, "ledger-writer-" + number))
                 .toList();
-        Thread timeouts = new Thread(this::watchTimes, "ledger-timeouts");
         Stream.concat(this.writers.stream(), Stream.of(timeouts)).forEach(thread -> {
             thread.setDaemon(true);
             thread.start();
@@ -98,6 +99,9 @@ final class GroupCommit implements AutoCloseable {
     List<Outcome> record(List<? extends Candidate> candidates, Duration timeout) {
         Pending pending = new Pending(candidates, timeout);
         unanswered.add(pending);
+        if (idle) {
+            LockSupport.unpark(timeouts);
+        }
         try {
             if (!open || !waiting.offer(pending)) {
                 throw new LedgerUnavailableException(true, null);
@@ -142,6 +146,7 @@ final class GroupCommit implements AutoCloseable {
             }
             leads = leads && writingSince.compareAndSet(start, NOT_WRITING);
         }
+        lead.release(); // a last delivery may have come while this writer ended
     }
 
     /** Waits for the next group; empty if there is none yet. */
@@ -175,7 +180,8 @@ final class GroupCommit implements AutoCloseable {
             if (left <= 0 && writingSince.compareAndSet(since, NOT_WRITING)) {
                 lead.release();
             }
-            LockSupport.parkNanos(unanswered.isEmpty() ? TICK : left);
+            idle = unanswered.isEmpty();
+            LockSupport.parkNanos(idle ? TICK : left);
             for (Pending pending : unanswered) {
                 if (System.nanoTime() - pending.deadline > 0) {
                     pending.completeExceptionally(new TimeoutException());

@@ -14,6 +14,7 @@ import dev.eventreceipts.traffic.TrafficCounter;
 import dev.eventreceipts.traffic.TrafficCounter.Minute;
 import dev.eventreceipts.traffic.TrafficCounter.Tally;
 import dev.eventreceipts.web.ProblemType;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -48,6 +49,9 @@ final class GroupTransaction {
 
     private static final Violation NO_CONSUMER =
             new Violation(ProblemType.TYPE_NOT_IN_CONTRACT.code(), "No consumer accepts this event type.");
+
+    /** A delivery stores its own copy of an older event: after an hour, retention may be removing the first one. */
+    private static final Duration MAX_AGE_TO_SHARE = Duration.ofMinutes(30);
 
     private final LedgerSql sql;
     private final TrafficCounter traffic;
@@ -152,13 +156,12 @@ final class GroupTransaction {
         }
     }
 
-    /**
-     * Finds what other consumers have recorded, by content. A type that has only ever had one is spared this search.
-     */
+    /** Finds what other consumers have recorded, by content. A delivery for a single consumer is spared this search. */
     private Map<Long, RecordedEvent> findStored(List<? extends Candidate> candidates) {
         List<UUID> events = new ArrayList<>();
         for (Candidate candidate : candidates) {
-            if (candidate instanceof Candidate.Valid event && (store == null || hasOtherConsumer(event))) {
+            if (candidate instanceof Candidate.Valid event
+                    && (store == null || event.verdicts().size() != 1)) {
                 events.add(event.eventId());
             }
         }
@@ -166,17 +169,12 @@ final class GroupTransaction {
         if (!found.isEmpty()) {
             add(sql.find(found));
         }
+        UUID oldest = RecordedEvent.key(now.minus(MAX_AGE_TO_SHARE), 0);
         return receipts.values().stream()
                 .map(Receipt::event)
                 .filter(event -> !event.dataRemoved())
+                .filter(event -> store == null || event.id().compareTo(oldest) > 0)
                 .collect(Collectors.toMap(RecordedEvent::contentHash, event -> event, (one, other) -> one));
-    }
-
-    private boolean hasOtherConsumer(Candidate.Valid event) {
-        List<Verdict> verdicts = event.verdicts();
-        return verdicts.size() != 1
-                || traffic.hasOtherConsumer(
-                        sql.jdbc, event.event().type(), verdicts.get(0).consumer(), now);
     }
 
     private void assignKinds(Collection<Receipt> free, Map<UUID, Candidate.Valid> claimants) {

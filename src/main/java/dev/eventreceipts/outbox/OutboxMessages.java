@@ -61,8 +61,8 @@ public interface OutboxMessages extends Repository<OutboxMessage, UUID>, JpaSpec
     }
 
     /**
-     * The largest come first. Reads the index {@code outbox_by_result} in slices, and skips the rest of what fills a
-     * slice.
+     * The largest come first. Reads the index {@code outbox_by_result} in slices. A group that is larger than a slice
+     * counts as 100,000.
      */
     default List<Cause> findCauses() {
         Map<List<String>, Cause> causes = new LinkedHashMap<>();

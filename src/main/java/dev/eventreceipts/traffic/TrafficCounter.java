@@ -7,11 +7,9 @@ import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -59,9 +57,6 @@ public class TrafficCounter implements AutoCloseable {
     private final Map<Kind, Tally> known = new HashMap<>();
     private final Map<Kind, Integer> shapes = new HashMap<>();
     private LocalDate period = LocalDate.MIN;
-
-    /** Who has receipts of each type, in any month. */
-    private final Map<String, Set<String>> consumers = new HashMap<>();
 
     /** What is not in the tables yet, in the order in which all receivers lock the rows. */
     private final NavigableMap<Long, Tally> changed = new TreeMap<>();
@@ -128,38 +123,16 @@ public class TrafficCounter implements AutoCloseable {
         return tallies;
     }
 
-    /**
-     * Whether another consumer may have recorded events of this type, as far as this receiver has seen or read at its
-     * start.
-     */
-    public synchronized boolean hasOtherConsumer(JdbcTemplate writer, String type, String consumer, Instant now) {
-        loadMonth(writer, now);
-        Set<String> all = consumers.getOrDefault(type, Set.of());
-        return all.size() > (all.contains(consumer) ? 1 : 0);
-    }
-
-    private void addConsumer(String type, String consumer) {
-        consumers.computeIfAbsent(type, first -> new HashSet<>()).add(consumer);
-    }
-
-    private void loadMonth(JdbcTemplate writer, Instant now) {
+    private synchronized List<Tally> findTallies(JdbcTemplate writer, List<Kind> kinds, Instant now) {
         LocalDate current = Kind.periodOf(now);
         if (!current.equals(period)) {
             String select = "select " + Traffic.COLUMNS + " from event_receipts_traffic where period = ?";
             List<Kind> stored = writer.query(select, Kind::fromRow, current);
-            consumers.clear();
-            writer.query("select distinct type, consumer from event_receipts_traffic", row -> {
-                addConsumer(row.getString(1), row.getString(2));
-            });
             known.clear();
             shapes.clear();
             period = current;
             stored.forEach(kind -> tally(kind, now));
         }
-    }
-
-    private synchronized List<Tally> findTallies(JdbcTemplate writer, List<Kind> kinds, Instant now) {
-        loadMonth(writer, now);
         return kinds.stream()
                 .map(kind -> tally(known.containsKey(kind) ? kind : withinLimits(kind), now))
                 .toList();
@@ -175,7 +148,6 @@ public class TrafficCounter implements AutoCloseable {
 
     private Tally tally(Kind kind, Instant now) {
         return known.computeIfAbsent(kind, first -> {
-            addConsumer(kind.type(), kind.consumer());
             shapes.merge(kind.withoutShape(), 1, Integer::sum);
             return new Tally(kind, now);
         });

@@ -23,13 +23,16 @@ public final class Client {
     private Client() {}
 
     /**
-     * To be called between the steps of a long read, once the request's body is read.
+     * To be called between the steps of a long read, once the request's body is read. Leaves a response alone that has
+     * begun: it would look complete.
      *
      * @throws ProblemException with 408 if nobody waits for the response
      */
     public static void stopIfGone() {
         boolean isGone = HAS_TOMCAT
                 && RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes current
+                && current.getResponse() != null
+                && !current.getResponse().isCommitted()
                 && Tomcat.isClosed(current.getRequest());
         ProblemType.REQUEST_TIMEOUT.throwIf(isGone, "The client has closed the connection.");
     }

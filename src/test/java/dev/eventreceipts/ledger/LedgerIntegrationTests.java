@@ -164,25 +164,27 @@ class LedgerIntegrationTests {
         }
 
         @Test
-        void consumerThatReplacesAnotherSharesTheStoredEvent() {
-            record(with(paid(id), accepted("a@1", "paid")));
+        void deliveryDoesNotShareAnEventThatRetentionMayBeRemoving() {
+            Receipt first = receipt(record(with(paid(id), accepted("a@1", "paid"))));
+            UUID old = RecordedEvent.key(
+                    first.recordedAt().minusSeconds(3600), first.event().contentHash());
+            jdbc.sql("update event_receipts_event set id = ? where id = ?")
+                    .params(old, first.event().id())
+                    .update();
+            jdbc.sql("update event_receipts_receipt set event = ? where id = ?")
+                    .params(old, first.id())
+                    .update();
 
-            assertThat(record(with(paid(id), accepted("a@2", "paid"))).hasEffect())
-                    .isTrue();
-            assertThat(count("event")).isOne();
+            Outcome later = record(with(paid(id), accepted("a@1", "paid"), accepted("b@1", "paid")));
+
+            assertThat(later.receipts()).extracting(Outcome.Entry::duplicate).containsExactly(true, false);
+            assertThat(count("event")).isEqualTo(2);
         }
 
-        /** Two receivers that record an event at the same moment do not see each other's receipts. */
         @Test
         void secondCopyOfAnEventIsShownOnceAndMakesNoConflict(@Autowired EventHistories histories) {
-            UUID first =
-                    receipt(record(with(paid(id), accepted("a@1", "paid")))).id();
-            UUID hidden = UUID.randomUUID();
-            String move = "update event_receipts_receipt set id = ? where id = ?";
-            jdbc.sql(move).params(hidden, first).update();
+            record(with(paid(id), accepted("a@1", "paid")));
             record(with(paid(id), accepted("b@1", "paid")));
-            jdbc.sql(move).params(first, hidden).update();
-            assertThat(count("event")).isEqualTo(2);
 
             assertThat(histories.find(Receiver.SOURCE, id).events()).hasSize(1);
             assertThat(record(with(paid(id), refusing("a@1"), refusing("b@1"))).state())
