@@ -135,7 +135,8 @@ public final class Fingerprint {
         if (number.signum() == 0) {
             return "0";
         }
-        String digits = number.unscaledValue().toString();
+        String digits =
+                number.scale() == 0 ? number.toString() : number.unscaledValue().toString();
         int end = digits.length();
         while (digits.charAt(end - 1) == '0') {
             end--;

@@ -1,5 +1,6 @@
 package dev.eventreceipts.contract;
 
+import dev.eventreceipts.cloudevent.AttributeSyntax;
 import dev.eventreceipts.cloudevent.StrictJson;
 import java.util.Arrays;
 import tools.jackson.core.StreamReadConstraints;
@@ -86,6 +87,7 @@ public final class JsonValues {
     }
 
     static boolean isStorable(String text) {
-        return text.codePoints().noneMatch(c -> c == 0 || Character.getType(c) == Character.SURROGATE);
+        return AttributeSyntax.isText(text)
+                || text.codePoints().noneMatch(c -> c == 0 || Character.getType(c) == Character.SURROGATE);
     }
 }

@@ -40,6 +40,7 @@ public record DeliveryController(
 
     @DeliveryOperation
     @PostMapping("/events")
+    @SuppressWarnings("ThreadPriorityCheck") // only speed depends on the yield
     public void receive(HttpServletRequest request, HttpServletResponse response) throws IOException {
         Function<byte[], @Nullable String> producer = producers.authenticate(request);
         DeliveryResponses.Response result = bodies.read(
@@ -62,6 +63,8 @@ public record DeliveryController(
         response.setHeader(HttpHeaders.CONTENT_TYPE, result.contentType());
         response.setContentLength(json.length);
         response.getOutputStream().write(json);
+        // On a busy machine, the connection's next request may arrive meanwhile. Then Tomcat keeps this thread for it.
+        Thread.yield();
     }
 
     /** @param callback where an operator can give permission in a browser; it is logged and never called */

@@ -74,9 +74,10 @@ record BulkInsert<T>(String table, List<Column<T, ?>> columns) {
     /** The parameters of the statement for at least one row. */
     List<@Nullable Object> parameters(Collection<T> rows) {
         List<@Nullable Object> parameters = new ArrayList<>();
+        int times = 0; // they come first in the statement
         for (Column<T, ?> column : columns) {
             if (column.isTime()) {
-                parameters.add(0, column.value.apply(rows.iterator().next()));
+                parameters.add(times++, column.value.apply(rows.iterator().next()));
             } else {
                 parameters.add(array(column, rows));
             }

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.data.jpa.domain.Specification;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.LongNode;
 import tools.jackson.databind.node.MissingNode;
 
 /**
@@ -113,7 +114,9 @@ public class RecordedEvent {
         this.dataschema = event.dataschema();
         this.datacontenttype = event.datacontenttype();
         this.extensions = event.extensions().isEmpty() ? null : JSON.writeValueAsString(event.extensions());
-        this.schemaVersion = Objects.toString(event.schemaVersion(), null);
+        this.schemaVersion = event.schemaVersion() instanceof LongNode number
+                ? number.asString()
+                : Objects.toString(event.schemaVersion(), null);
         this.producer = producer;
         this.content = new Data(id, event.data());
     }
