@@ -71,6 +71,8 @@
     <exec.version>3.6.2</exec.version>
     <!-- for the JVMs of tests, which end before a second compiler would pay -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+    <!-- integration tests mostly wait, so two classes run at a time -->
+    <it.forks>2</it.forks>
     <check.phase>pre-integration-test</check.phase>
     <check.skip>false</check.skip>
     <check.strict>true</check.strict>
@@ -583,6 +585,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <forkCount>${it.forks}</forkCount>
           <includes>
             <include>**/*IntegrationTests.java</include>
           </includes>
@@ -639,6 +642,7 @@
         <test>none</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <it.test>*FaultTests,!CitusFaultTests,!HostFaultTests</it.test>
+        <it.forks>1</it.forks>
       </properties>
     </profile>
     <profile>
@@ -654,6 +658,7 @@
         <test>none</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <it.test>CitusFaultTests,*IntegrationTests$OnPostgresTests</it.test>
+        <it.forks>1</it.forks>
         <!-- these read the plans of plain PostgreSQL -->
         <excludedGroups>plan</excludedGroups>
       </properties>
@@ -666,6 +671,7 @@
         <test>none</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <it.test>HostTests,HostFaultTests</it.test>
+        <it.forks>1</it.forks>
       </properties>
       <build>
         <plugins>
@@ -740,6 +746,7 @@
         <test>none</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <it.test>*BrowserTests</it.test>
+        <it.forks>1</it.forks>
       </properties>
     </profile>
     <profile>

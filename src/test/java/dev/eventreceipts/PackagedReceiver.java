@@ -4,12 +4,16 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.springframework.util.Assert;
+import org.springframework.util.FileSystemUtils;
 
 /** A packaged application in a process of its own, which can be killed. */
 public final class PackagedReceiver implements AutoCloseable {
@@ -18,6 +22,10 @@ public final class PackagedReceiver implements AutoCloseable {
     private static final String QUICK_START = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 
     private static final long TIMEOUT = TimeUnit.MINUTES.toNanos(3);
+
+    private static final String CLASSES = "classes.jsa";
+
+    private static Path extracted;
 
     private final Process process;
     private final int port;
@@ -31,7 +39,44 @@ public final class PackagedReceiver implements AutoCloseable {
 
     /** Starts this project's jar and returns when it is ready. */
     public static PackagedReceiver start(Path directory, Map<String, String> environment) {
-        return start(jar(Path.of("target")), directory, environment);
+        return start(extractedJar(), directory, environment);
+    }
+
+    /** This project's jar, extracted, with an archive of its classes. That takes 15 s once, and saves 5 s a start. */
+    public static synchronized Path extractedJar() {
+        if (extracted == null) {
+            try {
+                Path jar = jar(Path.of("target"));
+                Path home = jar.resolveSibling("extracted");
+                FileSystemUtils.deleteRecursively(home);
+                Path copy = Files.createDirectory(home).resolve(jar.getFileName());
+                run(java(home, "-Djarmode=tools", "-jar", jar.toString(), "extract", "--destination", "."));
+                run(java(
+                        home,
+                        "-XX:ArchiveClassesAtExit=" + CLASSES,
+                        "-Dspring.context.exit=onRefresh",
+                        "-jar",
+                        copy.toString()));
+                extracted = copy;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        return extracted;
+    }
+
+    private static ProcessBuilder java(Path directory, String... arguments) {
+        var builder = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        builder.command().addAll(List.of(arguments));
+        builder.environment().put("JAVA_TOOL_OPTIONS", QUICK_START);
+        return builder.directory(directory.toFile()).redirectErrorStream(true);
+    }
+
+    private static void run(ProcessBuilder builder) throws IOException {
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        Assert.state(process.onExit().join().exitValue() == 0, output);
     }
 
     public static PackagedReceiver start(Path jar, Path directory, Map<String, String> environment) {
@@ -45,13 +90,11 @@ public final class PackagedReceiver implements AutoCloseable {
         try {
             int port = freePort();
             Path log = Files.createTempFile(directory, "receiver-", ".log");
-            String java =
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString();
-            ProcessBuilder builder = new ProcessBuilder(java, "-jar", jar.toString(), "--server.port=" + port)
-                    .directory(directory.toFile())
-                    .redirectErrorStream(true)
+            ProcessBuilder builder = java(directory, "-jar", jar.toString(), "--server.port=" + port)
                     .redirectOutput(log.toFile());
-            builder.environment().put("JAVA_TOOL_OPTIONS", QUICK_START);
+            if (Files.exists(jar.resolveSibling(CLASSES))) {
+                builder.command().add(1, "-XX:SharedArchiveFile=" + jar.resolveSibling(CLASSES));
+            }
             builder.environment().putAll(environment);
             return new PackagedReceiver(builder.start(), port, log);
         } catch (IOException e) {

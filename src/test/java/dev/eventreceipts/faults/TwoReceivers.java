@@ -16,7 +16,7 @@ final class TwoReceivers implements AutoCloseable {
     private final AtomicReferenceArray<Receiver> clients = new AtomicReferenceArray<>(2);
 
     TwoReceivers(Path directory, Map<String, String> environment) {
-        this(PackagedReceiver.jar(Path.of("target")), directory, environment);
+        this(PackagedReceiver.extractedJar(), directory, environment);
     }
 
     TwoReceivers(Path jar, Path directory, Map<String, String> environment) {

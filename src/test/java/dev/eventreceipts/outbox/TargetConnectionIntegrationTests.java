@@ -105,13 +105,15 @@ class TargetConnectionIntegrationTests {
                 List.of("plain", "moving", "jvm", "bundle", "impostor", "proxied", "tunnel", "both", "forbidden")) {
             Files.writeString(contracts.resolve(target + ".yaml"), contract.replace("mail", target));
         }
-        receiver = PackagedReceiver.start(directory, Map.of("JDK_JAVA_OPTIONS", """
+        receiver = PackagedReceiver.start(
+                PackagedReceiver.jar(Path.of("target")), directory, Map.of("JDK_JAVA_OPTIONS", """
                 -Djdk.net.hosts.file=hosts -Dsun.net.inetaddr.ttl=1
                 -Dhttp.proxyHost=127.0.0.1 -Dhttp.proxyPort=%1$d -Dhttps.proxyHost=127.0.0.1 -Dhttps.proxyPort=%1$d
                 -Dhttp.nonProxyHosts=localhost|shop_billing|moving|impostor
                 -Djavax.net.ssl.keyStore=jvm.p12 -Djavax.net.ssl.keyStorePassword=secret
                 -Djavax.net.ssl.trustStore=jvm.p12 -Djavax.net.ssl.trustStorePassword=secret
-                """.formatted(plain.getLocalPort())));
+                """.formatted(
+                                plain.getLocalPort())));
     }
 
     @AfterAll
