@@ -6,6 +6,7 @@ import dev.eventreceipts.cloudevent.Header;
 import dev.eventreceipts.cloudevent.StrictJson;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.ledger.Rejection;
+import dev.eventreceipts.outbox.OutboxMessages;
 import dev.eventreceipts.query.Incidents;
 import dev.eventreceipts.replay.Replay;
 import dev.eventreceipts.replay.Replays;
@@ -58,6 +59,21 @@ record Texts(JsonMapper json, Incidents incidents, Replays replays) {
     /** Such as "1,200", or "100,000+" if counting has stopped. */
     public static String count(long count, boolean mayBeMore) {
         return NumberFormat.getInstance(Locale.US).format(count) + (mayBeMore ? "+" : "");
+    }
+
+    /** A target's waiting or undecided messages. */
+    public static String total(long count) {
+        return count(count, count >= OutboxMessages.MAX_COUNT);
+    }
+
+    /** Messages with the same cause, or delivered ones. */
+    public static String detail(long count) {
+        return count(count, hasStopped(count));
+    }
+
+    /** Whether there may be more of such messages than were counted. */
+    public static boolean hasStopped(long detail) {
+        return detail >= OutboxMessages.MAX_DETAIL;
     }
 
     /** Such as "1 event", or "100,000+ events" if counting has stopped. */

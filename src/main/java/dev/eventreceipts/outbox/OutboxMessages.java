@@ -69,7 +69,7 @@ public interface OutboxMessages extends Repository<OutboxMessage, UUID>, JpaSpec
         Failed last = new Failed("", "", "", 0, Instant.EPOCH);
         boolean isFull = true;
         while (isFull) {
-            List<Failed> slice = countFailedAfter(last.target, last.result, last.state);
+            List<Failed> slice = countFailedAfter(last.target, last.result, last.state, MAX_DETAIL);
             isFull = slice.stream().mapToLong(Failed::events).sum() == MAX_DETAIL;
             // what the slice has cut off begins the next one
             for (Failed each : isFull && slice.size() > 1 ? slice.subList(0, slice.size() - 1) : slice) {
@@ -86,9 +86,9 @@ public interface OutboxMessages extends Repository<OutboxMessage, UUID>, JpaSpec
             select new dev.eventreceipts.outbox.OutboxMessages$Failed(s.target, s.result, s.state, count(*), min(s.since))
             from (select m.target as target, m.result as result, m.state as state, m.changedAt as since from OutboxMessage m
                 where m.failedAt is not null and (m.target, m.result, m.state) > (?1, ?2, ?3)
-                order by m.target, m.result, m.state, m.changedAt limit 100000) s
+                order by m.target, m.result, m.state, m.changedAt limit ?4) s
             group by s.target, s.result, s.state order by s.target, s.result, s.state""")
-    List<Failed> countFailedAfter(String target, String result, String state);
+    List<Failed> countFailedAfter(String target, String result, String state, int most);
 
     @EntityGraph(attributePaths = "receipt.event")
     List<OutboxMessage> findTop5ByTargetAndFailedAtAfterOrderByFailedAtDesc(String target, Instant after);

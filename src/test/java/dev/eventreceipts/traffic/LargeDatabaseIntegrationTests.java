@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.test.util.ReflectionTestUtils;
+import tools.jackson.databind.JsonNode;
 
 /** PostgreSQL counts the rows that it reads by scanning a table, whichever statement does it. */
 class LargeDatabaseIntegrationTests {
@@ -101,6 +102,9 @@ class LargeDatabaseIntegrationTests {
                     .containsExactly("status 503: 100003, 3", "status 504: 2, 0", "status 500: 1, 0");
             assertThat(running.client().get("/console/outage?target=billing").text())
                     .contains("200,000 events wait", "100,003+", "3 events may have arrived");
+            assertThat(running.client().get("/outages").body().at("/items/0/trend"))
+                    .map(JsonNode::intValue)
+                    .containsOnly(0, 10_000);
         }
 
         assertThat(scannedRows(jdbc)).isEqualTo(before);
