@@ -38,7 +38,13 @@ public final class LargeDatabase {
                 .text()
                 .replaceFirst("(?s).*?href=\"(/console/incident[^\"]*).*", "$1")
                 .replace("&amp;", "&");
-        return Stream.concat(Stream.of(CHECK, incident), """
+        return Stream.concat(
+                        Stream.of(
+                                CHECK,
+                                CHECK.replace("/check", "/check?source=urn:checkout:partner"),
+                                CHECK.replace("*", "unknown.*"),
+                                incident),
+                        """
                 /receipts
                 /receipts?id=old-77
                 /receipts?id=unknown
@@ -48,6 +54,7 @@ public final class LargeDatabase {
                 /receipts?consumer=orders-projection@1&schemaVersion=2
                 /receipts?type=unknown
                 /events?source=urn:checkout:orders&id=old-77
+                /events.jsonl?source=urn:checkout:partner
                 /consumers/orders-projection@1/usage
                 /rejections
                 /rejections?id=unknown
@@ -83,7 +90,8 @@ public final class LargeDatabase {
                 /console/outbox?show=waiting&target=billing&result=unknown
                 /console/outbox?target=billing&type=unknown
                 /console/outage?target=billing
-                /console/activity""".lines()).toList();
+                /console/activity""".lines())
+                .toList();
     }
 
     public static Response send(Receiver receiver, String request) {

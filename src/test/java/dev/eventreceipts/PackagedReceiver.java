@@ -47,9 +47,10 @@ public final class PackagedReceiver implements AutoCloseable {
         if (extracted == null) {
             try {
                 Path jar = jar(Path.of("target"));
-                Path home = jar.resolveSibling("extracted");
-                FileSystemUtils.deleteRecursively(home);
-                Path copy = Files.createDirectory(home).resolve(jar.getFileName());
+                Path home = Files.createTempDirectory(jar.getParent(), "extracted-");
+                Runtime.getRuntime()
+                        .addShutdownHook(new Thread(() -> FileSystemUtils.deleteRecursively(home.toFile())));
+                Path copy = home.resolve(jar.getFileName());
                 run(java(home, "-Djarmode=tools", "-jar", jar.toString(), "extract", "--destination", "."));
                 run(java(
                         home,

@@ -14,7 +14,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 final class SizeBenchmark {
 
     private static final int EVENTS = Integer.getInteger("bench.events", 10_000_000);
-    private static final int ROUNDS = Integer.getInteger("bench.rounds", 21);
+    private static final int ROUNDS = Integer.getInteger("bench.rounds", 41);
     private static final Duration TIME = Duration.ofSeconds(Integer.getInteger("bench.seconds", 2));
     private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("bench.warm-up", 120));
 

@@ -29,6 +29,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.jpa.domain.Specification;
+import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
 /**
@@ -36,7 +37,12 @@ import org.springframework.stereotype.Component;
  */
 @Component
 public record CompatibilityCheck(
-        ContractFiles contracts, CloudEventReader reader, Receipts receipts, Rejections rejections, Traffic traffic) {
+        ContractFiles contracts,
+        CloudEventReader reader,
+        Receipts receipts,
+        Rejections rejections,
+        Traffic traffic,
+        JdbcClient jdbc) {
 
     /** Up to this many receipts are all tried, and about as many of more. */
     private static final int MAX_EVENTS = 5_000;
@@ -72,14 +78,18 @@ public record CompatibilityCheck(
             page.sort(Comparator.comparing(receipt -> -weights.getOrDefault(receipt.id(), 1L)));
             for (Receipt receipt : page) {
                 RecordedEvent event = receipt.event();
-                if (!event.dataRemoved() && tried.add(event.contentHash())) {
+                if (event.dataRemoved()) {
+                    comparison.markIncomplete();
+                } else if (tried.add(event.contentHash())) {
                     String href = Links.toEvent(event.source(), event.eventId());
                     comparison.addAccepted(event.toCloudEvent(), href, weights.getOrDefault(receipt.id(), 1L));
                 }
             }
         }
-        Specification<Rejection> open =
-                filter.<Rejection>conditions("", "firstSeenAt").and(solvableBy(current));
+        Specification<Rejection> open = filter.<Rejection>conditions("", "firstSeenAt")
+                .and(Conditions.equal("sourceHash", filter.source == null ? null : Rejection.hash(filter.source)))
+                .and(ofConcernedTypes(comparison))
+                .and(solvableBy(current));
         String cursor = null;
         for (int i = 0; i == 0 || (cursor != null && i < MAX_REJECTIONS); i += PAGE) {
             Client.stopIfGone();
@@ -135,6 +145,18 @@ public record CompatibilityCheck(
         Comparison comparison = new Comparison(candidate, null);
         refused.forEach(rejection -> comparison.addRefused(reader.read(rejection.delivery(), next), rejection.href()));
         return comparison.report();
+    }
+
+    /** Rejections of other types would use up the limit. A list can use an index, and a contract's patterns cannot. */
+    private Specification<Rejection> ofConcernedTypes(Comparison comparison) {
+        List<String> types = jdbc.sql(
+                        "select distinct type from event_receipts_rejection where resolution = 'open' and type is not null limit ?")
+                .param(MAX_KINDS)
+                .query((row, number) -> row.getString(1))
+                .list();
+        List<String> concerned = types.stream().filter(comparison::isConcerned).toList();
+        return (rejection, query, criteria) ->
+                types.size() == MAX_KINDS ? null : rejection.get("type").in(concerned);
     }
 
     /** Open rejections by this consumer, and of events that reach none. A new consumer may replace any other. */

@@ -66,6 +66,7 @@ record IncidentPages(
         ContractEditor editor,
         CompatibilityCheck check,
         BulkReplays bulk,
+        BulkActions actions,
         RejectionReplays single,
         Replays replays,
         Texts texts,
@@ -166,8 +167,9 @@ record IncidentPages(
 
     @PostMapping("/dismiss")
     String dismiss(Cause cause, @RequestParam String why) {
-        single.dismiss(cause.selection().openRejections(), Operators.actingAs(null), why);
-        return "redirect:" + cause.address("");
+        int dismissed =
+                actions.start(single.dismissAll(cause.selection().openRejections(), Operators.actingAs(null), why));
+        return "redirect:" + cause.address("") + (dismissed < BulkActions.IN_REQUEST ? "" : "&dismissing=true");
     }
 
     /**

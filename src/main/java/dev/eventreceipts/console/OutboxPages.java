@@ -25,7 +25,7 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
 /** Outages, the messages to targets, and what operators did. */
 @Controller
-record OutboxPages(Outbox outbox, OutboxMessages messages, OutboxStore store, AuditLog audit) {
+record OutboxPages(Outbox outbox, OutboxMessages messages, OutboxStore store, AuditLog audit, BulkActions actions) {
 
     private static final List<String> UNDECIDED = List.of("refused", "uncertain");
     private static final Map<String, List<String>> STATES = Map.of(
@@ -61,7 +61,8 @@ record OutboxPages(Outbox outbox, OutboxMessages messages, OutboxStore store, Au
         List<String> states = "safe".equals(form.all) ? outbox.statesSafeToRetry(target) : filter.stateOr(UNDECIDED);
         Command command = new Command(form.decision, states, form.seenAt, Operators.actingAs(null), form.reason);
         if (form.all != null && target != null) {
-            next.addAttribute("target", target).addAttribute("decided", store.decideAll(filter, command));
+            next.addAttribute("target", target)
+                    .addAttribute("decided", actions.start(store.decideAll(filter, command)));
             outbox.probe(form.decision == Decision.RETRY ? target : null);
             return "redirect:/console/outage";
         }
@@ -86,7 +87,8 @@ record OutboxPages(Outbox outbox, OutboxMessages messages, OutboxStore store, Au
         model.addAttribute("target", status)
                 .addAttribute("outages", outbox.findOutages(List.of(status)))
                 .addAttribute("isIdempotent", outbox.statesSafeToRetry(target).contains("uncertain"))
-                .addAttribute("decided", decided);
+                .addAttribute("decided", decided)
+                .addAttribute("goesOn", decided != null && decided >= BulkActions.IN_REQUEST);
         return "outage";
     }
 

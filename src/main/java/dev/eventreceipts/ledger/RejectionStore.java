@@ -203,12 +203,21 @@ class RejectionStore {
 
     /** Removes the oldest closed rejections, until a tenth of the limit is free. */
     private void removeClosed(String producer) {
-        int removed = BATCH;
-        while (removed == BATCH && sizes.getOrDefault(producer, 0L) > limit(producer) / 10 * 9) {
-            removed = sql.writeWithoutWaiting(() -> sql.jdbc.update("""
-                    delete from event_receipts_rejection where closed_at is not null and id in (
-                        select id from event_receipts_rejection where closed_at is not null and ? in ('', producer)
-                        order by closed_at limit ?)""", producer, BATCH));
+        long excess = sizes.getOrDefault(producer, 0L) - limit(producer) / 10 * 9;
+        long freed = 0;
+        while (freed < excess) {
+            List<Map.Entry<UUID, Long>> oldest = sql.jdbc.query(
+                    """
+                    select id, size from event_receipts_rejection where closed_at is not null and ? in ('', producer)
+                    order by closed_at limit ?""", (row, number) -> Map.entry(row.getObject(1, UUID.class), row.getLong(2)), producer, BATCH);
+            if (oldest.isEmpty()) {
+                break;
+            }
+            String delete = "delete from event_receipts_rejection where id = any(?) and resolution <> 'open'";
+            sql.writeWithoutWaiting(() -> sql.jdbc.update(delete, LedgerSql.ids(oldest, Map.Entry::getKey)));
+            freed += oldest.stream().mapToLong(Map.Entry::getValue).sum();
+        }
+        if (freed > 0) {
             measure();
         }
     }

@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbox;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.eventreceipts.security.Operators;
 import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
@@ -30,8 +31,15 @@ record OutboxController(OutboxMessages messages, OutboxStore store, Outbox outbo
     record DecisionRequest(
             @Nullable String operator, @Nullable String reason) {}
 
-    /** @param changed how many messages; those that were being sent stay as they are */
-    record Changed(int changed) {}
+    /**
+     * @param changed how many messages; those that were being sent stay as they are
+     * @param next the cursor to go on with; absent if no page is left
+     */
+    record Changed(
+            int changed,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String next) {}
 
     @GetMapping("/outages")
     @Operation(summary = "Targets with messages that have failed and are not finished")
@@ -60,14 +68,25 @@ record OutboxController(OutboxMessages messages, OutboxStore store, Outbox outbo
     }
 
     @PostMapping("/outbox/" + DECISION)
-    @Operation(summary = "Retries, confirms or dismisses all messages that match; needs a state and a reason")
-    Changed decideAll(@PathVariable String decision, MessageFilter filter, @RequestBody DecisionRequest request) {
+    @Operation(
+            summary =
+                    "Retries, confirms or dismisses all messages that match, or a page of them; needs a state and a reason")
+    Changed decideAll(
+            @PathVariable String decision, MessageFilter filter, Paging paging, @RequestBody DecisionRequest request) {
         if (filter.state() == null) {
             throw new ProblemException(ProblemType.INVALID_PARAMETER, "state is required.");
         }
-        int changed = store.decideAll(filter, toCommand(decision, filter.state(), request));
+        OutboxStore.Command command = toCommand(decision, filter.state(), request);
+        Changed changed;
+        if (paging.limit() == null && paging.cursor() == null) {
+            changed = new Changed(store.decideAll(filter, command).sum(), null);
+        } else {
+            Page<OutboxMessage> page = filter.find(messages, command.states(), paging);
+            List<UUID> ids = page.items().stream().map(OutboxMessage::id).toList();
+            changed = new Changed(store.decide(ids, command), page.next());
+        }
         outbox.probe(decision.equals("retry") ? filter.target() : null);
-        return new Changed(changed);
+        return changed;
     }
 
     private OutboxStore.Command toCommand(String decision, String state, DecisionRequest request) {

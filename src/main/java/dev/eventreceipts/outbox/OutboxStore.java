@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.SqlArrayValue;
@@ -191,11 +192,10 @@ public record OutboxStore(
             String operator,
             @Nullable String reason) {}
 
-    /** Like {@link #decide}, for any number of messages. */
-    public int decideAll(MessageFilter filter, Command command) {
+    /** Like {@link #decide}, for any number of messages. Each element that is read decides about the next batch. */
+    public IntStream decideAll(MessageFilter filter, Command command) {
         return Paging.pages(Paging.MAX_LIMIT, paging -> filter.find(messages, command.states, paging))
-                .mapToInt(page -> decide(page.stream().map(OutboxMessage::id).toList(), command))
-                .sum();
+                .mapToInt(page -> decide(page.stream().map(OutboxMessage::id).toList(), command));
     }
 
     /**

@@ -16,9 +16,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
@@ -40,6 +41,9 @@ public record ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, J
     /** Receipts that one statement reads where no index helps. */
     private static final int SLICE = 10_000;
 
+    /** Receipts of each kind whose positions an export keeps in memory. */
+    private static final int READ_AHEAD = 100;
+
     private static final Duration MAX_SCAN = Duration.ofMillis(500);
 
     /** Receipts with their events, newest first. Where no index helps, a short or empty page may have a next one. */
@@ -55,7 +59,7 @@ public record ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, J
         long deadline = System.nanoTime() + MAX_SCAN.toNanos();
         Position start = paging.start().before(filter.to());
         while (true) {
-            Instant end = findTime("< ? order by recorded_at desc", start.time())
+            Instant end = findEndOfSlice(start.time())
                     .filter(time -> filter.from() == null || time.isAfter(filter.from()))
                     .orElse(null);
             var slice =
@@ -122,10 +126,9 @@ public record ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, J
         return newest.stream().map(Position::id).toList();
     }
 
-    /** The time of the receipt that is one slice away. */
-    private Optional<Instant> findTime(String direction, Instant start) {
-        return jdbc.sql("select recorded_at from event_receipts_receipt where recorded_at " + direction
-                        + " limit 1 offset ?")
+    private Optional<Instant> findEndOfSlice(Instant start) {
+        return jdbc.sql(
+                        "select recorded_at from event_receipts_receipt where recorded_at < ? order by recorded_at desc limit 1 offset ?")
                 .params(start.atOffset(ZoneOffset.UTC), SLICE)
                 .query(OffsetDateTime.class)
                 .optional()
@@ -137,26 +140,35 @@ public record ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, J
      * receipt, which has the event's own time.
      */
     void forEachEvent(ReceiptFilter filter, ThrowingConsumer<RecordedEvent> action) {
-        List<Traffic.Row> rows = traffic.find(filter.kinds());
-        if (rows.isEmpty()) {
-            return;
+        // The receipts of all kinds are merged. A position that has a kind is where more of that kind must be read.
+        TreeMap<Position, Traffic.@Nullable Row> next = new TreeMap<>();
+        for (Traffic.Row row : traffic.find(filter.kinds())) {
+            Instant month = row.kind().period().atStartOfDay(ZoneOffset.UTC).toInstant();
+            Instant start = filter.from() != null && filter.from().isAfter(month) ? filter.from() : month;
+            next.put(new Position(start, new UUID(0, row.id())), row); // below the id of any receipt
         }
-        var firstMonth = rows.get(rows.size() - 1).kind().period().atStartOfDay(ZoneOffset.UTC);
-        var lastMonth = rows.get(0).kind().period().atStartOfDay(ZoneOffset.UTC);
-        Instant start = Objects.requireNonNullElse(filter.from(), firstMonth.toInstant());
-        Position last = new Position(lastMonth.plusMonths(1).toInstant()).before(filter.to());
         AtomicLong previous = new AtomicLong(); // several consumers may have recorded an event at once
-        while (start != null && start.isBefore(last.time())) {
+        while (!next.isEmpty()) {
             Client.stopIfGone();
-            Instant end = findTime("> ? order by recorded_at", start).orElse(null);
-            var slice = filter.conditions().and(Conditions.between("recordedAt", start, end));
-            Paging.all(receipts, slice, "recordedAt", "event.content")
+            List<UUID> ids = new ArrayList<>();
+            while (ids.size() < Paging.ROWS_IN_MEMORY && !next.isEmpty()) {
+                var first = next.pollFirstEntry();
+                ids.add(first.getKey().id());
+                Traffic.Row row = first.getValue();
+                if (row != null) {
+                    List<Position> more = traffic.oldest(row, first.getKey(), filter.to(), READ_AHEAD);
+                    more.forEach(position -> next.put(position, null));
+                    if (more.size() == READ_AHEAD) {
+                        next.put(more.get(READ_AHEAD - 1), row);
+                    }
+                }
+            }
+            Paging.all(receipts, filter.conditions().and(Conditions.idIn(ids)), "recordedAt", "event.content")
                     .filter(each -> each.recordedAt().equals(each.event().receivedAt()))
                     .map(Receipt::event)
                     .filter(event ->
                             !event.dataRemoved() && previous.getAndSet(event.contentHash()) != event.contentHash())
                     .forEach(action);
-            start = end;
         }
     }
 }

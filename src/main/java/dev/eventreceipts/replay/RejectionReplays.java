@@ -106,10 +106,13 @@ public record RejectionReplays(
         return find(rejection);
     }
 
-    /** Closes many rejections without an effect. Each batch has its own transaction and entry in the audit log. */
-    public void dismiss(Specification<Rejection> which, String operator, String reason) {
-        Paging.pages(Paging.MAX_LIMIT, paging -> paging.newestFirst(rejections, which, "firstSeenAt"))
-                .forEach(batch -> transactions.executeWithoutResult(status -> {
+    /**
+     * Closes many rejections without an effect. Each element that is read closes the next batch, with its own
+     * transaction and entry in the audit log, and tells its size.
+     */
+    public IntStream dismissAll(Specification<Rejection> which, String operator, String reason) {
+        return Paging.pages(Paging.MAX_LIMIT, paging -> paging.newestFirst(rejections, which, "firstSeenAt"))
+                .mapToInt(batch -> transactions.execute(status -> {
                     ledger.takeTurn();
                     List<Object[]> ids = batch.stream()
                             .map(Rejection::id)
@@ -118,6 +121,7 @@ public record RejectionReplays(
                             .toList();
                     int dismissed = IntStream.of(jdbc.batchUpdate(DISMISS, ids)).sum();
                     audit.add(operator, "dismiss", "/rejections", reason, dismissed + " dismissed");
+                    return dismissed;
                 }));
     }
 

@@ -72,15 +72,31 @@ public record Traffic(JdbcClient jdbc, TrafficCounter counter) {
 
     /** The newest receipts of a kind in a range, newest first. */
     public List<Position> newest(Row row, @Nullable Instant from, Position before, int limit) {
+        String range = "between :end and :time and (recorded_at < :time or id < :id)";
+        Instant end = Objects.requireNonNullElse(from, Instant.EPOCH);
+        return positions(row, range + " order by kind desc, recorded_at desc, id desc", before, end, limit);
+    }
+
+    /** The oldest receipts of a kind after a position and before a time, oldest first. */
+    public List<Position> oldest(Row row, Position after, @Nullable Instant to, int limit) {
+        String range = ">= :time and recorded_at < :end and (recorded_at > :time or id > :id)";
+        return positions(
+                row,
+                range + " order by kind, recorded_at, id",
+                after,
+                Position.END.before(to).time(),
+                limit);
+    }
+
+    private List<Position> positions(Row row, String range, Position start, Instant end, int limit) {
         // In a list, the kind must be sorted too, and that leaves PostgreSQL no other index.
         return jdbc.sql("""
-                        select recorded_at, id from event_receipts_receipt
-                        where kind = any(array[cast(:kind as bigint)]) and recorded_at between :from and :time and (recorded_at < :time or id < :id)
-                        order by kind desc, recorded_at desc, id desc limit :limit""")
+                select recorded_at, id from event_receipts_receipt
+                where kind = any(array[cast(:kind as bigint)]) and recorded_at %s limit :limit""".formatted(range))
                 .param("kind", row.id)
-                .param("from", Objects.requireNonNullElse(from, Instant.EPOCH).atOffset(ZoneOffset.UTC))
-                .param("time", before.time().atOffset(ZoneOffset.UTC))
-                .param("id", before.id())
+                .param("time", start.time().atOffset(ZoneOffset.UTC))
+                .param("id", start.id())
+                .param("end", end.atOffset(ZoneOffset.UTC))
                 .param("limit", limit)
                 .query((found, number) ->
                         new Position(found.getTimestamp(1).toInstant(), found.getObject(2, UUID.class)))

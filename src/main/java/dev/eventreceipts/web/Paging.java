@@ -34,7 +34,7 @@ public record Paging(
     public static final int MAX_LIMIT = 200;
 
     /** Rows may have a megabyte each. */
-    private static final int ROWS_IN_MEMORY = 50;
+    public static final int ROWS_IN_MEMORY = 50;
 
     public Paging {
         boolean isOutOfRange = limit != null && (limit < 1 || limit > MAX_LIMIT);

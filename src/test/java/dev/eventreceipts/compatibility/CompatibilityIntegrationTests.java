@@ -1,12 +1,16 @@
 package dev.eventreceipts.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.OnH2;
 import dev.eventreceipts.OnPostgres;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
+import java.time.Duration;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -88,6 +92,30 @@ class CompatibilityIntegrationTests {
             assertThat(report.at("/newlyAccepted/samples/0/then/status")).isEqualTo("paid");
             assertThat(receiver.get(report.at("/newlyAccepted/samples/0/href")).at("/reason"))
                     .isEqualTo("schema-version-not-accepted");
+        }
+
+        @Test
+        void newestThousandRejectionsOfTheContractsTypesAreTried() {
+            String event = """
+                    {"specversion":"1.0","id":"%d","source":"%s","type":"other","subject":"s","data":{"schemaVersion":1}}""";
+            String batch = IntStream.range(0, 1_000)
+                    .mapToObj(n -> event.formatted(n, source))
+                    .collect(Collectors.joining(",", "[", "]"));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> receiver.post(
+                                            "/events",
+                                            Map.of("Content-Type", "application/cloudevents-batch+json"),
+                                            batch)
+                                    .status()
+                            == 422);
+
+            Response own = check("", CONTRACT);
+            Response both = check("", CONTRACT.replace("types: [", "types: [other, "));
+
+            assertThat(own.body().at("/stillRefused/reasons")).hasToString("{\"schema-version-not-accepted\":2}");
+            assertThat(own.at("/complete")).isEqualTo("true");
+            assertThat(both.body().at("/stillRefused/reasons")).hasToString("{\"missing-data-orderId\":1000}");
+            assertThat(both.at("/complete")).isEqualTo("false");
         }
 
         @Test

@@ -16,19 +16,26 @@ import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.contract.Verdict;
 import dev.eventreceipts.ledger.Outcome.State;
 import dev.eventreceipts.query.EventHistories;
+import dev.eventreceipts.traffic.TrafficCounter;
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.transaction.support.TransactionTemplate;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -42,6 +49,27 @@ class LedgerIntegrationTests {
     @Nested
     @OnPostgres
     class OnPostgresTests extends LedgerBehaviour {
+
+        @Test
+        void eventsWithoutAConsumerAreLookedUpByOneStatement(
+                @Autowired DataSource database, @Autowired TrafficCounter traffic) {
+            AtomicInteger statements = new AtomicInteger();
+            var sql = new PostgresSql(new DelegatingDataSource(database) {
+                @Override
+                public Connection getConnection() throws SQLException {
+                    statements.incrementAndGet(); // outside a transaction, each takes a connection
+                    return super.getConnection();
+                }
+            });
+            var group =
+                    IntStream.range(0, 1_900).mapToObj(n -> with(paid(id + n))).toList();
+
+            List<Outcome> outcomes =
+                    new GroupTransaction(sql, traffic, null, Instant.now(), false).record(group, false);
+
+            assertThat(outcomes).hasSize(1_900).extracting(Outcome::state).containsOnly(State.CONTRACT_UPDATE_REQUIRED);
+            assertThat(statements).hasValue(1);
+        }
 
         @Test
         @Tag("plan")

@@ -191,7 +191,9 @@ class ReplayIntegrationTests {
         void manyRejectionsAreDismissedInBatches() {
             refuse(501);
 
-            rejectionReplays.dismiss(Conditions.equal("source", source), "ada", source);
+            rejectionReplays
+                    .dismissAll(Conditions.equal("source", source), "ada", source)
+                    .sum();
 
             assertThat(openRejections()).isEmpty();
             assertThat(jdbc.queryForList(

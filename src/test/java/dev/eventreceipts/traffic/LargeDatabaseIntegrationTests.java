@@ -13,6 +13,7 @@ import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -31,11 +32,21 @@ class LargeDatabaseIntegrationTests {
         RunningReceiver.start(url).close(); // creates the tables
         LargeDatabase.fill(jdbc, 200_000);
         List<String> before = scannedRows(jdbc);
+        long entriesBefore = indexEntriesRead(jdbc);
+
+        try (RunningReceiver running = RunningReceiver.start(url)) {
+            LargeDatabase.requests(running.client()).forEach(request -> LargeDatabase.send(running.client(), request));
+        }
+
+        assertThat(scannedRows(jdbc)).isEqualTo(before);
+
+        assertThat(indexEntriesRead(jdbc) - entriesBefore)
+                .as("no request walks a whole index")
+                .isLessThan(100_000);
 
         try (RunningReceiver running =
                 RunningReceiver.start(url, "--receiver.retention.data=200d", "--receiver.retention.receipts=200d")) {
             Receiver receiver = running.client();
-            LargeDatabase.requests(receiver).forEach(request -> LargeDatabase.send(receiver, request));
 
             assertThat(receiver.binary("new", Receiver.data(1, "paid")).status())
                     .isEqualTo(201);
@@ -62,6 +73,9 @@ class LargeDatabaseIntegrationTests {
                                     "POST /outbox/retry?target=billing&state=pending {\"reason\":\"repaired\"}")
                             .at("/changed"))
                     .isEqualTo("15428");
+            assertThat(receiver.get("/events.jsonl?source=urn:checkout:partner").text())
+                    .hasLineCount(40);
+
             String replay = LargeDatabase.send(
                             receiver,
                             "POST /replays {\"events\":{\"consumer\":\"orders-projection@1\",\"source\":\"urn:checkout:partner\"}}")
@@ -81,6 +95,42 @@ class LargeDatabaseIntegrationTests {
                         .single())
                 .as("searches that use the index of refused subjects")
                 .isGreaterThanOrEqualTo(6);
+
+        // This changes most rejections. Until the next vacuum, PostgreSQL may then count them by a scan.
+        try (RunningReceiver running = RunningReceiver.start(url, "--receiver.rejections.max-size=10MB")) {
+            decideInSteps(running.client());
+            ReflectionTestUtils.invokeMethod(
+                    running.bean(Class.forName("dev.eventreceipts.ledger.RejectionStore")), "makeSpace");
+            assertThat(jdbc.sql("select count(*) from event_receipts_rejection")
+                            .query(Integer.class)
+                            .single())
+                    .as("9 MB at 2,120 bytes each, less up to one batch")
+                    .isBetween(3_951, 4_451);
+        }
+    }
+
+    private static void decideInSteps(Receiver receiver) {
+        String retry = "POST /outbox/retry?state=uncertain&limit=15%s {\"reason\":\"repaired\"}";
+        Receiver.Response first = LargeDatabase.send(receiver, retry.formatted(""));
+        assertThat(first.at("/changed")).isEqualTo("15");
+        assertThat(LargeDatabase.send(receiver, retry.formatted("&cursor=" + first.at("/next")))
+                        .text())
+                .isEqualTo("{\"changed\":5}");
+
+        String decision = "target=billing&all=undecided&decision=DISMISS&reason=old&seenAt=" + Instant.now();
+        assertThat(submit(receiver, "/console/outage?target=billing", "/console/outbox", decision))
+                .contains("applied to 1,000 events at once", "follow in the background");
+        String cause =
+                "?reason=schema-version-not-accepted&consumer=orders-projection@1&producer=shop&schemaVersion=3&type="
+                        + Receiver.TYPE;
+        submit(receiver, "/console/incident" + cause, "/console/incident/dismiss" + cause, "why=old");
+
+        for (String left :
+                List.of("/outbox?target=billing&state=refused", "/rejections" + cause + "&resolution=open")) {
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() ->
+                            assertThat(receiver.get(left).body().get("items")).isEmpty());
+        }
     }
 
     @Test
@@ -150,6 +200,28 @@ class LargeDatabaseIntegrationTests {
                 }
             }
         }
+    }
+
+    private static long indexEntriesRead(JdbcClient jdbc) {
+        return jdbc.sql(
+                        "select sum(idx_tup_read) from pg_stat_user_indexes where relname ~ '^event_receipts_(event|receipt)$'")
+                .query(Long.class)
+                .single();
+    }
+
+    /** Sends a form of the console, and returns the page that follows. */
+    private static String submit(Receiver receiver, String page, String action, String fields) {
+        Receiver.Response form = receiver.get(page);
+        String token = form.text().replaceFirst("(?s).*?name=\"_csrf\" value=\"([^\"]*).*", "$1");
+        var headers = Map.of(
+                "Content-Type",
+                "application/x-www-form-urlencoded",
+                "Cookie",
+                form.headers().get("set-cookie").split(";")[0]);
+        return receiver.get(receiver.post(action, headers, fields + "&_csrf=" + token)
+                        .headers()
+                        .get("location"))
+                .text();
     }
 
     /** A connection reports its counts when it ends, and PostgreSQL 13 shows them up to half a second later. */

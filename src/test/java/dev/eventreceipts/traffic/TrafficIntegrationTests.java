@@ -113,6 +113,50 @@ class TrafficIntegrationTests {
                             frequent.id()));
         }
 
+        @Test
+        void exportMergesKindsInTheOrderOfTime() {
+            deliver(750, n -> source, n -> "\"field%d\":%d".formatted(n % 3, n));
+
+            List<Integer> numbers = new Receiver(port)
+                    .get("/events.jsonl?source=" + source)
+                    .text()
+                    .lines()
+                    .map(line -> Integer.valueOf(line.replaceFirst(".*field.\":(\\d+).*", "$1")))
+                    .toList();
+
+            assertThat(numbers).hasSize(750).doesNotHaveDuplicates();
+            assertThat(numbers).as("batches").map(n -> n / 100).isSorted();
+        }
+
+        @Test
+        void twoReceiversMergeTheirCountsAndSamplesIntoOneRow() throws Exception {
+            deliver(150, n -> source, n -> "\"a\":1");
+            Traffic.Row row = traffic.count(ofThisTest).get(0);
+            List<UUID> before = traffic.sample(row);
+            UUID smallest = new UUID(1, 0);
+
+            try (TrafficCounter other = new TrafficCounter(jdbc.getDataSource())) {
+                var tally =
+                        other.register(jdbc, List.of(row.kind()), row.last()).get(0);
+                other.count(Map.of(smallest, tally), new TrafficCounter.Minute(1, 0, 0), row.last());
+            }
+
+            assertThat(traffic.count(ofThisTest))
+                    .extracting(Traffic.Row::events)
+                    .containsExactly(151L);
+            assertThat(traffic.sample(row)).hasSize(100).startsWith(smallest).containsSequence(before.subList(0, 99));
+        }
+
+        @Test
+        void eventsWithoutDataAreNoProofOfCompatibility() {
+            deliver(2, n -> source, n -> n == 0 ? "\"currency\":978" : "\"currency\":\"EUR\"");
+            jdbc.update(
+                    "update event_receipts_event set data = null, data_removed = true where event_id = ?",
+                    source + "-0");
+
+            assertThat(check("currency").at("/verdict")).isEqualTo("no-difference-in-sample");
+        }
+
         /** Until then, the table is as a kill would leave it. */
         @Test
         void shapeIsKnownBeforeTheMergeAndAFailedMergeIsRepeated() {
