@@ -18,6 +18,8 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 /** A real pgbouncer in transaction mode, which gives each transaction another connection. */
 class PgBouncerFaultTests {
 
+    private static final int POOL_SIZE = 5;
+
     @TempDir
     Path directory;
 
@@ -37,14 +39,10 @@ class PgBouncerFaultTests {
                     assertThat(producers.counted(Producers.UNAVAILABLE)).isZero();
                 }
                 JdbcClient other = JdbcClient.create(new DriverManagerDataSource(url, "postgres", "postgres"));
-                for (String setting : List.of("lock_timeout", "statement_timeout", "search_path")) {
-                    String query = "select setting = reset_val from pg_settings where name = ?";
-                    assertThat(other.sql(query)
-                                    .param(setting)
-                                    .query(Boolean.class)
-                                    .single())
-                            .as(setting)
-                            .isTrue();
+                for (int connection = 0; connection < POOL_SIZE; connection++) {
+                    assertThat(other.sql("""
+                                    select name from pg_settings where setting <> reset_val
+                                    and name in ('lock_timeout', 'statement_timeout', 'search_path')""").query(String.class).list()).isEmpty();
                 }
             } finally {
                 pgbouncer.destroyForcibly().waitFor();
@@ -56,7 +54,8 @@ class PgBouncerFaultTests {
     private Process start(int port, int databasePort) throws IOException {
         Path home = Files.createTempDirectory(
                 "pgbouncer-", PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-xr-x")));
-        Path configuration = Files.writeString(home.resolve("pgbouncer.ini"), """
+        Path configuration =
+                Files.writeString(home.resolve("pgbouncer.ini"), """
                 [databases]
                 postgres = host=127.0.0.1 port=%d user=postgres password=postgres
                 [pgbouncer]
@@ -65,12 +64,13 @@ class PgBouncerFaultTests {
                 unix_socket_dir =
                 auth_type = any
                 pool_mode = transaction
-                default_pool_size = 5
+                default_pool_size = %d
+                server_round_robin = 1
                 ignore_startup_parameters = extra_float_digits
-                """.formatted(databasePort, port));
+                """.formatted(databasePort, port, POOL_SIZE));
         boolean isRoot = System.getProperty("user.name").equals("root");
         List<String> command = isRoot
-                ? List.of("runuser", "-u", "nobody", "--", "pgbouncer", configuration.toString())
+                ? List.of("pgbouncer", "--user=nobody", configuration.toString())
                 : List.of("pgbouncer", configuration.toString());
         return new ProcessBuilder(command)
                 .redirectErrorStream(true)
