@@ -31,6 +31,7 @@ final class Comparison {
     private final Events readDifferently = new Events();
     private long stillAccepted;
     private long tried;
+    private long untried;
     private boolean complete = true;
 
     /** @param current null for a new consumer */
@@ -91,6 +92,12 @@ final class Comparison {
         }
     }
 
+    /** Adds accepted events that no sample stands for. */
+    void addUntried(long events) {
+        untried += events;
+        markIncomplete();
+    }
+
     /** There are events or rejections that are not tried. */
     void markIncomplete() {
         complete = false;
@@ -144,7 +151,7 @@ final class Comparison {
                 newlyRefused,
                 readDifferently,
                 stillAccepted,
-                accepted,
+                accepted + untried,
                 tried,
                 complete);
     }

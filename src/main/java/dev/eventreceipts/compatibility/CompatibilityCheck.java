@@ -4,8 +4,8 @@ import dev.eventreceipts.cloudevent.CloudEventReader;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractFiles;
 import dev.eventreceipts.contract.Contracts;
+import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.ledger.Receipt;
-import dev.eventreceipts.ledger.Receipts;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
@@ -39,7 +39,7 @@ import org.springframework.stereotype.Component;
 public record CompatibilityCheck(
         ContractFiles contracts,
         CloudEventReader reader,
-        Receipts receipts,
+        Ledger ledger,
         Rejections rejections,
         Traffic traffic,
         JdbcClient jdbc) {
@@ -71,11 +71,10 @@ public record CompatibilityCheck(
         Set<Long> tried = new HashSet<>(); // several consumers record one event
         for (int i = 0; i < ids.size(); i += PAGE) {
             Client.stopIfGone();
-            List<Receipt> page = new ArrayList<>(receipts.findBy(
-                    filter.<Receipt>conditions("event.", "recordedAt")
-                            .and(Conditions.idIn(ids.subList(i, Math.min(ids.size(), i + PAGE)))),
-                    query -> query.project("event.content").all()));
-            page.sort(Comparator.comparing(receipt -> -weights.getOrDefault(receipt.id(), 1L)));
+            List<Receipt> page = ledger.findWithData(ids.subList(i, Math.min(ids.size(), i + PAGE))).stream()
+                    .filter(filter::matches)
+                    .sorted(Comparator.comparing(receipt -> -weights.getOrDefault(receipt.id(), 1L)))
+                    .toList();
             for (Receipt receipt : page) {
                 RecordedEvent event = receipt.event();
                 if (event.dataRemoved()) {
@@ -86,10 +85,8 @@ public record CompatibilityCheck(
                 }
             }
         }
-        Specification<Rejection> open = filter.<Rejection>conditions("", "firstSeenAt")
-                .and(Conditions.equal("sourceHash", filter.source == null ? null : Rejection.hash(filter.source)))
-                .and(ofConcernedTypes(comparison))
-                .and(solvableBy(current));
+        Specification<Rejection> open =
+                filter.rejections().and(ofConcernedTypes(comparison)).and(solvableBy(current));
         String cursor = null;
         for (int i = 0; i == 0 || (cursor != null && i < MAX_REJECTIONS); i += PAGE) {
             Client.stopIfGone();
@@ -114,13 +111,12 @@ public record CompatibilityCheck(
             boolean isNew = shapes.add(List.of(kind.type(), kind.schemaVersion(), kind.shape()));
             newShapesFirst.add(isNew ? shapes.size() - 1 : newShapesFirst.size(), row);
         }
-        if (rows.size() > MAX_KINDS) {
-            comparison.markIncomplete();
-        }
+
         Set<Kind> counted = new HashSet<>();
         Map<UUID, Long> weights = new LinkedHashMap<>();
         for (Traffic.Row row : newShapesFirst.subList(0, Math.min(rows.size(), MAX_KINDS))) {
             Client.stopIfGone();
+            boolean isCounted = !counted.add(row.kind().withoutConsumer());
             List<Position> newest = traffic.newest(row, filter.from, Position.END.before(filter.to), each + 1);
             newest.forEach(position -> weights.put(position.id(), 1L));
             if (newest.size() > each) {
@@ -129,12 +125,14 @@ public record CompatibilityCheck(
                         .filter(id -> !weights.containsKey(id))
                         .limit(each)
                         .toList();
-                long others = Math.max(
-                        sample.size(), counted.add(row.kind().withoutConsumer()) ? row.events() - newest.size() : 0);
+                long others = Math.max(sample.size(), isCounted ? 0 : row.events() - newest.size());
                 for (int i = 0; i < sample.size(); i++) {
                     weights.put(sample.get(i), (others + i) / sample.size());
                 }
             }
+        }
+        for (Traffic.Row row : newShapesFirst.subList(Math.min(rows.size(), MAX_KINDS), rows.size())) {
+            comparison.addUntried(counted.add(row.kind().withoutConsumer()) ? row.events() : 0);
         }
         return weights;
     }
@@ -181,15 +179,20 @@ public record CompatibilityCheck(
             @Nullable Instant from,
             @Nullable Instant to) {
 
-        /** @param event what leads from a row to its event: {@code event.} or nothing */
-        private <T> Specification<T> conditions(String event, String time) {
+        private boolean matches(Receipt receipt) {
+            return (source == null || source.equals(receipt.event().source()))
+                    && (type == null || type.equals(receipt.event().type()))
+                    && (schemaVersion == null || schemaVersion.equals(Long.toString(receipt.schemaVersion())))
+                    && (from == null || !receipt.recordedAt().isBefore(from))
+                    && (to == null || receipt.recordedAt().isBefore(to));
+        }
+
+        private Specification<Rejection> rejections() {
             return Specification.allOf(
-                    Conditions.equal(event + "source", source),
-                    Conditions.equal(event + "type", type),
-                    (row, query, criteria) -> schemaVersion == null
-                            ? null
-                            : criteria.equal(row.get("schemaVersion").cast(String.class), schemaVersion),
-                    Conditions.between(time, from, to));
+                    Rejection.hasSource(source),
+                    Conditions.equal("type", type),
+                    Conditions.equal("schemaVersion", schemaVersion),
+                    Conditions.between("firstSeenAt", from, to));
         }
     }
 }

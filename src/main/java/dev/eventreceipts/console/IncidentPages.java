@@ -27,6 +27,8 @@ import dev.eventreceipts.replay.Replay;
 import dev.eventreceipts.replay.Replays;
 import dev.eventreceipts.replay.Selection;
 import dev.eventreceipts.security.Operators;
+import dev.eventreceipts.web.BulkActions;
+import dev.eventreceipts.web.Changed;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
@@ -167,9 +169,10 @@ record IncidentPages(
 
     @PostMapping("/dismiss")
     String dismiss(Cause cause, @RequestParam String why) {
-        int dismissed =
-                actions.start(single.dismissAll(cause.selection().openRejections(), Operators.actingAs(null), why));
-        return "redirect:" + cause.address("") + (dismissed < BulkActions.IN_REQUEST ? "" : "&dismissing=true");
+        String operator = Operators.actingAs(null);
+        Changed first =
+                actions.start(cursor -> single.dismissMany(cause.selection().openRejections(), cursor, operator, why));
+        return "redirect:" + cause.address("") + (first.next() == null ? "" : "&dismissing=true");
     }
 
     /**

@@ -8,6 +8,8 @@ import dev.eventreceipts.outbox.OutboxStore;
 import dev.eventreceipts.outbox.OutboxStore.Command;
 import dev.eventreceipts.outbox.OutboxStore.Decision;
 import dev.eventreceipts.security.Operators;
+import dev.eventreceipts.web.BulkActions;
+import dev.eventreceipts.web.Changed;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemType;
 import java.time.Instant;
@@ -41,7 +43,7 @@ record OutboxPages(Outbox outbox, OutboxMessages messages, OutboxStore store, Au
         List<String> states = filter.stateOr(STATES.getOrDefault(show, List.of()));
         var listing = new Listing<>(
                 "changedAt,event/source,event/id,event/type,event/subject,target,state,attempts,result,id",
-                page -> filter.find(messages, states, page, "receipt.event"));
+                page -> store.find(filter, states, page, "receipt.event"));
         model.addAttribute("show", show)
                 .addAttribute(
                         "causes", filter.target() == null && !"done".equals(show) ? messages.findCauses() : List.of())
@@ -61,8 +63,10 @@ record OutboxPages(Outbox outbox, OutboxMessages messages, OutboxStore store, Au
         List<String> states = "safe".equals(form.all) ? outbox.statesSafeToRetry(target) : filter.stateOr(UNDECIDED);
         Command command = new Command(form.decision, states, form.seenAt, Operators.actingAs(null), form.reason);
         if (form.all != null && target != null) {
+            Changed first = actions.start(cursor -> store.decideMany(filter, cursor, command));
             next.addAttribute("target", target)
-                    .addAttribute("decided", actions.start(store.decideAll(filter, command)));
+                    .addAttribute("decided", first.changed())
+                    .addAttribute("goesOn", first.next() != null);
             outbox.probe(form.decision == Decision.RETRY ? target : null);
             return "redirect:/console/outage";
         }
@@ -78,7 +82,11 @@ record OutboxPages(Outbox outbox, OutboxMessages messages, OutboxStore store, Au
     }
 
     @GetMapping("/console/outage")
-    String outage(@RequestParam String target, @RequestParam(required = false) @Nullable Integer decided, Model model) {
+    String outage(
+            @RequestParam String target,
+            @RequestParam(required = false) @Nullable Integer decided,
+            boolean goesOn,
+            Model model) {
         model.addAttribute("seenAt", messages.now());
         Outbox.Status status = outbox.status().stream()
                 .filter(each -> each.name().equals(target))
@@ -88,7 +96,7 @@ record OutboxPages(Outbox outbox, OutboxMessages messages, OutboxStore store, Au
                 .addAttribute("outages", outbox.findOutages(List.of(status)))
                 .addAttribute("isIdempotent", outbox.statesSafeToRetry(target).contains("uncertain"))
                 .addAttribute("decided", decided)
-                .addAttribute("goesOn", decided != null && decided >= BulkActions.IN_REQUEST);
+                .addAttribute("goesOn", goesOn);
         return "outage";
     }
 

@@ -177,6 +177,13 @@ public class Ledger implements AutoCloseable {
     }
 
     /**
+     * Receipts with their events and data, in any order. For thousands, Hibernate needs a second more after a start.
+     */
+    public List<Receipt> findWithData(Collection<UUID> receipts) {
+        return database.background.findWithData(receipts);
+    }
+
+    /**
      * To be called first in every transaction that changes events, receipts or rejections: H2 needs one writer at a
      * time. From then on, the transaction waits two seconds at most for a row that somebody else has locked.
      */

@@ -200,6 +200,19 @@ class LedgerSql {
         return jdbc.query(SELECT + "r.id = any(?)", (row, number) -> new Receipt(row), ids(receipts, id -> id));
     }
 
+    /** Like {@link #find}, with the whole events. */
+    List<Receipt> findWithData(Collection<UUID> receipts) {
+        String select = SELECT.replace("r.*,", "r.*, " + RecordedEvent.OTHER_COLUMNS + ",") + "r.id = any(?)";
+        return jdbc.query(
+                select,
+                (row, number) -> {
+                    Receipt receipt = new Receipt(row);
+                    receipt.event().readOtherColumns(row);
+                    return receipt;
+                },
+                ids(receipts, id -> id));
+    }
+
     /**
      * The ids of the receipts of events, whatever their consumers and contents.
      *

@@ -21,6 +21,8 @@ import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.temporal.ChronoUnit;
 import java.util.Objects;
 import java.util.UUID;
 import org.hibernate.Hibernate;
@@ -49,6 +51,9 @@ public class RecordedEvent {
 
     /** Not for parsing: producers could make the names of members collide in its symbol table. */
     private static final JsonMapper JSON = JsonMapper.shared();
+
+    static final String OTHER_COLUMNS =
+            "received_at, data_is_json, event_time, dataschema, datacontenttype, extensions, data, e.schema_version as named_version";
 
     @Id
     private UUID id;
@@ -137,6 +142,18 @@ public class RecordedEvent {
         this.dataRemoved = row.getBoolean("data_removed");
     }
 
+    /** @param row with the {@link #OTHER_COLUMNS} */
+    void readOtherColumns(ResultSet row) throws SQLException {
+        receivedAt = row.getObject("received_at", OffsetDateTime.class).toInstant();
+        dataIsJson = row.getBoolean("data_is_json");
+        time = row.getString("event_time");
+        dataschema = row.getString("dataschema");
+        datacontenttype = row.getString("datacontenttype");
+        extensions = row.getString("extensions");
+        schemaVersion = row.getString("named_version");
+        content = new Data(id, row.getBytes("data"));
+    }
+
     /**
      * The key of an event's row. The time comes first, so that new rows are written side by side and old ones are
      * removed side by side. Unlike a sequence, it is known before the transaction.
@@ -145,6 +162,11 @@ public class RecordedEvent {
      */
     public static UUID key(Instant receivedAt, long content) {
         return new UUID(Math.max(0, receivedAt.getEpochSecond() * 1_000_000 + receivedAt.getNano() / 1_000), content);
+    }
+
+    /** The time in a {@link #key}. */
+    public static Instant timeOf(UUID key) {
+        return Instant.EPOCH.plus(key.getMostSignificantBits(), ChronoUnit.MICROS);
     }
 
     /** A hash of source, id and content. Two receivers that record an event at the same moment may each store it. */

@@ -10,6 +10,7 @@ import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.cloudevent.Header;
 import dev.eventreceipts.cloudevent.StrictJson;
+import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Links;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.annotations.Immutable;
 import org.jspecify.annotations.Nullable;
+import org.springframework.data.jpa.domain.Specification;
 import org.springframework.util.DigestUtils;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -114,6 +116,11 @@ public class Rejection {
         String all = Stream.of(texts).map(text -> Objects.toString(text, "")).collect(Collectors.joining("\n"));
         return ByteBuffer.wrap(DigestUtils.md5Digest(all.getBytes(StandardCharsets.UTF_8)))
                 .getLong();
+    }
+
+    /** Uses the indexes, which have only a hash of the source. Null matches all. */
+    public static Specification<Rejection> hasSource(@Nullable String source) {
+        return Conditions.equal("sourceHash", source == null ? null : hash(source));
     }
 
     public UUID id() {

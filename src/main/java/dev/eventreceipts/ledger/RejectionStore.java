@@ -35,7 +35,7 @@ class RejectionStore {
     /** Rejections in a transaction. */
     private static final int BATCH = 500;
 
-    /** Batches of open rejections that one run checks at most. The next run goes on from there. */
+    /** Batches of rejections that one run checks or removes at most. */
     private static final int BATCHES_PER_RUN = 20;
 
     /** A run ends after so many batches that resolve nothing. */
@@ -203,9 +203,15 @@ class RejectionStore {
 
     /** Removes the oldest closed rejections, until a tenth of the limit is free. */
     private void removeClosed(String producer) {
-        long excess = sizes.getOrDefault(producer, 0L) - limit(producer) / 10 * 9;
+        while (removeSomeClosed(producer, sizes.getOrDefault(producer, 0L) - limit(producer) / 10 * 9)) {
+            measure(); // other receivers may remove some too
+        }
+    }
+
+    /** Removes about so many bytes, or a limited number of batches. Returns whether it has removed anything. */
+    private boolean removeSomeClosed(String producer, long bytes) {
         long freed = 0;
-        while (freed < excess) {
+        for (int i = 0; i < BATCHES_PER_RUN && freed < bytes; i++) {
             List<Map.Entry<UUID, Long>> oldest = sql.jdbc.query(
                     """
                     select id, size from event_receipts_rejection where closed_at is not null and ? in ('', producer)
@@ -217,8 +223,6 @@ class RejectionStore {
             sql.writeWithoutWaiting(() -> sql.jdbc.update(delete, LedgerSql.ids(oldest, Map.Entry::getKey)));
             freed += oldest.stream().mapToLong(Map.Entry::getValue).sum();
         }
-        if (freed > 0) {
-            measure();
-        }
+        return freed > 0;
     }
 }

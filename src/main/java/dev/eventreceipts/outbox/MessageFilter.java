@@ -1,11 +1,11 @@
 package dev.eventreceipts.outbox;
 
-import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
 import java.time.Instant;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.jpa.domain.Specification;
 
@@ -35,7 +35,9 @@ public record MessageFilter(
         return state == null ? states : List.of(state);
     }
 
-    public Page<OutboxMessage> find(OutboxMessages messages, List<String> states, Paging paging, String... fetch) {
+    /** @param ids of the receipts of the event; null if they are unknown */
+    Page<OutboxMessage> find(
+            OutboxMessages messages, @Nullable List<UUID> ids, List<String> states, Paging paging, String... fetch) {
         Specification<OutboxMessage> indexed = Specification.allOf(
                 Conditions.equal("result", result),
                 (message, query, criteria) ->
@@ -46,9 +48,10 @@ public record MessageFilter(
                 Conditions.equal("target", target),
                 Conditions.equal("receipt.consumer", consumer),
                 Conditions.equal("receipt.event.type", type),
-                RecordedEvent.isAbout("receipt.event.", source, id));
-        if (id != null && source != null) {
-            return paging.newestFirst(messages, conditions.and(indexed), "changedAt", fetch);
+                Conditions.equal("receipt.event.source", source),
+                Conditions.equal("receipt.event.eventId", id));
+        if (ids != null) {
+            return paging.newestFirst(messages, conditions.and(indexed).and(Conditions.idIn(ids)), "changedAt", fetch);
         }
         int most = consumer == null && source == null && id == null && type == null ? paging.size() + 1 : MAX_SEARCHED;
         var ranges = messages.findRanges(states, target).stream().map(indexed::and);

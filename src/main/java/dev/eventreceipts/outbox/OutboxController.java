@@ -1,7 +1,8 @@
 package dev.eventreceipts.outbox;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.eventreceipts.security.Operators;
+import dev.eventreceipts.web.BulkActions;
+import dev.eventreceipts.web.Changed;
 import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemException;
@@ -11,6 +12,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -19,7 +22,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Shows messages, and lets people decide about those whose outcome is unknown. */
 @RestController
-record OutboxController(OutboxMessages messages, OutboxStore store, Outbox outbox) {
+record OutboxController(OutboxMessages messages, OutboxStore store, Outbox outbox, BulkActions actions) {
 
     private static final String DECISION = "{decision:retry|confirm|dismiss}";
 
@@ -31,16 +34,6 @@ record OutboxController(OutboxMessages messages, OutboxStore store, Outbox outbo
     record DecisionRequest(
             @Nullable String operator, @Nullable String reason) {}
 
-    /**
-     * @param changed how many messages; those that were being sent stay as they are
-     * @param next the cursor to go on with; absent if no page is left
-     */
-    record Changed(
-            int changed,
-
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String next) {}
-
     @GetMapping("/outages")
     @Operation(summary = "Targets with messages that have failed and are not finished")
     Page<Outbox.Outage> outages() {
@@ -50,7 +43,7 @@ record OutboxController(OutboxMessages messages, OutboxStore store, Outbox outbo
     @GetMapping("/outbox")
     @Operation(summary = "Messages to targets, the latest change first")
     Page<OutboxMessage> list(MessageFilter filter, Paging paging) {
-        return filter.find(messages, filter.stateOr(OutboxMessages.UNFINISHED), paging, "receipt.event");
+        return store.find(filter, filter.stateOr(OutboxMessages.UNFINISHED), paging, "receipt.event");
     }
 
     @GetMapping("/outbox/{id}")
@@ -67,26 +60,20 @@ record OutboxController(OutboxMessages messages, OutboxStore store, Outbox outbo
         return get(id);
     }
 
+    /** Beyond 1,000 messages the status is 202, and the others follow in the background. */
     @PostMapping("/outbox/" + DECISION)
-    @Operation(
-            summary =
-                    "Retries, confirms or dismisses all messages that match, or a page of them; needs a state and a reason")
-    Changed decideAll(
-            @PathVariable String decision, MessageFilter filter, Paging paging, @RequestBody DecisionRequest request) {
+    @Operation(summary = "Retries, confirms or dismisses all messages that match; needs a state and a reason")
+    ResponseEntity<Changed> decideAll(
+            @PathVariable String decision, MessageFilter filter, @RequestBody DecisionRequest request) {
+
         if (filter.state() == null) {
             throw new ProblemException(ProblemType.INVALID_PARAMETER, "state is required.");
         }
         OutboxStore.Command command = toCommand(decision, filter.state(), request);
-        Changed changed;
-        if (paging.limit() == null && paging.cursor() == null) {
-            changed = new Changed(store.decideAll(filter, command).sum(), null);
-        } else {
-            Page<OutboxMessage> page = filter.find(messages, command.states(), paging);
-            List<UUID> ids = page.items().stream().map(OutboxMessage::id).toList();
-            changed = new Changed(store.decide(ids, command), page.next());
-        }
+        Changed first = actions.start(cursor -> store.decideMany(filter, cursor, command));
         outbox.probe(decision.equals("retry") ? filter.target() : null);
-        return changed;
+        return ResponseEntity.status(first.next() == null ? HttpStatus.OK : HttpStatus.ACCEPTED)
+                .body(first);
     }
 
     private OutboxStore.Command toCommand(String decision, String state, DecisionRequest request) {

@@ -3,6 +3,9 @@ package dev.eventreceipts.outbox;
 import dev.eventreceipts.audit.AuditLog;
 import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.outbox.TargetProperties.Target;
+import dev.eventreceipts.traffic.Traffic;
+import dev.eventreceipts.web.Changed;
+import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
@@ -15,7 +18,6 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.SqlArrayValue;
@@ -32,7 +34,12 @@ import org.springframework.util.StringUtils;
  */
 @Component
 public record OutboxStore(
-        Ledger ledger, JdbcTemplate jdbc, TransactionTemplate transactions, AuditLog audit, OutboxMessages messages) {
+        Ledger ledger,
+        JdbcTemplate jdbc,
+        TransactionTemplate transactions,
+        AuditLog audit,
+        OutboxMessages messages,
+        Traffic traffic) {
 
     /** How much longer than the timeout a claim lasts. */
     static final Duration GRACE = Duration.ofSeconds(30);
@@ -192,10 +199,23 @@ public record OutboxStore(
             String operator,
             @Nullable String reason) {}
 
-    /** Like {@link #decide}, for any number of messages. Each element that is read decides about the next batch. */
-    public IntStream decideAll(MessageFilter filter, Command command) {
-        return Paging.pages(Paging.MAX_LIMIT, paging -> filter.find(messages, command.states, paging))
-                .mapToInt(page -> decide(page.stream().map(OutboxMessage::id).toList(), command));
+    /** A page of the messages that match, the latest change first. */
+    public Page<OutboxMessage> find(MessageFilter filter, List<String> states, Paging paging, String... fetch) {
+        var kinds = new Traffic.Filter(filter.consumer(), null, filter.source(), filter.type(), null, null, null);
+        List<UUID> events = filter.id() == null ? null : traffic.findEventKeys(kinds, filter.id());
+        return filter.find(messages, events == null ? null : ledger.findReceiptIds(events), states, paging, fetch);
+    }
+
+    /**
+     * Like {@link #decide}, for up to 1,000 messages that match.
+     *
+     * @param cursor null for those with the latest change
+     */
+    public Changed decideMany(MessageFilter filter, @Nullable String cursor, Command command) {
+        return Paging.change(
+                cursor,
+                paging -> find(filter, command.states, paging),
+                page -> decide(page.stream().map(OutboxMessage::id).toList(), command));
     }
 
     /**

@@ -4,7 +4,17 @@
  */
 @NullMarked
 @ApplicationModule(
-        allowedDependencies = {"audit", "cloudevent", "host", "contract", "ledger", "security", "web", "webhook"})
+        allowedDependencies = {
+            "audit",
+            "cloudevent",
+            "host",
+            "contract",
+            "ledger",
+            "security",
+            "traffic",
+            "web",
+            "webhook"
+        })
 package dev.eventreceipts.outbox;
 
 import org.jspecify.annotations.NullMarked;

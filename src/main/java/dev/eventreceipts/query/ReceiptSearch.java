@@ -78,9 +78,9 @@ public record ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, J
 
     /** A few receipts, among which are those of the page; null if no index tells them. */
     private @Nullable List<UUID> findCandidates(ReceiptFilter filter, Paging paging) {
-        String id = filter.id();
-        if (id != null && filter.source() != null) {
-            return ledger.findReceiptIds(List.of(Ids.lowest(filter.source(), id)));
+        List<UUID> keys = filter.id() == null ? null : traffic.findEventKeys(filter.kinds(), filter.id());
+        if (keys != null) {
+            return ledger.findReceiptIds(keys);
         }
         if (filter.subject() != null) {
             // PostgreSQL has an index for the first condition, H2 for the second
@@ -98,12 +98,7 @@ public record ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, J
         if (rows.stream().anyMatch(row -> row.kind().isRest())) {
             return null;
         }
-        if (id != null || rows.isEmpty()) {
-            var sources = rows.stream().map(row -> row.kind().source()).distinct();
-            var events = sources.map(source -> Ids.lowest(source, String.valueOf(id)));
-            return ledger.findReceiptIds(events.toList());
-        }
-        return filter.subject() == null ? findNewest(rows, filter, paging) : null;
+        return filter.subject() == null || rows.isEmpty() ? findNewest(rows, filter, paging) : null;
     }
 
     private @Nullable List<UUID> findNewest(List<Traffic.Row> rows, ReceiptFilter filter, Paging paging) {
@@ -149,7 +144,6 @@ public record ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, J
         }
         AtomicLong previous = new AtomicLong(); // several consumers may have recorded an event at once
         while (!next.isEmpty()) {
-            Client.stopIfGone();
             List<UUID> ids = new ArrayList<>();
             while (ids.size() < Paging.ROWS_IN_MEMORY && !next.isEmpty()) {
                 var first = next.pollFirstEntry();

@@ -36,7 +36,7 @@ public record RejectionFilter(
     public Specification<Rejection> conditions() {
         return Specification.allOf(
                 source != null && id != null ? RecordedEvent.isAbout("", source, id) : Conditions.equal("eventId", id),
-                Conditions.equal("sourceHash", source == null ? null : Rejection.hash(source)),
+                Rejection.hasSource(source),
                 Conditions.equal("state", state),
                 Conditions.equal("resolution", resolution),
                 Conditions.between("firstSeenAt", from, to),

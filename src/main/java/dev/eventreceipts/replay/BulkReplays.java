@@ -20,6 +20,7 @@ import dev.eventreceipts.web.ProblemType;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -89,12 +90,17 @@ public record BulkReplays(
             return events.count(filter.conditions(consumer));
         }
         Set<Kind> counted = new HashSet<>();
-        var kinds = new Traffic.Filter(null, null, filter.source(), filter.type(), null, filter.from(), filter.to());
-        return traffic.count(kinds).stream()
-                .filter(row -> (row.kind().isRest() || consumer.takes(row.kind().type()))
-                        && counted.add(row.kind().withoutConsumer()))
+        return findKinds(filter, consumer).stream()
+                .filter(row -> counted.add(row.kind().withoutConsumer()))
                 .mapToLong(Traffic.Row::events)
                 .sum();
+    }
+
+    private List<Traffic.Row> findKinds(EventFilter filter, ConsumerContract consumer) {
+        var kinds = new Traffic.Filter(null, null, filter.source(), filter.type(), null, filter.from(), filter.to());
+        return traffic.count(kinds).stream()
+                .filter(row -> row.kind().isRest() || consumer.takes(row.kind().type()))
+                .toList();
     }
 
     /** Null if the selected time ends before. */
@@ -190,10 +196,20 @@ public record BulkReplays(
         List<Input> inputs = next(
                 replay, events, filter.conditions(consumer).and(inWindow), event -> Input.of(event, consumer.id()));
         if (inputs.isEmpty() && end != null) {
-            replay.advance(List.of(end), List.of(), clock.instant());
+            replay.advance(skipOtherKinds(end, findKinds(filter, consumer)), List.of(), clock.instant());
             return;
         }
         advance(replay, inputs, page -> inputReplays.replay(page, snapshot, Boolean.TRUE.equals(selection.deliver())));
+    }
+
+    /**
+     * The position before the next event of these kinds; empty if there is none. A first receipt has its event's time.
+     */
+    private List<UUID> skipOtherKinds(UUID position, List<Traffic.Row> kinds) {
+        return traffic.findNextTime(kinds, RecordedEvent.timeOf(position)).stream()
+                .map(time -> RecordedEvent.key(time.minusNanos(1_000), -1))
+                .map(key -> Collections.max(List.of(position, key)))
+                .toList();
     }
 
     private void advance(Replay replay, List<Input> page, Function<List<Input>, List<Result>> process) {

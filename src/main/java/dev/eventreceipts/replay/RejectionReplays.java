@@ -15,6 +15,7 @@ import dev.eventreceipts.ledger.Outcome;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
+import dev.eventreceipts.web.Changed;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
@@ -107,12 +108,16 @@ public record RejectionReplays(
     }
 
     /**
-     * Closes many rejections without an effect. Each element that is read closes the next batch, with its own
-     * transaction and entry in the audit log, and tells its size.
+     * Closes up to 1,000 rejections without an effect. Each 200 have a transaction and an entry in the audit log.
+     *
+     * @param cursor null for the newest ones
      */
-    public IntStream dismissAll(Specification<Rejection> which, String operator, String reason) {
-        return Paging.pages(Paging.MAX_LIMIT, paging -> paging.newestFirst(rejections, which, "firstSeenAt"))
-                .mapToInt(batch -> transactions.execute(status -> {
+    public Changed dismissMany(
+            Specification<Rejection> which, @Nullable String cursor, String operator, String reason) {
+        return Paging.change(
+                cursor,
+                paging -> paging.newestFirst(rejections, which, "firstSeenAt"),
+                batch -> transactions.execute(status -> {
                     ledger.takeTurn();
                     List<Object[]> ids = batch.stream()
                             .map(Rejection::id)

@@ -1,5 +1,6 @@
 package dev.eventreceipts.traffic;
 
+import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.web.Position;
 import java.sql.Array;
 import java.sql.ResultSet;
@@ -9,6 +10,7 @@ import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +72,21 @@ public record Traffic(JdbcClient jdbc, TrafficCounter counter) {
                 .list();
     }
 
+    /**
+     * The {@link Ids#lowest(String, String) keys} that an event with this id may have, one for each source that
+     * matches.
+     *
+     * @return null if there are too many sources to know them all
+     */
+    public @Nullable List<UUID> findEventKeys(Filter filter, String id) {
+        if (filter.source != null) {
+            return List.of(Ids.lowest(filter.source, id));
+        }
+        List<Kind> kinds = find(filter).stream().map(Row::kind).toList();
+        var keys = kinds.stream().map(Kind::source).distinct().map(source -> Ids.lowest(source, id));
+        return kinds.stream().anyMatch(Kind::isRest) ? null : keys.toList();
+    }
+
     /** The newest receipts of a kind in a range, newest first. */
     public List<Position> newest(Row row, @Nullable Instant from, Position before, int limit) {
         String range = "between :end and :time and (recorded_at < :time or id < :id)";
@@ -86,6 +103,23 @@ public record Traffic(JdbcClient jdbc, TrafficCounter counter) {
                 after,
                 Position.END.before(to).time(),
                 limit);
+    }
+
+    /**
+     * When the first receipt of any of these kinds was recorded, from a time on.
+     *
+     * @param rows the newest month first
+     */
+    public Optional<Instant> findNextTime(List<Row> rows, Instant from) {
+        Instant next = null;
+        for (int i = rows.size() - 1; i >= 0; i--) {
+            if (next == null || !rows.get(i).kind.period().isAfter(Kind.periodOf(next))) {
+                for (Position first : oldest(rows.get(i), new Position(from), next, 1)) {
+                    next = first.time();
+                }
+            }
+        }
+        return Optional.ofNullable(next);
     }
 
     private List<Position> positions(Row row, String range, Position start, Instant end, int limit) {

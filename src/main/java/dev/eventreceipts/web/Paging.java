@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.PropertyAccessor;
@@ -31,6 +32,7 @@ public record Paging(
         @Nullable String cursor) {
 
     private static final int DEFAULT_LIMIT = 50;
+    private static final int PAGES_IN_A_STEP = 5;
     public static final int MAX_LIMIT = 200;
 
     /** Rows may have a megabyte each. */
@@ -88,20 +90,39 @@ public record Paging(
                 : new Page<>(page.items(), rows.get(most - 1).toString());
     }
 
-    /** Reads all rows, oldest first, in constant memory and without a transaction that stays open. */
+    /**
+     * Reads all rows, oldest first, in constant memory and without a transaction that stays open.
+     *
+     * @throws ProblemException with 408 if the client of the current request has gone
+     */
     public static <T> Stream<T> all(
             JpaSpecificationExecutor<T> table, Specification<T> filter, String time, String... fetch) {
-        return pages(ROWS_IN_MEMORY, paging -> paging.read(table, filter, Sort.Order.asc(time), fetch))
-                .flatMap(List::stream);
+        Function<@Nullable String, Page<T>> read = cursor -> {
+            Client.stopIfGone();
+            return new Paging(ROWS_IN_MEMORY, cursor).read(table, filter, Sort.Order.asc(time), fetch);
+        };
+        return Stream.iterate(
+                        Optional.of(read.apply(null)),
+                        Optional::isPresent,
+                        page -> page.map(Page::next).map(read))
+                .flatMap(page -> page.orElseThrow().items().stream());
     }
 
-    /** Reads all pages of a listing, each when it is needed. Without rows, there is one empty page. */
-    public static <T> Stream<List<T>> pages(int size, Function<Paging, Page<T>> listing) {
-        return Stream.iterate(
-                        Optional.of(listing.apply(new Paging(size, null))),
-                        Optional::isPresent,
-                        page -> page.map(Page::next).map(next -> listing.apply(new Paging(size, next))))
-                .map(page -> page.orElseThrow().items());
+    /**
+     * Changes up to 1,000 rows of a listing, page by page. That takes about half a second.
+     *
+     * @param cursor null for the first step
+     * @param change tells how many rows of a page it has changed
+     */
+    public static <T> Changed change(
+            @Nullable String cursor, Function<Paging, Page<T>> listing, ToIntFunction<List<T>> change) {
+        int changed = 0;
+        for (int pages = 0; pages == 0 || (cursor != null && pages < PAGES_IN_A_STEP); pages++) {
+            Page<T> page = listing.apply(new Paging(MAX_LIMIT, cursor));
+            changed += change.applyAsInt(page.items());
+            cursor = page.next();
+        }
+        return new Changed(changed, cursor);
     }
 
     private <T> Page<T> read(

@@ -435,12 +435,14 @@ class OutboxIntegrationTests {
                     Stream.generate(() -> new Object[] {UUID.randomUUID()})
                             .limit(2000)
                             .toList());
-            receiver.post(
+            Response response = receiver.post(
                     "/outbox/retry?target=crowd&state=refused",
                     Map.of("Content-Type", "application/json"),
                     "{\"reason\":\"test\"}");
-            assertThat(count("crowd", "state = 'pending' and due_at <= current_timestamp"))
-                    .isEqualTo(2000);
+            assertThat(response.status()).isEqualTo(202);
+            assertThat(response.text()).isEqualTo("{\"changed\":1000}");
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> count("crowd", "state = 'pending' and due_at <= current_timestamp") == 2000);
             jdbc.update("delete from event_receipts_outbox where target = 'crowd'");
         }
 

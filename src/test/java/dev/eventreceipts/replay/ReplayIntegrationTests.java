@@ -10,6 +10,7 @@ import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.Together;
 import dev.eventreceipts.contract.ContractDirectory;
 import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.web.Changed;
 import dev.eventreceipts.web.Conditions;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -191,9 +192,8 @@ class ReplayIntegrationTests {
         void manyRejectionsAreDismissedInBatches() {
             refuse(501);
 
-            rejectionReplays
-                    .dismissAll(Conditions.equal("source", source), "ada", source)
-                    .sum();
+            assertThat(rejectionReplays.dismissMany(Conditions.equal("source", source), null, "ada", source))
+                    .isEqualTo(new Changed(501, null));
 
             assertThat(openRejections()).isEmpty();
             assertThat(jdbc.queryForList(

@@ -44,8 +44,7 @@ class LargeDatabaseIntegrationTests {
                 .as("no request walks a whole index")
                 .isLessThan(100_000);
 
-        try (RunningReceiver running =
-                RunningReceiver.start(url, "--receiver.retention.data=200d", "--receiver.retention.receipts=200d")) {
+        try (RunningReceiver running = RunningReceiver.start(url)) {
             Receiver receiver = running.client();
 
             assertThat(receiver.binary("new", Receiver.data(1, "paid")).status())
@@ -68,28 +67,57 @@ class LargeDatabaseIntegrationTests {
                     .isEqualTo("refused-77");
             assertThat(receiver.get("/types/versions?type=" + Receiver.TYPE).at("/items/0/fields/~1currency/events"))
                     .isEqualTo("99334");
-            assertThat(LargeDatabase.send(
-                                    receiver,
-                                    "POST /outbox/retry?target=billing&state=pending {\"reason\":\"repaired\"}")
-                            .at("/changed"))
-                    .isEqualTo("15428");
+            LargeDatabase.send(receiver, "POST /outbox/retry?target=billing&state=pending {\"reason\":\"repaired\"}");
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(
+                                    receiver
+                                            .get("/audit?action=outbox-retry&limit=200")
+                                            .body()
+                                            .findValuesAsString("outcome")
+                                            .stream()
+                                            .mapToInt(outcome -> Integer.parseInt(outcome.split(" ")[0]))
+                                            .sum())
+                            .isEqualTo(15_428));
+            assertThat(receiver.get("/outbox?id=old-181000").at("/items/0/event/id"))
+                    .isEqualTo("old-181000");
             assertThat(receiver.get("/events.jsonl?source=urn:checkout:partner").text())
                     .hasLineCount(40);
+        }
 
-            String replay = LargeDatabase.send(
-                            receiver,
-                            "POST /replays {\"events\":{\"consumer\":\"orders-projection@1\",\"source\":\"urn:checkout:partner\"}}")
-                    .at("/href");
+        assertThat(scannedRows(jdbc)).isEqualTo(before);
+        entriesBefore = indexEntriesRead(jdbc);
+        try (RunningReceiver running =
+                RunningReceiver.start(url, "--receiver.retention.data=200d", "--receiver.retention.receipts=200d")) {
+            Map<String, String> newest = Receiver.headers("newest");
+            newest.put("ce-source", "urn:checkout:partner");
+            running.client()
+                    .post(
+                            "/events",
+                            newest,
+                            "{\"schemaVersion\":1,\"orderId\":\"o\",\"status\":\"paid\",\"currency\":\"EUR\"}");
+            String start =
+                    "POST /replays {\"events\":{\"to\":\"" + Instant.now().plusMillis(1)
+                            + "\",\"consumer\":\"orders-projection@1\",\"source\":\"urn:checkout:partner\"}}";
+            String replay = LargeDatabase.send(running.client(), start).at("/href");
             await().atMost(Duration.ofMinutes(1))
-                    .until(() -> receiver.get(replay).at("/state").equals("finished"));
+                    .until(() -> running.client().get(replay).at("/state").equals("finished"));
+            assertThat(running.client().get(replay).at("/done"))
+                    .as("the oldest 40, and the newest")
+                    .isEqualTo("41");
+
             ReflectionTestUtils.invokeMethod(
                     running.bean(Class.forName("dev.eventreceipts.retention.RetentionJob")),
                     "removeBatch",
                     Instant.now().plus(Duration.ofDays(100)));
-            assertThat(receiver.get("/receipts?id=old-77").body().path("items")).isEmpty();
+            assertThat(running.client().get("/receipts?id=old-77").body().path("items"))
+                    .isEmpty();
         }
 
         assertThat(scannedRows(jdbc)).hasSize(4).isEqualTo(before);
+        assertThat(indexEntriesRead(jdbc) - entriesBefore)
+                .as("a replay skips other sources")
+                .isLessThan(150_000);
+
         assertThat(jdbc.sql("select pg_stat_get_numscans('event_receipts_rejection_by_subject'::regclass)")
                         .query(Long.class)
                         .single())
@@ -110,12 +138,6 @@ class LargeDatabaseIntegrationTests {
     }
 
     private static void decideInSteps(Receiver receiver) {
-        String retry = "POST /outbox/retry?state=uncertain&limit=15%s {\"reason\":\"repaired\"}";
-        Receiver.Response first = LargeDatabase.send(receiver, retry.formatted(""));
-        assertThat(first.at("/changed")).isEqualTo("15");
-        assertThat(LargeDatabase.send(receiver, retry.formatted("&cursor=" + first.at("/next")))
-                        .text())
-                .isEqualTo("{\"changed\":5}");
 
         String decision = "target=billing&all=undecided&decision=DISMISS&reason=old&seenAt=" + Instant.now();
         assertThat(submit(receiver, "/console/outage?target=billing", "/console/outbox", decision))

@@ -14,6 +14,7 @@ import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
@@ -204,6 +205,13 @@ class TrafficIntegrationTests {
 
             assertThat(jdbc.queryForObject("select count(*) from event_receipts_traffic", Integer.class))
                     .isEqualTo(TrafficCounter.MAX_KINDS + 1);
+            var everything = receiver.post(
+                    "/contracts/check",
+                    Map.of(),
+                    "{ id: new, types: ['*'], result-version: 1, accepts: [{ version: 1 }], reads: [] }");
+            int recorded = jdbc.queryForObject(
+                    "select count(*) from event_receipts_event where not data_removed", Integer.class);
+            assertThat(everything.body().path("known").intValue()).isCloseTo(recorded, Percentage.withPercentage(1));
             assertThat(receiver.get("/receipts?id=" + source + "-" + (events - 1))
                             .body()
                             .path("items"))
