@@ -18,6 +18,9 @@ final class SizeBenchmark {
     private static final Duration TIME = Duration.ofSeconds(Integer.getInteger("bench.seconds", 2));
     private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("bench.warm-up", 120));
 
+    private static final Map<String, String> MUCH_SPACE =
+            Map.of("RECEIVER_REJECTIONS_MAXSIZE", "4GB", "RECEIVER_REJECTIONS_MAXSIZEPERPRODUCER", "4GB");
+
     private SizeBenchmark() {}
 
     public static void main(String[] args) throws Exception {
@@ -34,52 +37,64 @@ final class SizeBenchmark {
                     .query(String.class)
                     .list()
                     .forEach(System.out::println);
-            try (PackagedReceiver large = databases.receiver(
-                            "large",
-                            Map.of(
-                                    "RECEIVER_REJECTIONS_MAXSIZE",
-                                    "4GB",
-                                    "RECEIVER_REJECTIONS_MAXSIZEPERPRODUCER",
-                                    "4GB"));
+            try (PackagedReceiver large = databases.receiver("large", MUCH_SPACE)) {
+                large.awaitReadiness();
+                measureRequests(large.client());
+            }
+            // started anew, so that the JVMs differ only in their databases
+            try (PackagedReceiver large = databases.receiver("large", MUCH_SPACE);
                     PackagedReceiver empty = databases.receiver("empty");
                     PackagedReceiver handwritten = databases.handwritten("handwritten")) {
                 List<PackagedReceiver> all = List.of(large, empty, handwritten);
                 all.forEach(PackagedReceiver::awaitReadiness);
-                measureRequests(large.client());
-                measureDeliveries(all, jdbc);
+                measureDeliveries(all, databases);
+                measure(large.client(), "POST /outbox/retry?target=billing&state=pending {\"reason\":\"repaired\"}", 1);
             }
         }
     }
 
     private static void measureRequests(Receiver receiver) {
-        for (String request : LargeDatabase.requests(receiver)) {
-            List<double[]> rounds = new ArrayList<>();
-            for (int round = 0; round < 5; round++) {
-                long start = System.nanoTime();
-                LargeDatabase.send(receiver, request);
-                rounds.add(new double[] {(System.nanoTime() - start) / 1e6});
-            }
-            System.out.printf(
-                    "%,8.0f ms (first %,6.0f)  %.70s%n", Benchmark.median(rounds, 0), rounds.get(0)[0], request);
+        LargeDatabase.requests(receiver).forEach(request -> measure(receiver, request, 5));
+    }
+
+    private static void measure(Receiver receiver, String request, int times) {
+        List<double[]> rounds = new ArrayList<>();
+        for (int round = 0; round < times; round++) {
+            long start = System.nanoTime();
+            LargeDatabase.send(receiver, request);
+            rounds.add(new double[] {(System.nanoTime() - start) / 1e6});
         }
+        System.out.printf("%,8.0f ms (first %,6.0f)  %.70s%n", Benchmark.median(rounds, 0), rounds.get(0)[0], request);
     }
 
     /**
-     * The log is counted from a checkpoint on, with the warm-up: after a checkpoint, each page is logged as a whole.
+     * The first two receivers change places in each round. The log is counted from a checkpoint on, with the warm-up:
+     * after a checkpoint, each page is logged as a whole.
      */
-    private static void measureDeliveries(List<PackagedReceiver> receivers, JdbcClient jdbc) throws IOException {
+    private static void measureDeliveries(List<PackagedReceiver> receivers, Databases databases) throws IOException {
+        JdbcClient jdbc = databases.jdbc("large");
+        jdbc.sql("checkpoint").update();
         List<double[]> rounds = new ArrayList<>();
         long logged = 0;
         long events = 0;
         for (int round = -1; round < ROUNDS; round++) {
-            Duration time = round < 0 ? WARM_UP : TIME;
-            logged -= logPosition(jdbc);
-            Load.Result large = Load.first(receivers.get(0).port(), 32, time);
-            logged += logPosition(jdbc);
-            events += large.responses();
-            double empty = Load.first(receivers.get(1).port(), 32, time).rate();
-            double handwritten = Load.first(receivers.get(2).port(), 32, time).rate();
-            rounds.add(new double[] {large.rate(), large.rate() / empty, large.rate() / handwritten});
+            if (round == 0) { // removes the events of the warm-up
+                databases
+                        .jdbc("empty")
+                        .sql("truncate event_receipts_receipt, event_receipts_event")
+                        .update();
+            }
+            double[] rates = new double[3];
+            for (int which : round % 2 == 0 ? List.of(1, 0, 2) : List.of(0, 1, 2)) {
+                long position = logPosition(jdbc);
+                Load.Result result = Load.first(receivers.get(which).port(), 32, round < 0 ? WARM_UP : TIME);
+                rates[which] = result.rate();
+                if (which == 0) {
+                    logged += logPosition(jdbc) - position;
+                    events += result.responses();
+                }
+            }
+            rounds.add(new double[] {rates[0], rates[0] / rates[1], rates[0] / rates[2]});
         }
         rounds.remove(0);
         System.out.printf(

@@ -46,25 +46,39 @@ record BulkInsert<T>(String table, List<Column<T, ?>> columns) {
      * column is the key.
      */
     String h2Sql() {
-        return insert("where not exists (select 1 from %1$s t where t.%2$s = input.%2$s)"
-                .formatted(table, columns.get(0).name));
+        String input = "unnest(%s)".formatted(join(arrays(), column -> column.placeholder() + " array"));
+        String isNew = "where not exists (select 1 from %1$s t where t.%2$s = input.%2$s)";
+        return insert(input, isNew.formatted(table, columns.get(0).name));
     }
 
     /** @param condition which rows to insert; may be empty */
     String sql(String condition) {
-        return insert(condition + " on conflict do nothing");
+        return sqlForNewRows(condition) + " on conflict do nothing";
     }
 
-    private String insert(String condition) {
-        var arrays = columns.stream().filter(column -> !column.isTime()).toList();
-        return "insert into %s (%s) select %s from unnest(%s) as input (%s) %s"
+    /**
+     * Fails if a row exists. The arrays are unnested in {@code select}: in {@code from}, PostgreSQL would copy each
+     * first. Measured: 11 % more deliveries a second.
+     */
+    String sqlForNewRows(String condition) {
+        return insert(
+                "(select %s)".formatted(join(arrays(), column -> "unnest(" + column.placeholder() + " array)")),
+                condition);
+    }
+
+    private String insert(String input, String condition) {
+        return "insert into %s (%s) select %s from %s as input (%s) %s"
                 .formatted(
                         table,
                         join(columns, Column::name),
                         join(columns, column -> column.isTime() ? column.placeholder() : column.name),
-                        join(arrays, column -> column.placeholder() + " array"),
-                        join(arrays, Column::name),
+                        input,
+                        join(arrays(), Column::name),
                         condition);
+    }
+
+    private List<Column<T, ?>> arrays() {
+        return columns.stream().filter(column -> !column.isTime()).toList();
     }
 
     private String join(List<Column<T, ?>> some, Function<Column<T, ?>, String> sql) {

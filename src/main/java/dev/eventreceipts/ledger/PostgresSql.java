@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessResourceFailureException;
+import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
@@ -35,15 +36,25 @@ sealed class PostgresSql extends LedgerSql {
                 and current_setting(case current_setting('fsync') when 'on' then 'fsync' else 'fsync is off' end) <> '')""";
 
     /** With {@code is true}, PostgreSQL always hashes what was claimed, whatever size of group it has planned for. */
-    private static final String INSERTS =
-            "with claimed as (" + RECEIPTS.sql("") + " returning id, event), recorded as ("
-                    + EVENTS.sql("where (id in (select event from claimed)) is true order by id") + ")";
+    private static final String IF_CLAIMED = "where (id in (select event from claimed)) is true order by id";
 
-    private static final String CLAIM = INSERTS + " select id from claimed where " + DURABLE;
+    private static final Claim CLAIM = Claim.with(EVENTS.sql(IF_CLAIMED));
 
-    private static final String CLAIM_WITH_MESSAGES = INSERTS + ", messages as ("
-            + MESSAGES.sql("where target is not null and (receipt in (select id from claimed)) is true")
-            + ") select id from claimed where " + DURABLE;
+    /** Does not look for the events first. Measured: 5 to 10 % less of PostgreSQL's time. */
+    private static final Claim CLAIM_WITH_NEW_EVENTS = Claim.with(EVENTS.sqlForNewRows(IF_CLAIMED));
+
+    /** The statement for receipts without a target, and that for any. */
+    private record Claim(String withoutMessages, String withMessages) {
+
+        static Claim with(String insertEvents) {
+            String inserts = "with claimed as (%s returning id, event), recorded as (%s)"
+                    .formatted(RECEIPTS.sql(""), insertEvents);
+            String messages =
+                    MESSAGES.sql("where target is not null and (receipt in (select id from claimed)) is true");
+            String select = " select id from claimed where " + DURABLE;
+            return new Claim(inserts + select, inserts + ", messages as (" + messages + ")" + select);
+        }
+    }
 
     /** Locks the rows in the order of their ids: an UPDATE alone would lock them in the order of its plan. */
     private static final String COUNT = """
@@ -148,13 +159,25 @@ sealed class PostgresSql extends LedgerSql {
 
     @Override
     Collection<UUID> claim(Collection<Receipt> receipts) {
+        boolean canTryAgain = !TransactionSynchronizationManager.isActualTransactionActive();
+        try {
+            return claim(
+                    receipts,
+                    canTryAgain && receipts.stream().allMatch(Receipt::hasNewEvent) ? CLAIM_WITH_NEW_EVENTS : CLAIM);
+        } catch (DuplicateKeyException e) { // another writer has stored the same event in the same microsecond
+            return claim(receipts, CLAIM);
+        }
+    }
+
+    private Collection<UUID> claim(Collection<Receipt> receipts, Claim sql) {
         List<@Nullable Object> parameters = RECEIPTS.parameters(receipts);
         parameters.addAll(EVENTS.parameters(events(receipts)));
         boolean hasMessages = receipts.stream().anyMatch(receipt -> receipt.target() != null);
         if (hasMessages) {
             parameters.addAll(MESSAGES.parameters(receipts));
         }
-        return jdbc.queryForList(hasMessages ? CLAIM_WITH_MESSAGES : CLAIM, UUID.class, parameters.toArray());
+        return jdbc.queryForList(
+                hasMessages ? sql.withMessages : sql.withoutMessages, UUID.class, parameters.toArray());
     }
 
     /** The subqueries hide the number of events, and the limit that of receipts: both would start the JIT compiler. */

@@ -29,6 +29,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -69,6 +70,22 @@ class LedgerIntegrationTests {
 
             assertThat(outcomes).hasSize(1_900).extracting(Outcome::state).containsOnly(State.CONTRACT_UPDATE_REQUIRED);
             assertThat(statements).hasValue(1);
+        }
+
+        @Test
+        void twoWritersThatStoreAnEventInTheSameMicrosecondShareIt(
+                @Autowired LedgerDatabase database, @Autowired TrafficCounter traffic, @Autowired DatabaseClock clock) {
+            Instant now = clock.instant();
+
+            List<Outcome> outcomes = Stream.of("orders@1", "billing@1")
+                    .map(consumer -> new GroupTransaction(database.deliveries, traffic, store, now, false)
+                            .record(List.of(with(paid(id), accepted(consumer, "paid"))), false)
+                            .get(0))
+                    .toList();
+
+            assertThat(outcomes).allMatch(Outcome::hasEffect);
+            assertThat(receipt(outcomes.get(1)).event().id())
+                    .isEqualTo(receipt(outcomes.get(0)).event().id());
         }
 
         @Test
