@@ -61,12 +61,12 @@ record Texts(JsonMapper json, Incidents incidents, Replays replays) {
         return NumberFormat.getInstance(Locale.US).format(count) + (mayBeMore ? "+" : "");
     }
 
-    /** A target's waiting or undecided messages. */
+    /** A target's waiting, undecided or delivered messages. */
     public static String total(long count) {
         return count(count, count >= OutboxMessages.MAX_COUNT);
     }
 
-    /** Messages with the same cause, or delivered ones. */
+    /** Messages with the same cause. */
     public static String detail(long count) {
         return count(count, hasStopped(count));
     }

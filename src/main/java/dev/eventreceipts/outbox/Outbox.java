@@ -1,12 +1,13 @@
 package dev.eventreceipts.outbox;
 
+import static dev.eventreceipts.outbox.OutboxMessages.MAX_COUNT;
+
 import dev.eventreceipts.cloudevent.CloudEventWriter;
 import dev.eventreceipts.host.Host;
 import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.outbox.OutboxMessages.Cause;
 import dev.eventreceipts.outbox.OutboxMessages.Group;
 import dev.eventreceipts.outbox.TargetProperties.Target;
-import dev.eventreceipts.web.Position;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
@@ -57,7 +58,8 @@ public class Outbox implements DisposableBean, HealthIndicator {
 
     private static final Logger log = LoggerFactory.getLogger(Outbox.class);
 
-    private static final int MAX_TREND = 10_000;
+    /** Nobody waits for the metric, so it counts further than pages do. */
+    private static final int MAX_METRIC = 1_000_000;
 
     private final List<TargetWorker> workers = new ArrayList<>();
     private final ExecutorService senders =
@@ -134,10 +136,10 @@ public class Outbox implements DisposableBean, HealthIndicator {
      * What operators want to know of a target.
      *
      * @param paused whether this receiver tries only single messages, because the target is unavailable
-     * @param waiting how many messages are still to be sent; at most a million, like {@code undecided}
+     * @param waiting how many messages are still to be sent; at most 100,000, like the other counts
      * @param since when the oldest of these was recorded
      * @param undecided how many messages are {@code refused} or {@code uncertain}
-     * @param delivered how many were confirmed in the last hour; at most 100,000
+     * @param delivered how many were confirmed in the last hour
      */
     public record Status(
             String name,
@@ -149,7 +151,7 @@ public class Outbox implements DisposableBean, HealthIndicator {
 
         /** Whether there may be more unfinished messages than were counted. */
         public boolean mayHaveMore() {
-            return Math.max(waiting, undecided) >= OutboxMessages.MAX_COUNT;
+            return Math.max(waiting, undecided) >= MAX_COUNT;
         }
     }
 
@@ -164,11 +166,10 @@ public class Outbox implements DisposableBean, HealthIndicator {
                 .map(name -> new Status(
                         name,
                         findWorker(name).anyMatch(TargetWorker::isPaused),
-                        messages.countMessages(name, List.of("pending", "sending")),
+                        messages.countMessages(name, List.of("pending", "sending"), Instant.EPOCH, MAX_COUNT),
                         since.get(name),
-                        messages.countMessages(name, List.of("refused", "uncertain")),
-                        messages.countMessages(
-                                name, List.of("confirmed"), hourAgo, Position.END.time(), OutboxMessages.MAX_DETAIL)))
+                        messages.countMessages(name, List.of("refused", "uncertain"), Instant.EPOCH, MAX_COUNT),
+                        messages.countMessages(name, List.of("confirmed"), hourAgo, MAX_COUNT)))
                 .toList();
     }
 
@@ -201,7 +202,11 @@ public class Outbox implements DisposableBean, HealthIndicator {
                 List<Long> trend = Stream.iterate(start, from -> from.plusSeconds(300))
                         .limit(24)
                         .map(from -> messages.countMessages(
-                                target.name, OutboxMessages.UNFINISHED, from, from.plusSeconds(300), MAX_TREND))
+                                target.name,
+                                OutboxMessages.UNFINISHED,
+                                from,
+                                from.plusSeconds(300),
+                                OutboxMessages.MAX_DETAIL))
                         .toList();
                 var last = messages.findTop5ByTargetAndFailedAtAfterOrderByFailedAtDesc(target.name, Instant.EPOCH);
                 outages.add(new Outage(target, causes.get(target.name), next, trend, last));
@@ -259,7 +264,7 @@ public class Outbox implements DisposableBean, HealthIndicator {
         List<MultiGauge.Row<?>> ages = new ArrayList<>();
         try {
             for (Group each : messages.findGroups(OutboxMessages.UNFINISHED)) {
-                long count = messages.countMessages(each.target(), List.of(each.state()));
+                long count = messages.countMessages(each.target(), List.of(each.state()), Instant.EPOCH, MAX_METRIC);
                 Tags target = Tags.of("target", each.target());
                 counts.add(MultiGauge.Row.of(target.and("state", each.state()), count));
                 if (each.state().equals("pending")) {

@@ -25,18 +25,18 @@ public interface OutboxMessages extends Repository<OutboxMessage, UUID>, JpaSpec
 
     List<String> UNFINISHED = List.of("pending", "sending", "refused", "uncertain");
 
-    /** Counts of a target's messages stop here. */
-    int MAX_COUNT = 1_000_000;
+    /** Counts of a target's messages stop here. A million take a second while they change. */
+    int MAX_COUNT = 100_000;
 
-    /** Counts by cause, and of confirmed messages, stop here. */
-    int MAX_DETAIL = 100_000;
+    /** Counts by cause, and by time, stop here. */
+    int MAX_DETAIL = 10_000;
 
     @EntityGraph(attributePaths = "receipt.event")
     Optional<OutboxMessage> findById(UUID id);
 
     List<OutboxMessage> findByIdInOrderByTarget(List<UUID> ids);
 
-    /** The unfinished messages of a target whose last attempt had the same result; at most 100,000 in each state. */
+    /** The unfinished messages of a target whose last attempt had the same result; at most 10,000 in each state. */
     record Cause(String target, String result, long events, long refused, long uncertain, Instant since) {
 
         private Cause plus(Cause more) {
@@ -62,7 +62,7 @@ public interface OutboxMessages extends Repository<OutboxMessage, UUID>, JpaSpec
 
     /**
      * The largest come first. Reads the index {@code outbox_by_result} in slices. A group that is larger than a slice
-     * counts as 100,000.
+     * counts as 10,000.
      */
     default List<Cause> findCauses() {
         Map<List<String>, Cause> causes = new LinkedHashMap<>();
@@ -137,8 +137,8 @@ public interface OutboxMessages extends Repository<OutboxMessage, UUID>, JpaSpec
                 order by state, target, changed_at limit ?5) counted""")
     long countMessages(String target, List<String> states, Instant from, Instant to, int most);
 
-    default long countMessages(String target, List<String> states) {
-        return countMessages(target, states, Instant.EPOCH, Position.END.time(), MAX_COUNT);
+    default long countMessages(String target, List<String> states, Instant from, int most) {
+        return countMessages(target, states, from, Position.END.time(), most);
     }
 
     /**

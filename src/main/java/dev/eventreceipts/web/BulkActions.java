@@ -22,9 +22,10 @@ public record BulkActions(TaskScheduler scheduler) {
 
     @SuppressWarnings("FutureReturnValueIgnored") // the scheduler logs failures
     private Changed run(Function<@Nullable String, Changed> step, @Nullable String cursor) {
+        long start = System.nanoTime();
         Changed result = step.apply(cursor);
-        if (result.next() != null) {
-            scheduler.schedule(() -> run(step, result.next()), Instant.now());
+        if (result.next() != null) { // rests for as long as the step took: deliveries and pages go first
+            scheduler.schedule(() -> run(step, result.next()), Instant.now().plusNanos(System.nanoTime() - start));
         }
         return result;
     }

@@ -124,7 +124,7 @@ class LargeDatabaseIntegrationTests {
                 .as("searches that use the index of refused subjects")
                 .isGreaterThanOrEqualTo(6);
 
-        // This changes most rejections. Until the next vacuum, PostgreSQL may then count them by a scan.
+        // This changes most rejections. Until the next vacuum, PostgreSQL may then count incidents by a scan.
         try (RunningReceiver running = RunningReceiver.start(url, "--receiver.rejections.max-size=10MB")) {
             decideInSteps(running.client());
             ReflectionTestUtils.invokeMethod(
@@ -171,9 +171,9 @@ class LargeDatabaseIntegrationTests {
         try (RunningReceiver running = RunningReceiver.start(url)) {
             assertThat(running.bean(OutboxMessages.class).findCauses())
                     .map(cause -> cause.result() + ": " + cause.events() + ", " + cause.uncertain())
-                    .containsExactly("status 503: 100003, 3", "status 504: 2, 0", "status 500: 1, 0");
+                    .containsExactly("status 503: 10003, 3", "status 504: 2, 0", "status 500: 1, 0");
             assertThat(running.client().get("/console/outage?target=billing").text())
-                    .contains("200,000 events wait", "100,003+", "3 events may have arrived");
+                    .contains("100,003+ events wait", "10,003+", "3 events may have arrived");
             assertThat(running.client().get("/outages").body().at("/items/0/trend"))
                     .map(JsonNode::intValue)
                     .containsOnly(0, 10_000);

@@ -7,6 +7,7 @@ import dev.eventreceipts.OnH2;
 import dev.eventreceipts.OnPostgres;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -205,13 +206,16 @@ class TrafficIntegrationTests {
 
             assertThat(jdbc.queryForObject("select count(*) from event_receipts_traffic", Integer.class))
                     .isEqualTo(TrafficCounter.MAX_KINDS + 1);
-            var everything = receiver.post(
-                    "/contracts/check",
-                    Map.of(),
-                    "{ id: new, types: ['*'], result-version: 1, accepts: [{ version: 1 }], reads: [] }");
+            String contract = "{ id: new, types: ['*'], result-version: 1, accepts: [{ version: 1 }], reads: [] }";
             int recorded = jdbc.queryForObject(
                     "select count(*) from event_receipts_event where not data_removed", Integer.class);
-            assertThat(everything.body().path("known").intValue()).isCloseTo(recorded, Percentage.withPercentage(1));
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(receiver.post("/contracts/check", Map.of(), contract)
+                                    .body()
+                                    .path("known")
+                                    .intValue())
+                            .as("known events, also of the kinds that are not tried")
+                            .isCloseTo(recorded, Percentage.withPercentage(1)));
             assertThat(receiver.get("/receipts?id=" + source + "-" + (events - 1))
                             .body()
                             .path("items"))
