@@ -658,7 +658,6 @@
         <test>none</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <it.test>CitusFaultTests,*IntegrationTests$OnPostgresTests</it.test>
-        <it.forks>1</it.forks>
         <!-- these read the plans of plain PostgreSQL -->
         <excludedGroups>plan</excludedGroups>
       </properties>
