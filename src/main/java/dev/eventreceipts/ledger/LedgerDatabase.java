@@ -100,16 +100,9 @@ class LedgerDatabase implements AutoCloseable {
     /** Creates the tables with a history of their own, as the user that the host has for migrations. */
     private void migrate(DataSource dataSource, Environment host) {
         String files = "dev/eventreceipts/ledger/";
-        DataSource forFlyway = new DelegatingDataSource(dataSource) {
-            @Override
-            public Connection getConnection() throws SQLException {
-                Connection connection = super.getConnection();
-                connection.setNetworkTimeout(Runnable::run, 0); // a new index on a large table takes minutes
-                return withLocalSearchPath(connection);
-            }
-        };
+
         var flyway = Flyway.configure()
-                .dataSource(forFlyway)
+                .dataSource(forFlyway(dataSource))
                 .locations(files + "migration", files + (postgres ? "postgresql" : "h2"))
                 .table("event_receipts_history")
                 .baselineOnMigrate(true) // the schema may have the host's tables
@@ -120,7 +113,7 @@ class LedgerDatabase implements AutoCloseable {
                     .username(host.getProperty("spring.flyway.user"))
                     .password(host.getProperty("spring.flyway.password"));
             Optional.ofNullable(host.getProperty("spring.flyway.url")).ifPresent(owner::url);
-            flyway.dataSource(owner.build())
+            flyway.dataSource(forFlyway(owner.build()))
                     .defaultSchema(new JdbcTemplate(dataSource).queryForObject("select current_schema", String.class));
         }
         try {
@@ -134,6 +127,17 @@ class LedgerDatabase implements AutoCloseable {
             }
             throw e;
         }
+    }
+
+    private static DataSource forFlyway(DataSource dataSource) {
+        return new DelegatingDataSource(dataSource) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection connection = super.getConnection();
+                connection.setNetworkTimeout(Runnable::run, 0); // a new index on a large table takes minutes
+                return withLocalSearchPath(connection);
+            }
+        };
     }
 
     /**

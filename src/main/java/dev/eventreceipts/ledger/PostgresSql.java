@@ -43,7 +43,7 @@ sealed class PostgresSql extends LedgerSql {
     /** Does not look for the events first. Measured: 5 to 10 % less of PostgreSQL's time. */
     private static final Claim CLAIM_WITH_NEW_EVENTS = Claim.with(EVENTS.sqlForNewRows(IF_CLAIMED));
 
-    /** The statement for receipts without a target, and that for any. */
+    /** The claim statement, without and with outbox messages. */
     private record Claim(String withoutMessages, String withMessages) {
 
         static Claim with(String insertEvents) {

@@ -60,7 +60,7 @@ record OutboxController(OutboxMessages messages, OutboxStore store, Outbox outbo
         return get(id);
     }
 
-    /** Beyond 1,000 messages the status is 202, and the others follow in the background. */
+    /** Changes up to 1,000 messages. If more may match, the status is 202, and they follow in the background. */
     @PostMapping("/outbox/" + DECISION)
     @Operation(summary = "Retries, confirms or dismisses all messages that match; needs a state and a reason")
     ResponseEntity<Changed> decideAll(

@@ -90,15 +90,14 @@ public record BulkReplays(
             return events.count(filter.conditions(consumer));
         }
         Set<Kind> counted = new HashSet<>();
-        return findKinds(filter, consumer).stream()
+        return takenBy(consumer, traffic.count(filter.kinds())).stream()
                 .filter(row -> counted.add(row.kind().withoutConsumer()))
                 .mapToLong(Traffic.Row::events)
                 .sum();
     }
 
-    private List<Traffic.Row> findKinds(EventFilter filter, ConsumerContract consumer) {
-        var kinds = new Traffic.Filter(null, null, filter.source(), filter.type(), null, filter.from(), filter.to());
-        return traffic.count(kinds).stream()
+    private static List<Traffic.Row> takenBy(ConsumerContract consumer, List<Traffic.Row> kinds) {
+        return kinds.stream()
                 .filter(row -> row.kind().isRest() || consumer.takes(row.kind().type()))
                 .toList();
     }
@@ -196,14 +195,16 @@ public record BulkReplays(
         List<Input> inputs = next(
                 replay, events, filter.conditions(consumer).and(inWindow), event -> Input.of(event, consumer.id()));
         if (inputs.isEmpty() && end != null) {
-            replay.advance(skipOtherKinds(end, findKinds(filter, consumer)), List.of(), clock.instant());
+            List<Traffic.Row> kinds = takenBy(consumer, traffic.find(filter.kinds()));
+            replay.advance(skipOtherKinds(end, kinds), List.of(), clock.instant());
             return;
         }
         advance(replay, inputs, page -> inputReplays.replay(page, snapshot, Boolean.TRUE.equals(selection.deliver())));
     }
 
     /**
-     * The position before the next event of these kinds; empty if there is none. A first receipt has its event's time.
+     * The position before the next event of these kinds; empty if there is none. An event's first receipt has the same
+     * time as the event.
      */
     private List<UUID> skipOtherKinds(UUID position, List<Traffic.Row> kinds) {
         return traffic.findNextTime(kinds, RecordedEvent.timeOf(position)).stream()

@@ -5,6 +5,7 @@ import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.query.RejectionFilter;
+import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Position;
 import dev.eventreceipts.web.ProblemType;
@@ -52,6 +53,10 @@ public record Selection(
             @Nullable String schemaVersion,
             @Nullable Instant from,
             @Nullable Instant to) {
+
+        Traffic.Filter kinds() {
+            return new Traffic.Filter(null, null, source, type, null, from, to);
+        }
 
         UUID firstKey() {
             return RecordedEvent.key(Objects.requireNonNullElse(from, Instant.EPOCH), 0);

@@ -6,6 +6,7 @@ import java.sql.Array;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.List;
@@ -42,7 +43,7 @@ public record Traffic(JdbcClient jdbc, TrafficCounter counter) {
     /** @param events how many receipts were recorded, also if retention has removed some since */
     public record Row(long id, Kind kind, long events, Instant first, Instant last) {}
 
-    /** Like {@link #find}, with all counts of this receiver. */
+    /** Like {@link #find}, with all counts of this receiver. Not for use in a transaction, which it would commit. */
     public List<Row> count(Filter filter) {
         counter.merge();
         return find(filter);
@@ -113,7 +114,8 @@ public record Traffic(JdbcClient jdbc, TrafficCounter counter) {
     public Optional<Instant> findNextTime(List<Row> rows, Instant from) {
         Instant next = null;
         for (int i = rows.size() - 1; i >= 0; i--) {
-            if (next == null || !rows.get(i).kind.period().isAfter(Kind.periodOf(next))) {
+            LocalDate month = rows.get(i).kind.period();
+            if (!month.isBefore(Kind.periodOf(from)) && (next == null || !month.isAfter(Kind.periodOf(next)))) {
                 for (Position first : oldest(rows.get(i), new Position(from), next, 1)) {
                     next = first.time();
                 }

@@ -215,6 +215,27 @@ class DatabaseIntegrationTests {
     }
 
     @Test
+    void migrationUserCreatesTheTablesInTheSchemaOfTheReceiver() {
+        String owner = PostgresServer.newDatabase();
+        PostgresServer.execute(owner, """
+                create user tenant;
+                create schema tenant authorization tenant;
+                alter default privileges grant select, insert, update, delete on tables to tenant""");
+
+        RunningReceiver.start(
+                        owner.replaceFirst("\\?.*", ""),
+                        "--spring.datasource.hikari.username=tenant",
+                        "--spring.flyway.user=postgres")
+                .close();
+
+        assertThat(JdbcClient.create(new DriverManagerDataSource(owner, "postgres", "postgres"))
+                        .sql("select distinct schemaname from pg_tables where tablename like 'event_receipts%'")
+                        .query(String.class)
+                        .list())
+                .containsExactly("tenant");
+    }
+
+    @Test
     void migrationMayTakeLongerThanAQuery() {
         String slow = PostgresServer.newDatabase();
         PostgresServer.execute(slow, """

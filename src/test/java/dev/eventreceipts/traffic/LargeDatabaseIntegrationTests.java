@@ -141,7 +141,7 @@ class LargeDatabaseIntegrationTests {
 
         String decision = "target=billing&all=undecided&decision=DISMISS&reason=old&seenAt=" + Instant.now();
         assertThat(submit(receiver, "/console/outage?target=billing", "/console/outbox", decision))
-                .contains("applied to 1,000 events at once", "follow in the background");
+                .contains("applied to 1,000 events at once", "follow in the background", "goesOn=true");
         String cause =
                 "?reason=schema-version-not-accepted&consumer=orders-projection@1&producer=shop&schemaVersion=3&type="
                         + Receiver.TYPE;
