@@ -35,12 +35,12 @@ import tools.jackson.databind.json.JsonMapper;
  */
 class LedgerSql {
 
-    /** What the constructors of {@link Receipt} and {@link RecordedEvent} read. */
-    static final String SELECT = """
-            select r.*, e.source, e.event_id, e.type, e.subject, e.producer, e.data_removed,
+    /** What the constructors of {@link Receipt} and {@link RecordedEvent} read, without the word {@code select}. */
+    static final String RECEIPTS_BY_ID = """
+            r.*, e.source, e.event_id, e.type, e.subject, e.producer, e.data_removed,
                 (select m.state from event_receipts_outbox m where m.receipt = r.id) as message_state
             from event_receipts_receipt r join event_receipts_event e on e.id = r.event
-            where\s""";
+            where r.id = any(?)""";
 
     static final BulkInsert<Receipt> RECEIPTS = new BulkInsert<>(
             "event_receipts_receipt",
@@ -197,14 +197,13 @@ class LedgerSql {
     }
 
     List<Receipt> find(Collection<UUID> receipts) {
-        return jdbc.query(SELECT + "r.id = any(?)", (row, number) -> new Receipt(row), ids(receipts, id -> id));
+        return jdbc.query("select " + RECEIPTS_BY_ID, (row, number) -> new Receipt(row), ids(receipts, id -> id));
     }
 
     /** Like {@link #find}, with the whole events. */
     List<Receipt> findWithData(Collection<UUID> receipts) {
-        String select = SELECT.replace("r.*,", "r.*, " + RecordedEvent.OTHER_COLUMNS + ",") + "r.id = any(?)";
         return jdbc.query(
-                select,
+                "select " + RecordedEvent.OTHER_COLUMNS + ", " + RECEIPTS_BY_ID,
                 (row, number) -> {
                     Receipt receipt = new Receipt(row);
                     receipt.event().readOtherColumns(row);

@@ -79,7 +79,7 @@ public class Receipt {
         this.adaptations = verdict.adaptations();
     }
 
-    /** @param row with the columns of {@link LedgerSql#SELECT} */
+    /** @param row with the columns of {@link LedgerSql#RECEIPTS_BY_ID} */
     Receipt(ResultSet row) throws SQLException {
         this.id = row.getObject("id", UUID.class);
         this.event = new RecordedEvent(row);

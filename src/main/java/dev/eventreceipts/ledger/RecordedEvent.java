@@ -129,7 +129,7 @@ public class RecordedEvent {
     /**
      * What a response to a duplicate shows of the recorded event. The rest is missing.
      *
-     * @param row with the columns of {@link LedgerSql#SELECT}
+     * @param row with the columns of {@link LedgerSql#RECEIPTS_BY_ID}
      */
     RecordedEvent(ResultSet row) throws SQLException {
         this();

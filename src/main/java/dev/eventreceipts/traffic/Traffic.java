@@ -43,7 +43,7 @@ public record Traffic(JdbcClient jdbc, TrafficCounter counter) {
     /** @param events how many receipts were recorded, also if retention has removed some since */
     public record Row(long id, Kind kind, long events, Instant first, Instant last) {}
 
-    /** Like {@link #find}, with all counts of this receiver. Not for use in a transaction, which it would commit. */
+    /** Like {@link #find}, with all counts of this receiver, unless it is called in a transaction. */
     public List<Row> count(Filter filter) {
         counter.merge();
         return find(filter);

@@ -30,6 +30,7 @@ import org.springframework.jdbc.support.SqlArrayValue;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.TransactionException;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
@@ -202,9 +203,12 @@ public class TrafficCounter implements AutoCloseable {
         minutes.merge(now.getEpochSecond() / 60, events, Minute::plus);
     }
 
-    /** Adds the counts to the tables. If that fails, they stay for the next time. */
+    /** Adds the counts to the tables. They stay for the next time if that fails, or would commit the caller's work. */
     @Scheduled(fixedDelay = 3, timeUnit = TimeUnit.SECONDS)
     void merge() {
+        if (TransactionSynchronizationManager.isActualTransactionActive()) {
+            return;
+        }
         try {
             if (merging.tryLock(2, TimeUnit.SECONDS)) { // readers merge too, and must not queue up during an outage
                 try {

@@ -17,11 +17,14 @@ public record BulkActions(TaskScheduler scheduler) {
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
+    /** Of one step: a quarter of an hour. */
+    private static final int MAX_ATTEMPTS = 180;
+
     private static final Logger log = LoggerFactory.getLogger(BulkActions.class);
 
     /**
      * Pauses after each step for as long as it took, so that deliveries and pages go first. A shutdown ends the action
-     * after a step. The other events are then still shown as they were.
+     * after a step, and so does a step that keeps failing. The other events are then still shown as they were.
      *
      * @param step takes the cursor from the step before, at first null; is repeated if the database fails in the
      *     background
@@ -35,21 +38,25 @@ public record BulkActions(TaskScheduler scheduler) {
         long start = System.nanoTime();
         Changed result = step.apply(cursor);
         if (result.next() != null) {
-            schedule(step, result.next(), Duration.ofNanos(System.nanoTime() - start));
+            schedule(step, result.next(), Duration.ofNanos(System.nanoTime() - start), 1);
         }
         return result;
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the scheduler logs failures
-    private void schedule(Function<@Nullable String, Changed> step, String cursor, Duration delay) {
+    private void schedule(Function<@Nullable String, Changed> step, String cursor, Duration delay, int attempt) {
         Runnable next = () -> {
             try {
                 run(step, cursor);
             } catch (DataAccessException | TransactionException e) {
+                if (attempt == MAX_ATTEMPTS) {
+                    log.error("A decision about many events has ended early. Decide again about the others", e);
+                    return;
+                }
                 log.warn(
                         "A decision about many events goes on later: {}",
                         e.getClass().getSimpleName());
-                schedule(step, cursor, RETRY_DELAY);
+                schedule(step, cursor, RETRY_DELAY, attempt + 1);
             }
         };
         scheduler.schedule(next, Instant.now().plus(delay));

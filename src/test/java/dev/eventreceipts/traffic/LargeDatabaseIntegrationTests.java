@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -180,6 +181,29 @@ class LargeDatabaseIntegrationTests {
         }
 
         assertThat(scannedRows(jdbc)).isEqualTo(before);
+    }
+
+    @Test
+    void manyUncertainMessagesAreNotOfferedAsSafeToSendAgain() {
+        String url = PostgresServer.newDatabase();
+        JdbcClient jdbc = JdbcClient.create(new DriverManagerDataSource(url, "postgres", "postgres"));
+        try (RunningReceiver running = RunningReceiver.start(url)) {
+            jdbc.sql("""
+                    insert into event_receipts_outbox (receipt, target, state, result, failed_at)
+                    select cast(lpad(to_hex(n), 32, '0') as uuid), 'mail', 'uncertain', 'status 504', now()
+                    from generate_series(1, 11000) n""").update();
+
+            assertThat(running.client().get("/console/outage?target=mail").text())
+                    .contains("10,000+ events may have arrived")
+                    .doesNotContain("Once mail is repaired");
+
+            jdbc.sql("update event_receipts_outbox set state = 'refused' where receipt = ?")
+                    .param(new UUID(0, 1))
+                    .update();
+
+            assertThat(running.client().get("/console/outage?target=mail").text())
+                    .contains("Send the other events again");
+        }
     }
 
     /**

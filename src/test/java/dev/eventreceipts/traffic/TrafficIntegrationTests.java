@@ -8,6 +8,7 @@ import dev.eventreceipts.OnPostgres;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,8 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.TestPropertySource;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** The table of what producers send, and the answers that come from it, on both databases. */
 class TrafficIntegrationTests {
@@ -71,6 +74,19 @@ class TrafficIntegrationTests {
                                 .status())
                         .isEqualTo(200);
             }
+        }
+
+        @Test
+        void countingDoesNotCommitTheCallersTransaction(@Autowired PlatformTransactionManager transactions) {
+            new TransactionTemplate(transactions).executeWithoutResult(status -> {
+                jdbc.update("insert into event_receipts_traffic_minute (id) values (99999999)");
+                counter.count(Map.of(), new TrafficCounter.Minute(0, 0, 0), Instant.now());
+                traffic.count(ofThisTest);
+                status.setRollbackOnly();
+            });
+
+            assertThat(jdbc.queryForList("select id from event_receipts_traffic_minute where id = 99999999"))
+                    .isEmpty();
         }
 
         private Response check(String field) {

@@ -14,17 +14,34 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 class BulkActionsTests {
 
+    private final Queue<Runnable> scheduled = new ArrayDeque<>();
+    private final List<String> cursors = new ArrayList<>();
+    private final BulkActions actions = new BulkActions(new ThreadPoolTaskScheduler() {
+        @Override
+        public ScheduledFuture<?> schedule(Runnable task, Instant time) {
+            scheduled.add(task);
+            return null;
+        }
+    });
+
+    @Test
+    void stepThatKeepsFailingEndsTheAction() {
+        actions.start(cursor -> {
+            cursors.add(cursor);
+            if (cursor != null) {
+                throw new CannotAcquireLockException("locked");
+            }
+            return new Changed(1_000, "second");
+        });
+        for (int i = 0; i < 1_000 && !scheduled.isEmpty(); i++) {
+            scheduled.remove().run();
+        }
+
+        assertThat(cursors).as("the first step, and 180 attempts of the second").hasSize(181);
+    }
+
     @Test
     void stepThatFailsInTheBackgroundIsRepeated() {
-        Queue<Runnable> scheduled = new ArrayDeque<>();
-        List<String> cursors = new ArrayList<>();
-        BulkActions actions = new BulkActions(new ThreadPoolTaskScheduler() {
-            @Override
-            public ScheduledFuture<?> schedule(Runnable task, Instant time) {
-                scheduled.add(task);
-                return null;
-            }
-        });
 
         Changed first = actions.start(cursor -> {
             cursors.add(cursor);
