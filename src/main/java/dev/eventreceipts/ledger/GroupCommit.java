@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets deliveries that wait at the same moment share a transaction. One writer takes all that wait, group after group:
- * larger groups are cheaper. Another takes over only when it is held up by a lock or a distant database. A delivery
- * that comes alone waits for nobody.
+ * larger groups are cheaper. Another takes over when it is held up by a lock or a distant database, or while processors
+ * are idle. A delivery that comes alone waits for nobody.
  */
 final class GroupCommit implements AutoCloseable {
 
@@ -45,11 +45,17 @@ final class GroupCommit implements AutoCloseable {
     private static final long TICK = TimeUnit.MILLISECONDS.toNanos(50);
 
     /**
-     * Before a delivery sleeps, it yields once for each other one that waits, up to this limit. On a busy machine its
-     * commit often comes first, and nobody has to wake it. Measured on two processors with Java 17: a tenth more
-     * deliveries a second.
+     * Before a platform thread sleeps, it yields once for each other one that waits, up to this limit. On a busy
+     * machine its commit often comes first, and nobody has to wake it. Measured on two processors with Java 17: a tenth
+     * more deliveries a second.
      */
     private static final int MAX_YIELDS = 32;
+
+    /**
+     * When so many wait on virtual threads, another writer takes them. Measured on two processors with Java 25, where
+     * one writer leaves a quarter of their time unused: a tenth more deliveries a second. Platform threads leave none.
+     */
+    private static final int ENOUGH_FOR_A_GROUP = 12;
 
     private static final long NOT_WRITING = Long.MIN_VALUE;
 
@@ -114,14 +120,30 @@ final class GroupCommit implements AutoCloseable {
             if (!open || !waiting.offer(pending)) {
                 throw new LedgerUnavailableException(true, null);
             }
-            for (int turns = Math.min(unanswered.size() - 1, MAX_YIELDS); turns > 0 && !pending.isDone(); turns--) {
-                Thread.yield();
+            if (!isOnVirtualThread()) {
+                for (int turns = Math.min(unanswered.size() - 1, MAX_YIELDS); turns > 0 && !pending.isDone(); turns--) {
+                    Thread.yield();
+                }
+            } else if (waiting.size() >= ENOUGH_FOR_A_GROUP) {
+                passLead(writingSince.get());
             }
             return pending.join();
         } catch (CompletionException e) {
             throw new LedgerUnavailableException(!pending.begun, e.getCause());
         } finally {
             unanswered.remove(pending);
+        }
+    }
+
+    /** Java 17 has no {@code Thread.isVirtual}. */
+    private static boolean isOnVirtualThread() {
+        return Thread.currentThread().getClass().getName().equals("java.lang.VirtualThread");
+    }
+
+    /** Lets another writer take the next group, if the group that began at this time is still being written. */
+    private void passLead(long since) {
+        if (since != NOT_WRITING && writingSince.compareAndSet(since, NOT_WRITING)) {
+            lead.release();
         }
     }
 
@@ -188,8 +210,8 @@ final class GroupCommit implements AutoCloseable {
         while (open || !unanswered.isEmpty()) {
             long since = writingSince.get();
             long left = since == NOT_WRITING ? HELD_UP : since + HELD_UP - System.nanoTime();
-            if (left <= 0 && writingSince.compareAndSet(since, NOT_WRITING)) {
-                lead.release();
+            if (left <= 0) {
+                passLead(since);
             }
             idle = unanswered.isEmpty();
             LockSupport.parkNanos(idle ? TICK : left);

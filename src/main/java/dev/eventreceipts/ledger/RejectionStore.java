@@ -46,22 +46,31 @@ class RejectionStore {
     /** Stands for all producers, and deliveries without one. */
     private static final String ALL = "";
 
-    /**
-     * The receipts that resolve a rejection: those of its event and consumer, recorded after it was last seen. All ids
-     * about one event begin with the same 18 characters. The {@code case} leaves PostgreSQL no index but the primary
-     * key: by time, 1,000 rejections took 26 s.
-     */
-    private static final String RECEIPTS = """
+    /** The receipts of a rejection's event. All ids about one event begin with the same 18 characters. */
+    private static final String RECEIPTS_OF_EVENT = """
             select c.id from event_receipts_receipt c
             where c.id between cast(left(cast(r.id as varchar), 19) || '8000-000000000000' as uuid)
                     and cast(left(cast(r.id as varchar), 19) || 'bfff-ffffffffffff' as uuid)
+            """;
+
+    /**
+     * The receipts that resolve a rejection: those of its consumer, recorded after it was last seen. The {@code case}
+     * leaves PostgreSQL no index but the primary key: by time, 1,000 rejections took 26 s.
+     */
+    private static final String RECEIPTS = RECEIPTS_OF_EVENT + """
                 and case when r.consumer is null or c.consumer = r.consumer then c.recorded_at > r.last_seen_at end
             order by c.id""";
 
-    /** The next open rejections, and whether a receipt resolves each. */
+    /**
+     * The next open rejections, and whether a receipt resolves each. Reads only indexes unless the event has a receipt:
+     * the rows lie at random places, and would push the receipts' key out of the cache.
+     */
     static final String NEXT_OPEN = """
-            select r.id, r.reason <> 'identity-conflict' and (%s limit 1) is not null from event_receipts_rejection r
-            where r.resolution = 'open' and r.id > ? order by r.resolution, r.id limit %s""".formatted(RECEIPTS, BATCH);
+            select r.id, case when (%s order by c.id limit 1) is not null then
+                (select r.reason <> 'identity-conflict' and (%s limit 1) is not null from event_receipts_rejection r where r.id = candidate) end
+            from (select id, id as candidate from event_receipts_rejection
+                where resolution = 'open' and id > ? order by resolution, id limit %s) r
+            order by r.id""".formatted(RECEIPTS_OF_EVENT, RECEIPTS, BATCH);
 
     private static final String RESOLVE = """
             update event_receipts_rejection r set resolution = 'resolved', closed_at = current_timestamp, receipts = array(%s limit 100)

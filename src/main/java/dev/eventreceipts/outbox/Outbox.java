@@ -264,7 +264,7 @@ public class Outbox implements DisposableBean, HealthIndicator {
         List<MultiGauge.Row<?>> ages = new ArrayList<>();
         try {
             for (Group each : messages.findGroups(OutboxMessages.UNFINISHED)) {
-                long count = messages.countMessages(each.target(), List.of(each.state()), Instant.EPOCH, MAX_METRIC);
+                long count = messages.countInState(each.target(), each.state(), MAX_METRIC);
                 Tags target = Tags.of("target", each.target());
                 counts.add(MultiGauge.Row.of(target.and("state", each.state()), count));
                 if (each.state().equals("pending")) {

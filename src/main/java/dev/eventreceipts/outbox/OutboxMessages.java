@@ -141,6 +141,13 @@ public interface OutboxMessages extends Repository<OutboxMessage, UUID>, JpaSpec
         return countMessages(target, states, from, Position.END.time(), most);
     }
 
+    /** For large numbers: the index by {@code keeps_data} is a tenth of the size. */
+    @NativeQuery("""
+            select count(*) from (select 1 as one from event_receipts_outbox
+                where keeps_data in (false, true) and state = ?2 and target = ?1
+                order by keeps_data, state, target limit ?3) counted""")
+    long countInState(String target, String state, int most);
+
     /**
      * The messages of a claim with all that is sent. Hibernate would translate a query with an entity graph or a list
      * of ids each time. The order makes PostgreSQL choose the right index, also with old statistics.

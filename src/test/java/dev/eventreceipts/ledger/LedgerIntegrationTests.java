@@ -107,9 +107,8 @@ class LedgerIntegrationTests {
 
             assertThat(plan)
                     .filteredOn(line -> line.contains(" on event_receipts_receipt"))
-                    .singleElement()
-                    .asString()
-                    .contains("Index Scan using event_receipts_receipt_pkey");
+                    .hasSize(2)
+                    .allMatch(line -> line.contains("Scan using event_receipts_receipt_pkey"));
         }
     }
 
