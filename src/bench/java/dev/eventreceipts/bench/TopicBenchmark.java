@@ -43,7 +43,9 @@ final class TopicBenchmark {
             receiver.awaitReadiness();
             producer.initTransactions();
             Load.first(receiver.port(), 32, WARM_UP);
-            consume(producer, receiver.client());
+            for (int i = 0; i < 3; i++) { // after one, the JIT compiler still takes a tenth of the processors
+                consume(producer, receiver.client());
+            }
             List<double[]> rounds = new ArrayList<>();
             for (int round = 0; round < ROUNDS; round++) {
                 double requests = Load.first(receiver.port(), 32, TIME).rate();

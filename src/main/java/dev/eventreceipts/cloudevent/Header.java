@@ -5,7 +5,7 @@ public record Header(String name, String value) {
 
     /** Percent-encodes what may not stand in a header value (CloudEvents HTTP binding 1.0.2 section 3.1.3.2). */
     public static Header encode(String name, byte[] value) {
-        StringBuilder encoded = new StringBuilder();
+        StringBuilder encoded = new StringBuilder(value.length);
         for (byte b : value) {
             if (b > ' ' && b <= '~' && b != '"' && b != '%') {
                 encoded.append((char) b);

@@ -63,6 +63,13 @@ class TopicDeliveries implements DisposableBean, HealthIndicator {
     /** The records of a poll are processed in so many parts at once. With one, reading and writing take turns. */
     private static final int LANES = 3;
 
+    /** Records that a lane hands to the ledger at once. */
+    private static final int STEP = 500;
+
+    /** Processors are idle at the end of each poll, when the last lane writes. So polls are large. */
+    private static final Map<String, Object> DEFAULTS =
+            Map.of("auto.offset.reset", "earliest", "max.poll.records", 15_000, "max.partition.fetch.bytes", 4 << 20);
+
     private static final Logger log = LoggerFactory.getLogger(TopicDeliveries.class);
 
     private final DeliveryService deliveries;
@@ -75,7 +82,7 @@ class TopicDeliveries implements DisposableBean, HealthIndicator {
 
     TopicDeliveries(SecurityProperties properties, DeliveryService deliveries, Host host) {
         ConsumerFactory<?, ?> configured = host.find(ConsumerFactory.class).orElseThrow(Topic::missingKafka);
-        var settings = new HashMap<String, Object>(Map.of("auto.offset.reset", "earliest", "max.poll.records", 3_000));
+        var settings = new HashMap<>(DEFAULTS);
         settings.putAll(configured.getConfigurationProperties());
         settings.putAll(Map.of("isolation.level", "read_committed", "enable.auto.commit", false));
         if (!"consumer".equalsIgnoreCase(String.valueOf(settings.get("group.protocol")))) {
@@ -138,8 +145,11 @@ class TopicDeliveries implements DisposableBean, HealthIndicator {
 
     private void receive(Topic topic, List<ConsumerRecord<byte[], byte[]>> records) {
         try {
-            deliveries.keepAll(
-                    records.stream().map(record -> toDelivery(topic, record)).toList(), Ledger.TIMEOUT);
+            for (int i = 0; i < records.size(); i += STEP) {
+                var step = records.subList(i, Math.min(i + STEP, records.size())).stream()
+                        .map(record -> toDelivery(topic, record));
+                deliveries.keepAll(step.toList(), Ledger.TIMEOUT);
+            }
         } catch (ProblemException e) {
             var problem = e.getBody();
             String why = e instanceof LedgerUnavailableException ? problem.getTitle() : problem.getDetail();

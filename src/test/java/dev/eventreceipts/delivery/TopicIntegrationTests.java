@@ -120,7 +120,7 @@ class TopicIntegrationTests {
     void firstOfTwoRecordsWithOneIdIsRecordedInALargePoll() {
         String prefix = Receiver.newId();
         List<ConsumerRecord<byte[], byte[]>> poll = new ArrayList<>();
-        for (int i = 0; i < 400; i++) {
+        for (int i = 0; i < 2_000; i++) {
             CloudEvent event = CloudEventBuilder.from(event(prefix + i % 20, SOURCE, 1))
                     .withExtension("number", i)
                     .build();
@@ -137,7 +137,7 @@ class TopicIntegrationTests {
             Response receipt =
                     operator.get(find("/receipts", prefix + i).at("/0/href").asString());
             assertThat(receipt.at("/event/extensions/number") + " " + receipt.at("/repeats"))
-                    .isEqualTo(i + " 19");
+                    .isEqualTo(i + " 99");
         }
     }
 
