@@ -48,12 +48,16 @@ final class SizeBenchmark {
                 List<PackagedReceiver> all = List.of(large, empty, handwritten);
                 all.forEach(PackagedReceiver::awaitReadiness);
                 measureDeliveries(all, databases);
-                measure(large.client(), "POST /outbox/retry?target=billing&state=pending {\"reason\":\"repaired\"}", 1);
+                // the first loads classes; the second matches most of the messages
+                for (String messages : List.of("mail&state=uncertain", "billing&state=pending")) {
+                    measure(large.client(), "POST /outbox/retry?target=" + messages + " {\"reason\":\"repaired\"}", 1);
+                }
             }
         }
     }
 
     private static void measureRequests(Receiver receiver) {
+        measure(receiver, "/console", 1); // the first page after a start loads classes
         LargeDatabase.requests(receiver).forEach(request -> measure(receiver, request, 5));
     }
 

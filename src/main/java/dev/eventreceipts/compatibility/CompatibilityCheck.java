@@ -26,8 +26,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.data.jpa.domain.Specification;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
@@ -53,6 +56,8 @@ public record CompatibilityCheck(
     /** Events may have a megabyte each. */
     private static final int PAGE = 100;
 
+    private static final Executor READER = new SimpleAsyncTaskExecutor("contract-check-");
+
     /** Reports what the candidate would change. */
     public CompatibilityReport check(ConsumerContract candidate, Filter filter) {
         Contracts inForce = contracts.current();
@@ -69,9 +74,12 @@ public record CompatibilityCheck(
         Map<UUID, Long> weights = choose(rows, filter, comparison);
         List<UUID> ids = List.copyOf(weights.keySet());
         Set<Long> tried = new HashSet<>(); // several consumers record one event
+        CompletableFuture<List<Receipt>> ahead = readPage(ids, 0);
         for (int i = 0; i < ids.size(); i += PAGE) {
             Client.stopIfGone();
-            List<Receipt> page = ledger.findWithData(ids.subList(i, Math.min(ids.size(), i + PAGE))).stream()
+            CompletableFuture<List<Receipt>> read = ahead;
+            ahead = readPage(ids, i + PAGE);
+            List<Receipt> page = read.join().stream()
                     .filter(filter::matches)
                     .sorted(Comparator.comparing(receipt -> -weights.getOrDefault(receipt.id(), 1L)))
                     .toList();
@@ -98,6 +106,12 @@ public record CompatibilityCheck(
             comparison.markIncomplete();
         }
         return comparison.report();
+    }
+
+    /** Samples lie at random places on the disk, so the next page is read meanwhile. */
+    private CompletableFuture<List<Receipt>> readPage(List<UUID> ids, int start) {
+        List<UUID> page = ids.stream().skip(start).limit(PAGE).toList();
+        return CompletableFuture.supplyAsync(() -> ledger.findWithData(page), READER);
     }
 
     /** The receipts to try, and how many each stands for: the newest for themselves, a fair sample for the others. */

@@ -66,9 +66,15 @@ class TopicDeliveries implements DisposableBean, HealthIndicator {
     /** Records that a lane hands to the ledger at once. */
     private static final int STEP = 500;
 
-    /** Processors are idle at the end of each poll, when the last lane writes. So polls are large. */
-    private static final Map<String, Object> DEFAULTS =
-            Map.of("auto.offset.reset", "earliest", "max.poll.records", 15_000, "max.partition.fetch.bytes", 4 << 20);
+    /**
+     * Processors are idle at the end of each poll, when the last lane writes. But a larger poll takes more memory, and
+     * is repeated as a whole after a failure.
+     */
+    private static final Map<String, Object> DEFAULTS = Map.ofEntries(
+            Map.entry("auto.offset.reset", "earliest"),
+            Map.entry("max.poll.records", 6_000),
+            Map.entry("max.partition.fetch.bytes", 3 << 20),
+            Map.entry("fetch.max.bytes", 16 << 20));
 
     private static final Logger log = LoggerFactory.getLogger(TopicDeliveries.class);
 

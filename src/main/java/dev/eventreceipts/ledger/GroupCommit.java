@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets deliveries that wait at the same moment share a transaction. One writer takes all that wait, group after group:
- * larger groups are cheaper. Another takes over when it is held up by a lock or a distant database, or while processors
- * are idle. A delivery that comes alone waits for nobody.
+ * larger groups are cheaper. Another takes over when it is held up by a lock or a distant database, or when many
+ * virtual threads wait. A delivery that comes alone waits for nobody.
  */
 final class GroupCommit implements AutoCloseable {
 
@@ -53,7 +53,8 @@ final class GroupCommit implements AutoCloseable {
 
     /**
      * When so many wait on virtual threads, another writer takes them. Measured on two processors with Java 25, where
-     * one writer leaves a quarter of their time unused: a tenth more deliveries a second. Platform threads leave none.
+     * one writer leaves a quarter of their time unused: a tenth more deliveries a second. With platform threads on Java
+     * 17, a tenth fewer.
      */
     private static final int ENOUGH_FOR_A_GROUP = 12;
 

@@ -177,8 +177,8 @@ public class Ledger implements AutoCloseable {
     }
 
     /**
-     * Receipts with their events and data, in any order. Bypasses Hibernate, which is up to a second slower for
-     * thousands of rows after startup.
+     * Receipts with their events and data, in any order. Their {@code messageState} is null. Bypasses Hibernate, which
+     * is up to a second slower for thousands of rows after startup.
      */
     public List<Receipt> findWithData(Collection<UUID> receipts) {
         return database.background.findWithData(receipts);

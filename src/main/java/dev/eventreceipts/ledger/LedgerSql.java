@@ -35,12 +35,16 @@ import tools.jackson.databind.json.JsonMapper;
  */
 class LedgerSql {
 
-    /** What the constructors of {@link Receipt} and {@link RecordedEvent} read, without the word {@code select}. */
+    /**
+     * What the constructors of {@link Receipt} and {@link RecordedEvent} read. The caller adds {@code message_state}.
+     */
     static final String RECEIPTS_BY_ID = """
-            r.*, e.source, e.event_id, e.type, e.subject, e.producer, e.data_removed,
-                (select m.state from event_receipts_outbox m where m.receipt = r.id) as message_state
+            select r.*, e.source, e.event_id, e.type, e.subject, e.producer, e.data_removed, %s
             from event_receipts_receipt r join event_receipts_event e on e.id = r.event
             where r.id = any(?)""";
+
+    private static final String FIND = RECEIPTS_BY_ID.formatted(
+            "(select m.state from event_receipts_outbox m where m.receipt = r.id) as message_state");
 
     static final BulkInsert<Receipt> RECEIPTS = new BulkInsert<>(
             "event_receipts_receipt",
@@ -197,13 +201,13 @@ class LedgerSql {
     }
 
     List<Receipt> find(Collection<UUID> receipts) {
-        return jdbc.query("select " + RECEIPTS_BY_ID, (row, number) -> new Receipt(row), ids(receipts, id -> id));
+        return jdbc.query(FIND, (row, number) -> new Receipt(row), ids(receipts, id -> id));
     }
 
-    /** Like {@link #find}, with the whole events. */
+    /** Like {@link #find}, with the whole events, and without the states of messages. */
     List<Receipt> findWithData(Collection<UUID> receipts) {
         return jdbc.query(
-                "select " + RecordedEvent.OTHER_COLUMNS + ", " + RECEIPTS_BY_ID,
+                RECEIPTS_BY_ID.formatted(RecordedEvent.OTHER_COLUMNS + ", null as message_state"),
                 (row, number) -> {
                     Receipt receipt = new Receipt(row);
                     receipt.event().readOtherColumns(row);

@@ -63,7 +63,8 @@ class RejectionStore {
 
     /**
      * The next open rejections, and whether a receipt resolves each. Reads only indexes unless the event has a receipt:
-     * the rows lie at random places, and would push the receipts' key out of the cache.
+     * the rows lie at random places, and would push the receipts' key out of the cache. After {@code then}, {@code r}
+     * is the whole row.
      */
     static final String NEXT_OPEN = """
             select r.id, case when (%s order by c.id limit 1) is not null then

@@ -144,9 +144,15 @@ public interface OutboxMessages extends Repository<OutboxMessage, UUID>, JpaSpec
     /** For large numbers: the index by {@code keeps_data} is a tenth of the size. */
     @NativeQuery("""
             select count(*) from (select 1 as one from event_receipts_outbox
-                where keeps_data in (false, true) and state = ?2 and target = ?1
-                order by keeps_data, state, target limit ?3) counted""")
-    long countInState(String target, String state, int most);
+                where keeps_data = ?3 and state = ?2 and target = ?1
+                order by keeps_data, state, target limit ?4) counted""")
+    long countInState(String target, String state, boolean keepsData, long most);
+
+    /** With both values in one condition, H2 would read the whole index. */
+    default long countInState(String target, String state, long most) {
+        long keeping = countInState(target, state, true, most);
+        return keeping + countInState(target, state, false, most - keeping);
+    }
 
     /**
      * The messages of a claim with all that is sent. Hibernate would translate a query with an entity graph or a list

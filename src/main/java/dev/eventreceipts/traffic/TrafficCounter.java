@@ -203,7 +203,10 @@ public class TrafficCounter implements AutoCloseable {
         minutes.merge(now.getEpochSecond() / 60, events, Minute::plus);
     }
 
-    /** Adds the counts to the tables. They stay for the next time if that fails, or would commit the caller's work. */
+    /**
+     * Adds the counts to the tables. If that fails, they stay for the next time. Does nothing inside a transaction,
+     * which it would commit.
+     */
     @Scheduled(fixedDelay = 3, timeUnit = TimeUnit.SECONDS)
     void merge() {
         if (TransactionSynchronizationManager.isActualTransactionActive()) {

@@ -17,7 +17,7 @@ public record BulkActions(TaskScheduler scheduler) {
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
-    /** Of one step: a quarter of an hour. */
+    /** Attempts at one step: at least 15 minutes. */
     private static final int MAX_ATTEMPTS = 180;
 
     private static final Logger log = LoggerFactory.getLogger(BulkActions.class);

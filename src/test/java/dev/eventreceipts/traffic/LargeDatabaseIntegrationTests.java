@@ -178,6 +178,16 @@ class LargeDatabaseIntegrationTests {
             assertThat(running.client().get("/outages").body().at("/items/0/trend"))
                     .map(JsonNode::intValue)
                     .containsOnly(0, 10_000);
+
+            jdbc.sql("update event_receipts_outbox set keeps_data = true where receipt = ?")
+                    .param(new UUID(0, 4))
+                    .update();
+            await().atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() -> assertThat(
+                                    running.client().get("/actuator/prometheus").text())
+                            .contains("receiver_outbox_messages{state=\"pending\",target=\"billing\"} 199997.0"));
+            assertThat(running.bean(OutboxMessages.class).countInState("billing", "pending", 1))
+                    .isOne();
         }
 
         assertThat(scannedRows(jdbc)).isEqualTo(before);
