@@ -54,7 +54,7 @@ final class GroupCommit implements AutoCloseable {
     /**
      * When so many wait on virtual threads, another writer takes them. Measured on two processors with Java 25, where
      * one writer leaves a quarter of their time unused: a tenth more deliveries a second. With platform threads on Java
-     * 17, a tenth fewer.
+     * 17, it gained nothing.
      */
     private static final int ENOUGH_FOR_A_GROUP = 12;
 
