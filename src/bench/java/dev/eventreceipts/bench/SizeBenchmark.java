@@ -56,8 +56,9 @@ final class SizeBenchmark {
         }
     }
 
-    private static void measureRequests(Receiver receiver) {
-        measure(receiver, "/console", 1); // the first page after a start loads classes
+    private static void measureRequests(Receiver receiver) throws InterruptedException {
+        Thread.sleep(15_000); // the console warms itself up
+        measure(receiver, "/console", 1); // finding the requests opens it
         LargeDatabase.requests(receiver).forEach(request -> measure(receiver, request, 5));
     }
 

@@ -79,6 +79,7 @@ record ConsoleModel(ContractFiles contracts, ApplicationContext beans, JsonMappe
         model.addAttribute("operator", Operators.currentName())
                 .addAttribute("mayAct", Operators.mayAct())
                 .addAttribute("version", beans.getEnvironment().getProperty("spring.application.version"))
+                .addAttribute("eventsAddress", Texts.address())
                 .addAttribute("hasApiPage", beans.containsBean("swaggerWelcome"))
                 .addAttribute("contracts", contracts.current().all())
                 .addAttribute("contractProblem", contracts.problem().orElse(null));

@@ -92,7 +92,7 @@ record Texts(JsonMapper json, Incidents incidents, Replays replays) {
     }
 
     /** Where producers send events. */
-    public String address() {
+    static String address() {
         return ServletUriComponentsBuilder.fromCurrentContextPath().toUriString() + "/events";
     }
 

@@ -1,0 +1,47 @@
+package dev.eventreceipts.console;
+
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.stereotype.Component;
+import org.springframework.ui.ExtendedModelMap;
+import org.thymeleaf.context.Context;
+import org.thymeleaf.context.IExpressionContext;
+import org.thymeleaf.linkbuilder.StandardLinkBuilder;
+import org.thymeleaf.spring6.SpringTemplateEngine;
+import org.thymeleaf.spring6.expression.ThymeleafEvaluationContext;
+
+/** Draws the first page once for nobody. Otherwise the first operator would wait seconds while Java loads classes. */
+@Component
+record WarmUp(OverviewPage page, SpringTemplateEngine templates, ApplicationContext beans) {
+
+    /** Deliveries that have waited for the start come first. */
+    @Scheduled(initialDelay = 5, timeUnit = TimeUnit.SECONDS)
+    void run() {
+        try {
+            draw();
+        } catch (RuntimeException e) { // the database is away, or the receiver stops
+            LoggerFactory.getLogger(WarmUp.class).debug("The first page will be slow", e);
+        }
+    }
+
+    String draw() {
+        var engine = new SpringTemplateEngine();
+        engine.setTemplateResolvers(templates.getTemplateResolvers());
+        engine.setLinkBuilder(new StandardLinkBuilder() {
+            @Override
+            protected String computeContextPath(
+                    IExpressionContext context, String base, Map<String, Object> parameters) {
+                return ""; // there is no request
+            }
+        });
+        var model = new ExtendedModelMap();
+        model.addAttribute(
+                ThymeleafEvaluationContext.THYMELEAF_EVALUATION_CONTEXT_CONTEXT_VARIABLE_NAME,
+                new ThymeleafEvaluationContext(beans, null));
+        return engine.process(page.overview(model), new Context(Locale.ROOT, model));
+    }
+}
