@@ -81,7 +81,6 @@ final class GroupCommit implements AutoCloseable {
      * @param write completes each delivery of a group
      */
     GroupCommit(int writers, Consumer<List<Pending>> write) {
-
         this.write = write;
         this.writers = IntStream.rangeClosed(1, writers)
                 .mapToObj(number -> new Thread(this::writeGroups, "ledger-writer-" + number))

@@ -3,6 +3,8 @@ package dev.eventreceipts.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.PackagedReceiver;
+import dev.eventreceipts.Receiver;
+import dev.eventreceipts.RunningReceiver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +31,7 @@ class PgBouncerFaultTests {
         try (Database database = new Database(directory.resolve("postgres"))) {
             Process pgbouncer = start(port, database.port());
             try {
-                String url = "jdbc:postgresql://127.0.0.1:" + port + "/postgres?prepareThreshold=0";
+                String url = url(port);
                 Map<String, String> environment = new HashMap<>(Database.environment(port));
                 environment.put("SPRING_DATASOURCE_URL", url);
                 try (TwoReceivers receivers = new TwoReceivers(directory, environment)) {
@@ -38,15 +40,41 @@ class PgBouncerFaultTests {
                     producers.assertThatTablesAgree("pgbouncer", database.jdbc());
                     assertThat(producers.counted(Producers.UNAVAILABLE)).isZero();
                 }
-                JdbcClient other = JdbcClient.create(new DriverManagerDataSource(url, "postgres", "postgres"));
-                for (int connection = 0; connection < POOL_SIZE; connection++) {
-                    assertThat(other.sql("""
-                                    select name from pg_settings where setting <> reset_val
-                                    and name in ('lock_timeout', 'statement_timeout', 'search_path')""").query(String.class).list()).isEmpty();
-                }
+                assertThatNoSettingIsLeft(url);
             } finally {
                 pgbouncer.destroyForcibly().waitFor();
             }
+        }
+    }
+
+    @Test
+    void migrationUserLeavesNoSettingEither() throws Exception {
+        int port = PackagedReceiver.freePort();
+        try (Database database = new Database(directory.resolve("postgres"))) {
+            Process pgbouncer = start(port, database.port());
+            try (RunningReceiver running = RunningReceiver.start(url(port), "--spring.flyway.user=postgres")) {
+                assertThat(running.client()
+                                .binary("first", Receiver.data(1, "paid"))
+                                .status())
+                        .isEqualTo(201);
+                assertThat(running.client().get("/incidents").status()).isEqualTo(200);
+                assertThatNoSettingIsLeft(url(port));
+            } finally {
+                pgbouncer.destroyForcibly().waitFor();
+            }
+        }
+    }
+
+    private static String url(int port) {
+        return "jdbc:postgresql://127.0.0.1:" + port + "/postgres?prepareThreshold=0";
+    }
+
+    private static void assertThatNoSettingIsLeft(String url) {
+        JdbcClient other = JdbcClient.create(new DriverManagerDataSource(url, "postgres", "postgres"));
+        for (int connection = 0; connection < POOL_SIZE; connection++) {
+            assertThat(other.sql("""
+                    select name from pg_settings where setting <> reset_val
+                    and name in ('lock_timeout', 'statement_timeout', 'search_path', 'enable_seqscan')""").query(String.class).list()).isEmpty();
         }
     }
 

@@ -6,10 +6,16 @@ import static org.awaitility.Awaitility.await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 class GroupCommitTests {
 
@@ -33,5 +39,27 @@ class GroupCommitTests {
                 assertThat(heldUp.get()).isEmpty();
             }
         }
+    }
+
+    /** From Java 21 on, these are virtual threads, and enough of them wait to start further writers. */
+    @Test
+    void eachOfManyDeliveriesIsWrittenOnce() {
+        Queue<GroupCommit.Pending> written = new ConcurrentLinkedQueue<>();
+        try (SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor();
+                GroupCommit groups = new GroupCommit(4, group -> {
+                    written.addAll(group);
+                    group.forEach(pending -> pending.complete(List.of()));
+                })) {
+            threads.setVirtualThreads(Runtime.version().feature() >= 21);
+            Runnable sender =
+                    () -> IntStream.range(0, 200).forEach(i -> groups.record(List.of(), Duration.ofMinutes(1)));
+
+            Stream.generate(() -> threads.submitCompletable(sender))
+                    .limit(64)
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+
+        assertThat(Set.copyOf(written)).hasSize(64 * 200).hasSameSizeAs(written);
     }
 }

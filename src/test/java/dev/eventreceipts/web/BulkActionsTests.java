@@ -42,7 +42,6 @@ class BulkActionsTests {
 
     @Test
     void stepThatFailsInTheBackgroundIsRepeated() {
-
         Changed first = actions.start(cursor -> {
             cursors.add(cursor);
             if (cursors.size() == 2) {
