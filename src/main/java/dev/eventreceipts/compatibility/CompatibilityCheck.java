@@ -111,7 +111,9 @@ public record CompatibilityCheck(
     /** Samples lie at random places on the disk, so the next page is read meanwhile. */
     private CompletableFuture<List<Receipt>> readPage(List<UUID> ids, int start) {
         List<UUID> page = ids.stream().skip(start).limit(PAGE).toList();
-        return CompletableFuture.supplyAsync(() -> ledger.findWithData(page), READER);
+        return page.isEmpty()
+                ? CompletableFuture.completedFuture(List.of())
+                : CompletableFuture.supplyAsync(() -> ledger.findWithData(page), READER);
     }
 
     /** The receipts to try, and how many each stands for: the newest for themselves, a fair sample for the others. */
@@ -161,11 +163,11 @@ public record CompatibilityCheck(
 
     /** Rejections of other types would use up the limit. A list can use an index, and a contract's patterns cannot. */
     private Specification<Rejection> ofConcernedTypes(Comparison comparison) {
-        List<String> types = jdbc.sql(
+        var refusedTypes = jdbc.sql(
                         "select distinct type from event_receipts_rejection where resolution = 'open' and type is not null limit ?")
                 .param(MAX_KINDS)
-                .query((row, number) -> row.getString(1))
-                .list();
+                .query((row, number) -> row.getString(1));
+        List<String> types = ledger.countRejections(refusedTypes::list);
         List<String> concerned = types.stream().filter(comparison::isConcerned).toList();
         return (rejection, query, criteria) ->
                 types.size() == MAX_KINDS ? null : rejection.get("type").in(concerned);

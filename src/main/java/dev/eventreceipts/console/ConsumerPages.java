@@ -6,6 +6,7 @@ import dev.eventreceipts.contract.AcceptedVersion;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractFiles;
 import dev.eventreceipts.contract.Field;
+import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.query.EventTypes;
 import dev.eventreceipts.query.Incidents;
 import dev.eventreceipts.query.Usages;
@@ -35,6 +36,7 @@ record ConsumerPages(
         ContractFiles contracts,
         Usages usages,
         Traffic traffic,
+        Ledger ledger,
         Incidents incidents,
         ContractEditor editor,
         CompatibilityCheck check,
@@ -138,7 +140,7 @@ record ConsumerPages(
         Set<String> versions = new LinkedHashSet<>();
         contract.accepts().forEach(version -> versions.add(Long.toString(version.version())));
         Map<String, Map<String, Counts>> sources = new TreeMap<>();
-        for (Usage usage : usages.find(traffic, contract.id(), null)) {
+        for (Usage usage : usages.find(traffic, ledger, contract.id(), null)) {
             String version = usage.schemaVersion() == null ? "none" : usage.schemaVersion();
             if (versions.size() < MAX_VERSIONS) {
                 versions.add(version);

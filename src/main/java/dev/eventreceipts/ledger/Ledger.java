@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -190,6 +191,15 @@ public class Ledger implements AutoCloseable {
      */
     public void takeTurn() {
         database.background.takeTurn();
+    }
+
+    /**
+     * Runs a query that counts many rejections, in a transaction of its own, and makes it read an index. After many
+     * rejections have changed, PostgreSQL would scan the table with all inputs until it has vacuumed it. Measured with
+     * 400,000, of which a third were just dismissed: 0.08 s instead of 0.28 s for the incidents.
+     */
+    public <T> T countRejections(Supplier<T> query) {
+        return rejections.count(query);
     }
 
     /** How much of the space for rejections is taken, in percent: of all, or of the producer that has least left. */

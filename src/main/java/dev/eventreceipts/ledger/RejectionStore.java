@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -21,6 +22,7 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.TransactionException;
+import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -79,6 +81,7 @@ class RejectionStore {
 
     private final Limits limits;
     private final LedgerSql sql;
+    private final TransactionTemplate transactions;
     private final DatabaseClock clock;
     private final Counter unkept;
 
@@ -101,9 +104,15 @@ class RejectionStore {
             @DefaultValue("1GB") DataSize maxSize,
             @DefaultValue("256MB") DataSize maxSizePerProducer) {}
 
-    RejectionStore(Limits limits, LedgerDatabase database, DatabaseClock clock, MeterRegistry registry) {
+    RejectionStore(
+            Limits limits,
+            LedgerDatabase database,
+            TransactionTemplate transactions,
+            DatabaseClock clock,
+            MeterRegistry registry) {
         this.limits = limits;
         this.sql = database.background;
+        this.transactions = transactions;
         this.clock = clock;
         this.unkept = Counter.builder("receiver.rejections.unkept")
                 .description("Refused inputs for which there was no space")
@@ -152,14 +161,22 @@ class RejectionStore {
         return 2_048L + input.body().length;
     }
 
+    /** See {@link Ledger#countRejections}. */
+    <T> T count(Supplier<T> query) {
+        return transactions.execute(status -> {
+            sql.preferIndexes();
+            return query.get();
+        });
+    }
+
     @Scheduled(fixedDelay = 5, timeUnit = TimeUnit.SECONDS)
     void maintain() {
         try {
             resolve();
             boolean isDue = clock.instant().isAfter(measuredAt.plusSeconds(60));
             if (isDue || open < BATCH * BATCHES_PER_RUN) { // many are counted less often
-                open = Objects.requireNonNull(sql.jdbc.queryForObject(
-                        "select count(*) from event_receipts_rejection where resolution = 'open'", Long.class));
+                String select = "select count(*) from event_receipts_rejection where resolution = 'open'";
+                open = count(() -> Objects.requireNonNull(sql.jdbc.queryForObject(select, Long.class)));
             }
             if (isDue) {
                 makeSpace();
@@ -199,13 +216,10 @@ class RejectionStore {
     }
 
     private void measure() {
-        Map<String, Long> measured = new HashMap<>(Map.of(ALL, 0L));
-        sql.jdbc.query("select producer, sum(size) from event_receipts_rejection group by producer", row -> {
-            measured.merge(ALL, row.getLong(2), Long::sum);
-            if (row.getString(1) != null) {
-                measured.put(row.getString(1), row.getLong(2));
-            }
-        });
+        String select = "select coalesce(producer, ''), sum(size) from event_receipts_rejection group by producer";
+        Map<String, Long> measured = new HashMap<>();
+        count(() -> sql.jdbc.query(select, (row, number) -> measured.put(row.getString(1), row.getLong(2))));
+        measured.put(ALL, measured.values().stream().mapToLong(Long::longValue).sum());
         sizes.keySet().retainAll(measured.keySet());
         sizes.putAll(measured);
         measuredAt = clock.instant();

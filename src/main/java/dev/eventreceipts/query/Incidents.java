@@ -1,5 +1,6 @@
 package dev.eventreceipts.query;
 
+import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.security.ProducerAuthentication;
 import dev.eventreceipts.security.SecurityProperties;
 import dev.eventreceipts.web.ProblemType;
@@ -19,7 +20,7 @@ import org.springframework.stereotype.Service;
 
 /** Groups rejections by their cause. Counts in an index, and reads one row for each cause. */
 @Service
-public record Incidents(JdbcClient jdbc, SecurityProperties security) {
+public record Incidents(JdbcClient jdbc, Ledger ledger, SecurityProperties security) {
 
     /** The trend has this many numbers, one for each five minutes. */
     private static final int TREND = 24;
@@ -133,7 +134,7 @@ public record Incidents(JdbcClient jdbc, SecurityProperties security) {
         var events = jdbc.sql("""
                 select count(distinct left(cast(id as varchar), case when consumer is null then 36 else 18 end))
                 from event_receipts_rejection where resolution = 'open'""").query(Long.class);
-        return inputs > MAX_COMPARED ? OptionalLong.empty() : OptionalLong.of(events.single());
+        return inputs > MAX_COMPARED ? OptionalLong.empty() : OptionalLong.of(ledger.countRejections(events::single));
     }
 
     /** The open incidents, the largest first, and then the failed authentications. */
@@ -165,9 +166,9 @@ public record Incidents(JdbcClient jdbc, SecurityProperties security) {
         for (int part = 0; part <= TREND; part++) {
             query = query.param("time" + part, start.plusSeconds(part * 300L).atOffset(ZoneOffset.UTC));
         }
-        return query.param("resolutions", resolutions)
+        var incidents = query.param("resolutions", resolutions)
                 .param("cause", cause)
-                .query((row, number) -> Incident.fromRow(row, this))
-                .list();
+                .query((row, number) -> Incident.fromRow(row, this));
+        return ledger.countRejections(incidents::list);
     }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.eventreceipts.cloudevent.CloudEventWriter;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.ledger.Receipts;
 import dev.eventreceipts.ledger.RecordedEvent;
@@ -37,6 +38,7 @@ record QueryController(
         Receipts receipts,
         ReceiptSearch search,
         Traffic traffic,
+        Ledger ledger,
         Rejections rejections,
         Incidents incidents,
         ProducerAuthentication producers,
@@ -159,7 +161,7 @@ record QueryController(
     /** Who sends what to a consumer, by source and schema version. */
     @GetMapping("/consumers/{id}/usage")
     Page<Usages.Usage> listUsage(@PathVariable String id, @RequestParam(required = false) @Nullable String source) {
-        return new Page<>(usages.find(traffic, getConsumer(id).id(), source), null);
+        return new Page<>(usages.find(traffic, ledger, getConsumer(id).id(), source), null);
     }
 
     /** @param problem why the contract files on disk are not in force; absent if they are */

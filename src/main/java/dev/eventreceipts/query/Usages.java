@@ -1,5 +1,6 @@
 package dev.eventreceipts.query;
 
+import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.traffic.Kind;
 import dev.eventreceipts.traffic.Traffic;
@@ -47,7 +48,7 @@ public interface Usages extends Repository<Receipt, UUID> {
      *
      * @param source null for all sources
      */
-    default List<Usage> find(Traffic traffic, String consumer, @Nullable String source) {
+    default List<Usage> find(Traffic traffic, Ledger ledger, String consumer, @Nullable String source) {
         Map<List<Object>, Usage> recorded = new HashMap<>();
         for (Traffic.Row row : traffic.count(new Traffic.Filter(consumer, null, source, null, null, null, null))) {
             Kind kind = row.kind();
@@ -59,7 +60,8 @@ public interface Usages extends Repository<Receipt, UUID> {
         Stream<Usage> mostFrequent = recorded.values().stream()
                 .sorted(Comparator.comparing(Usage::count).reversed())
                 .limit(MAX_ROWS.max());
-        return Stream.concat(mostFrequent, countRefused(consumer, source, MAX_ROWS).stream())
+        List<Usage> refused = ledger.countRejections(() -> countRefused(consumer, source, MAX_ROWS));
+        return Stream.concat(mostFrequent, refused.stream())
                 .sorted(Comparator.comparing(Usage::source))
                 .toList();
     }

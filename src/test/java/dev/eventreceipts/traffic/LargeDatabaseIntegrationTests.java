@@ -1,5 +1,6 @@
 package dev.eventreceipts.traffic;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,6 +10,7 @@ import dev.eventreceipts.RawHttp;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.outbox.OutboxMessages;
+import java.net.URLEncoder;
 import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +26,11 @@ import tools.jackson.databind.JsonNode;
 
 /** PostgreSQL counts the rows that it reads by scanning a table, whichever statement does it. */
 class LargeDatabaseIntegrationTests {
+
+    /** The largest incident. */
+    private static final String CAUSE =
+            "?reason=schema-version-not-accepted&consumer=orders-projection@1&producer=shop&schemaVersion=3&type="
+                    + Receiver.TYPE;
 
     @Test
     void noRequestAndNoJobScansATableThatGrows() throws Exception {
@@ -125,31 +132,38 @@ class LargeDatabaseIntegrationTests {
                 .as("searches that use the index of refused subjects")
                 .isGreaterThanOrEqualTo(6);
 
-        // This changes most rejections. Until the next vacuum, PostgreSQL may then count incidents by a scan.
+        // Until the next vacuum, an index alone cannot tell which of the changed rows still exist.
+        jdbc.sql("""
+                alter table event_receipts_rejection set (autovacuum_enabled = false);
+                update event_receipts_rejection set tries = tries + 1;
+                analyze event_receipts_rejection""").update();
+        before = scannedRows(jdbc);
         try (RunningReceiver running = RunningReceiver.start(url, "--receiver.rejections.max-size=10MB")) {
+            LargeDatabase.requests(running.client()).stream()
+                    .map(request -> request.replace("old-77", "old-177777")) // retention has removed the oldest
+                    .forEach(request -> LargeDatabase.send(running.client(), request));
             decideInSteps(running.client());
             ReflectionTestUtils.invokeMethod(
                     running.bean(Class.forName("dev.eventreceipts.ledger.RejectionStore")), "makeSpace");
-            assertThat(jdbc.sql("select count(*) from event_receipts_rejection")
-                            .query(Integer.class)
-                            .single())
-                    .as("9 MB at 2,120 bytes each, less up to one batch")
-                    .isBetween(3_951, 4_451);
         }
+
+        assertThat(scannedRows(jdbc)).isEqualTo(before);
+        assertThat(jdbc.sql("select count(*) from event_receipts_rejection")
+                        .query(Integer.class)
+                        .single())
+                .as("9 MB at 2,120 bytes each, less up to one batch")
+                .isBetween(3_951, 4_451);
     }
 
     private static void decideInSteps(Receiver receiver) {
-
         String decision = "target=billing&all=undecided&decision=DISMISS&reason=old&seenAt=" + Instant.now();
         assertThat(submit(receiver, "/console/outage?target=billing", "/console/outbox", decision))
                 .contains("applied to 1,000 events at once", "follow in the background", "goesOn=true");
-        String cause =
-                "?reason=schema-version-not-accepted&consumer=orders-projection@1&producer=shop&schemaVersion=3&type="
-                        + Receiver.TYPE;
-        submit(receiver, "/console/incident" + cause, "/console/incident/dismiss" + cause, "why=old");
+
+        submit(receiver, "/console/incident" + CAUSE, "/console/incident/dismiss" + CAUSE, "why=old");
 
         for (String left :
-                List.of("/outbox?target=billing&state=refused", "/rejections" + cause + "&resolution=open")) {
+                List.of("/outbox?target=billing&state=refused", "/rejections" + CAUSE + "&resolution=open")) {
             await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(() ->
                             assertThat(receiver.get(left).body().get("items")).isEmpty());
@@ -231,11 +245,26 @@ class LargeDatabaseIntegrationTests {
             jdbc.sql("update event_receipts_traffic set source = '', type = ''").update(); // no index helps
             lock.setAutoCommit(false);
             String contract = LargeDatabase.CHECK.split(" ", 3)[2];
-            for (String address :
-                    List.of("POST /contracts/check", "GET /receipts?type=unknown", "GET /events.jsonl?type=unknown")) {
-                String body = address.startsWith("POST") ? contract : "";
-                String request = "%s HTTP/1.1\r\nHost: localhost\r\nContent-Length: %s\r\n\r\n%s"
-                        .formatted(address, body.length(), body);
+            Form form = new Form(running.client().get("/console/incident" + CAUSE));
+            Map<String, String> bodies = Map.of(
+                    "POST /contracts/check",
+                    contract,
+                    "POST /console/incident/check" + CAUSE,
+                    form.body("yaml=" + URLEncoder.encode(contract, UTF_8)),
+                    "GET /receipts?type=unknown",
+                    "",
+                    "GET /events.jsonl?type=unknown",
+                    "");
+            for (String address : bodies.keySet()) {
+                String body = bodies.get(address);
+                String request =
+                        "%s HTTP/1.1\r\nHost: localhost\r\nCookie: %s\r\nContent-Type: %s\r\nContent-Length: %s\r\n\r\n%s"
+                                .formatted(
+                                        address,
+                                        form.cookie(),
+                                        address.contains("/console") ? Form.TYPE : "application/yaml",
+                                        body.length(),
+                                        body);
                 try (RawHttp stays = new RawHttp(running.port());
                         RawHttp leaves = new RawHttp(running.port())) {
                     lock.createStatement().execute("lock table event_receipts_traffic");
@@ -249,7 +278,10 @@ class LargeDatabaseIntegrationTests {
                     leaves.endRequest();
                     lock.commit();
 
-                    assertThat(leaves.response()).as(address).contains("The client has closed the connection.");
+                    assertThat(leaves.response())
+                            .as(address)
+                            .startsWith("HTTP/1.1 408")
+                            .contains("The client has closed the connection.");
                     assertThat(stays.response() + stays.response())
                             .as(address)
                             .matches("(?s)HTTP/1.1 200.*HTTP/1.1 200.*");
@@ -267,17 +299,26 @@ class LargeDatabaseIntegrationTests {
 
     /** Sends a form of the console, and returns the page that follows. */
     private static String submit(Receiver receiver, String page, String action, String fields) {
-        Receiver.Response form = receiver.get(page);
-        String token = form.text().replaceFirst("(?s).*?name=\"_csrf\" value=\"([^\"]*).*", "$1");
-        var headers = Map.of(
-                "Content-Type",
-                "application/x-www-form-urlencoded",
-                "Cookie",
-                form.headers().get("set-cookie").split(";")[0]);
-        return receiver.get(receiver.post(action, headers, fields + "&_csrf=" + token)
+        Form form = new Form(receiver.get(page));
+        var headers = Map.of("Content-Type", Form.TYPE, "Cookie", form.cookie());
+        return receiver.get(receiver.post(action, headers, form.body(fields))
                         .headers()
                         .get("location"))
                 .text();
+    }
+
+    /** A page of the console with its CSRF token. */
+    private record Form(Receiver.Response page) {
+
+        static final String TYPE = "application/x-www-form-urlencoded";
+
+        String cookie() {
+            return page.headers().get("set-cookie").split(";")[0];
+        }
+
+        String body(String fields) {
+            return fields + "&_csrf=" + page.text().replaceFirst("(?s).*?name=\"_csrf\" value=\"([^\"]*).*", "$1");
+        }
     }
 
     /** A connection reports its counts when it ends, and PostgreSQL 13 shows them up to half a second later. */
