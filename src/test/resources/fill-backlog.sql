@@ -1,7 +1,7 @@
 -- Fills PostgreSQL with a backlog. Fill the table receipt before, and run "vacuum analyze" afterwards.
 -- Raise receiver.rejections.max-size and max-size-per-producer, or the receiver removes the dismissed rejections.
 
--- Open rejections, 20 a second until now, and a tenth as many dismissed ones before them.
+-- Open rejections, 20 a second until now, and a tenth as many dismissed ones of another producer before them.
 -- Nine in ten are one incident: orders-projection@1 does not accept schema version 3 from shop.
 insert into event_receipts_rejection (id, first_seen_at, last_seen_at, seen, size, cause, source_hash, state, reason, consumer,
     violations, source, event_id, type, subject, schema_version, producer, headers, body, resolution, closed_at)
@@ -20,7 +20,8 @@ select cast(overlay(overlay(overlay(md5(event_id) placing '0' from 1) placing '8
     case when n <= :rejections then 'open' else 'dismissed' end,
     case when n > :rejections then at end
 from (select n, now() - n * interval '50 milliseconds' as at, 'refused-' || n as event_id,
-        'schema-version-not-accepted' as reason, 'orders-projection@1' as consumer, 'shop' as producer,
+        'schema-version-not-accepted' as reason, 'orders-projection@1' as consumer,
+        case when n <= :rejections then 'shop' else 'old-shop' end as producer,
         'urn:checkout:orders' as source, 'com.example.order.status.changed' as type,
         case when n % 10 = 0 then 4 + n / 10 % 20 else 3 end as version
     from generate_series(:rejections + :rejections / 10, 1, -1) n) inputs;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.Receiver.Response;
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -16,6 +17,9 @@ public final class LargeDatabase {
 
     public static final String CHECK =
             "POST /contracts/check { id: new, types: ['*'], result-version: 1, accepts: [{ version: 1 }, { version: 2 }], reads: [{ field: currency, type: string }] }";
+
+    /** The same contract in a form of the console. */
+    public static final String CONTRACT_FIELD = "yaml=" + URLEncoder.encode(CHECK.split(" ", 3)[2], UTF_8);
 
     private LargeDatabase() {}
 
@@ -43,6 +47,7 @@ public final class LargeDatabase {
                                 CHECK,
                                 CHECK.replace("/check", "/check?source=urn:checkout:partner"),
                                 CHECK.replace("*", "unknown.*"),
+                                "POST " + incident.replace("?", "/check?") + " " + CONTRACT_FIELD,
                                 incident),
                         """
                 /receipts
@@ -59,14 +64,18 @@ public final class LargeDatabase {
                 /rejections
                 /rejections?id=unknown
                 /rejections?type=unknown
+                /rejections?source=urn:checkout:orders&state=contract-update-required&from=2020-01-01T00:00:00Z
+                /rejections?producer=old-shop&resolution=open
                 /incidents
                 /outages
                 /outbox
                 /outbox?state=uncertain
                 /outbox?consumer=unknown
                 /audit
+                /audit?operator=ada&action=replay
                 /replays
                 POST /replays {"preview":true,"rejections":{}}
+                POST /replays {"preview":true,"rejections":{"schemaVersion":"3","from":"2020-01-01T00:00:00Z"}}
                 POST /replays {"preview":true,"events":{"consumer":"orders-projection@1"}}
                 /console
                 /console/chart?hours=24
@@ -98,8 +107,30 @@ public final class LargeDatabase {
         String[] parts = request.split(" ", 3);
         Response response = parts.length == 1
                 ? receiver.get(request)
-                : receiver.post(parts[1], Map.of("Content-Type", "application/json"), parts[2]);
+                : parts[1].startsWith("/console")
+                        ? Form.of(receiver).send(receiver, parts[1], parts[2])
+                        : receiver.post(parts[1], Map.of("Content-Type", "application/json"), parts[2]);
         assertThat(response.status()).as(request).isIn(200, 202, 302);
         return response;
+    }
+
+    /** What each form of the console sends against CSRF. */
+    public record Form(String cookie, String token) {
+
+        public static final String TYPE = "application/x-www-form-urlencoded";
+
+        public static Form of(Receiver receiver) {
+            Response page = receiver.get("/console/login");
+            String token = page.text().replaceFirst("(?s).*?name=\"_csrf\" value=\"([^\"]*).*", "$1");
+            return new Form(page.headers().get("set-cookie").split(";")[0], token);
+        }
+
+        public String body(String fields) {
+            return fields + "&_csrf=" + token;
+        }
+
+        public Response send(Receiver receiver, String action, String fields) {
+            return receiver.post(action, Map.of("Content-Type", TYPE, "Cookie", cookie), body(fields));
+        }
     }
 }

@@ -6,6 +6,7 @@ import dev.eventreceipts.web.ProblemException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.util.Collections;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.TypeMismatchException;
 import org.springframework.beans.propertyeditors.StringTrimmerEditor;
@@ -96,7 +97,8 @@ record ConsoleModel(ContractFiles contracts, ApplicationContext beans, JsonMappe
         if (NestedExceptionUtils.getMostSpecificCause(e) instanceof ProblemException problem) {
             return page(problem.getStatusCode(), problem.getBody().getDetail());
         }
-        if (e instanceof DataAccessException || e instanceof TransactionException) {
+        Throwable failure = e instanceof CompletionException ? e.getCause() : e;
+        if (failure instanceof DataAccessException || failure instanceof TransactionException) {
             return page(HttpStatus.SERVICE_UNAVAILABLE, "The database is unavailable. Try again in a moment.");
         }
         if (e instanceof ErrorResponse || e instanceof TypeMismatchException) {

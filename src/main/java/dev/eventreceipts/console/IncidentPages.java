@@ -190,7 +190,7 @@ record IncidentPages(
     }
 
     private String show(Cause cause, Map<String, String> parameters, @Nullable String yaml, Model model) {
-        Client.stopIfGone(); // the page ends its last request after each pause in typing
+        Client.stopIfGone(); // the browser cancels a check when it sends the next one
         Optional<Incident> open = find(cause, "open");
         Incident incident = open.or(() -> find(cause, "resolved", "dismissed"))
                 .orElseThrow(() ->

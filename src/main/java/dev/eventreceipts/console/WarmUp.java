@@ -14,21 +14,23 @@ import org.thymeleaf.linkbuilder.StandardLinkBuilder;
 import org.thymeleaf.spring6.SpringTemplateEngine;
 import org.thymeleaf.spring6.expression.ThymeleafEvaluationContext;
 
-/** Draws the first page once for nobody. Otherwise the first operator would wait seconds while Java loads classes. */
+/**
+ * Renders the overview once and discards it. Otherwise the first operator would wait seconds while Java loads classes.
+ */
 @Component
-record WarmUp(OverviewPage page, SpringTemplateEngine templates, ApplicationContext beans) {
+record WarmUp(OverviewPage page, Texts texts, SpringTemplateEngine templates, ApplicationContext beans) {
 
-    /** Deliveries that have waited for the start come first. */
+    /** Waits, so that the deliveries that were sent during the start go first. */
     @Scheduled(initialDelay = 5, timeUnit = TimeUnit.SECONDS)
     void run() {
         try {
-            draw();
-        } catch (RuntimeException e) { // the database is away, or the receiver stops
+            render();
+        } catch (RuntimeException e) { // the database is unavailable, or the receiver is stopping
             LoggerFactory.getLogger(WarmUp.class).debug("The first page will be slow", e);
         }
     }
 
-    String draw() {
+    String render() {
         var engine = new SpringTemplateEngine();
         engine.setTemplateResolvers(templates.getTemplateResolvers());
         engine.setLinkBuilder(new StandardLinkBuilder() {
@@ -38,10 +40,10 @@ record WarmUp(OverviewPage page, SpringTemplateEngine templates, ApplicationCont
                 return ""; // there is no request
             }
         });
+        var expressions = new ThymeleafEvaluationContext(beans, null);
+        expressions.setBeanResolver((context, name) -> texts); // a receiver that is stopping hands out no beans
         var model = new ExtendedModelMap();
-        model.addAttribute(
-                ThymeleafEvaluationContext.THYMELEAF_EVALUATION_CONTEXT_CONTEXT_VARIABLE_NAME,
-                new ThymeleafEvaluationContext(beans, null));
+        model.addAttribute(ThymeleafEvaluationContext.THYMELEAF_EVALUATION_CONTEXT_CONTEXT_VARIABLE_NAME, expressions);
         return engine.process(page.overview(model), new Context(Locale.ROOT, model));
     }
 }

@@ -194,9 +194,10 @@ public class Ledger implements AutoCloseable {
     }
 
     /**
-     * Runs a query that counts many rejections, in a transaction of its own, and makes it read an index. After many
-     * rejections have changed, PostgreSQL would scan the table with all inputs until it has vacuumed it. Measured with
-     * 400,000, of which a third were just dismissed: 0.08 s instead of 0.28 s for the incidents.
+     * Runs a query that counts many rejections, and makes it read an index. After many have changed, PostgreSQL would
+     * scan the whole table, stored bodies included, until the next vacuum. Measured with 400,000, of which a third were
+     * just dismissed: 0.08 s instead of 0.28 s for the incidents. Call it outside a transaction, which would keep the
+     * settings.
      */
     public <T> T countRejections(Supplier<T> query) {
         return rejections.count(query);

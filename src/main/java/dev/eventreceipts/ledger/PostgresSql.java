@@ -130,7 +130,8 @@ sealed class PostgresSql extends LedgerSql {
     }
 
     /**
-     * Reads a table, so that Citus runs it on the node of the schema. High cost estimates would start the JIT compiler.
+     * Reads a table, so that Citus runs it on the node of the schema. Forbidden scans inflate estimates, which would
+     * start the JIT compiler.
      */
     @Override
     void preferIndexes() {

@@ -227,9 +227,20 @@ class RejectionStore {
 
     /** Removes the oldest closed rejections, until a tenth of the limit is free. */
     private void removeClosed(String producer) {
-        while (removeSomeClosed(producer, sizes.getOrDefault(producer, 0L) - limit(producer) / 10 * 9)) {
+        while (excess(producer) > 0 && hasClosed(producer) && removeSomeClosed(producer, excess(producer))) {
             measure(); // other receivers may remove some too
         }
+    }
+
+    private long excess(String producer) {
+        return sizes.getOrDefault(producer, 0L) - limit(producer) / 10 * 9;
+    }
+
+    /** Asks a small index. Looking for the oldest in vain would read the closed rejections of all producers. */
+    private boolean hasClosed(String producer) {
+        String select =
+                "select count(*) > 0 from event_receipts_rejection where resolution in ('resolved', 'dismissed') and ? in ('', producer)";
+        return count(() -> Objects.requireNonNull(sql.jdbc.queryForObject(select, Boolean.class, producer)));
     }
 
     /** Removes about so many bytes, or a limited number of batches. Returns whether it has removed anything. */

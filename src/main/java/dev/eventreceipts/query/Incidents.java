@@ -133,8 +133,13 @@ public record Incidents(JdbcClient jdbc, Ledger ledger, SecurityProperties secur
         // all ids about one event begin with the same 18 characters
         var events = jdbc.sql("""
                 select count(distinct left(cast(id as varchar), case when consumer is null then 36 else 18 end))
-                from event_receipts_rejection where resolution = 'open'""").query(Long.class);
-        return inputs > MAX_COMPARED ? OptionalLong.empty() : OptionalLong.of(ledger.countRejections(events::single));
+                from (select id, consumer from event_receipts_rejection where resolution = 'open' limit %s) r
+                having count(*) <= %s""".formatted(MAX_COMPARED + 1, MAX_COMPARED)).query(Long.class);
+        return inputs > MAX_COMPARED
+                ? OptionalLong.empty()
+                : ledger.countRejections(events::list).stream()
+                        .mapToLong(Long::longValue)
+                        .findAny();
     }
 
     /** The open incidents, the largest first, and then the failed authentications. */

@@ -10,17 +10,17 @@ import org.junit.jupiter.api.Test;
 class WarmUpIntegrationTests {
 
     @Test
-    void firstPageIsDrawnWithoutARequest() {
+    void firstPageIsRenderedWithoutARequest() {
         try (RunningReceiver running = RunningReceiver.start(OnH2.Database.newDatabase())) {
             WarmUp warmUp = running.bean(WarmUp.class);
 
-            assertThat(warmUp.draw()).contains("Waiting for the first event", "</html>");
+            assertThat(warmUp.render()).contains("Waiting for the first event", "</html>");
             assertThat(running.client().get("/console").text()).contains("curl -i http://", running.port() + "/events");
 
             running.client().binary("accepted", Receiver.data(1, "paid"));
             running.client().binary("refused", Receiver.data(9, "paid"));
 
-            assertThat(warmUp.draw()).contains("does not accept schema version 9", "id=accepted", "</html>");
+            assertThat(warmUp.render()).contains("does not accept schema version 9", "id=accepted", "</html>");
         }
     }
 }

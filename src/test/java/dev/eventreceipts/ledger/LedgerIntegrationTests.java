@@ -108,7 +108,10 @@ class LedgerIntegrationTests {
             assertThat(plan)
                     .filteredOn(line -> line.contains(" on event_receipts_receipt"))
                     .hasSize(2)
-                    .allMatch(line -> line.contains("Scan using event_receipts_receipt_pkey"));
+                    .allMatch(line -> line.contains("Scan using event_receipts_receipt_pkey"))
+                    .first()
+                    .asString()
+                    .contains("Index Only Scan");
         }
     }
 

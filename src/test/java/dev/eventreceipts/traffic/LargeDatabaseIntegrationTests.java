@@ -1,16 +1,15 @@
 package dev.eventreceipts.traffic;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.LargeDatabase;
+import dev.eventreceipts.LargeDatabase.Form;
 import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.RawHttp;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.outbox.OutboxMessages;
-import java.net.URLEncoder;
 import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,7 +41,7 @@ class LargeDatabaseIntegrationTests {
         List<String> before = scannedRows(jdbc);
         long entriesBefore = indexEntriesRead(jdbc);
 
-        try (RunningReceiver running = RunningReceiver.start(url)) {
+        try (RunningReceiver running = RunningReceiver.start(url, "--receiver.rejections.max-size-per-producer=10MB")) {
             LargeDatabase.requests(running.client()).forEach(request -> LargeDatabase.send(running.client(), request));
         }
 
@@ -51,6 +50,11 @@ class LargeDatabaseIntegrationTests {
         assertThat(indexEntriesRead(jdbc) - entriesBefore)
                 .as("no request walks a whole index")
                 .isLessThan(100_000);
+        assertThat(jdbc.sql("select pg_stat_get_tuples_returned('event_receipts_rejection_by_closing'::regclass)")
+                        .query(Long.class)
+                        .single())
+                .as("a producer without space has no closed rejections, and those of others are not read")
+                .isZero();
 
         try (RunningReceiver running = RunningReceiver.start(url)) {
             Receiver receiver = running.client();
@@ -121,7 +125,7 @@ class LargeDatabaseIntegrationTests {
                     .isEmpty();
         }
 
-        assertThat(scannedRows(jdbc)).hasSize(4).isEqualTo(before);
+        assertThat(scannedRows(jdbc)).hasSize(5).isEqualTo(before);
         assertThat(indexEntriesRead(jdbc) - entriesBefore)
                 .as("a replay skips other sources")
                 .isLessThan(150_000);
@@ -157,10 +161,10 @@ class LargeDatabaseIntegrationTests {
 
     private static void decideInSteps(Receiver receiver) {
         String decision = "target=billing&all=undecided&decision=DISMISS&reason=old&seenAt=" + Instant.now();
-        assertThat(submit(receiver, "/console/outage?target=billing", "/console/outbox", decision))
+        assertThat(submit(receiver, "/console/outbox", decision))
                 .contains("applied to 1,000 events at once", "follow in the background", "goesOn=true");
 
-        submit(receiver, "/console/incident" + CAUSE, "/console/incident/dismiss" + CAUSE, "why=old");
+        submit(receiver, "/console/incident/dismiss" + CAUSE, "why=old");
 
         for (String left :
                 List.of("/outbox?target=billing&state=refused", "/rejections" + CAUSE + "&resolution=open")) {
@@ -208,6 +212,23 @@ class LargeDatabaseIntegrationTests {
     }
 
     @Test
+    void eventsOfManySmallIncidentsAreComparedUpToALimit() {
+        String url = PostgresServer.newDatabase();
+        JdbcClient jdbc = JdbcClient.create(new DriverManagerDataSource(url, "postgres", "postgres"));
+        String insert = """
+                insert into event_receipts_rejection (id, first_seen_at, size, cause, source_hash, state, reason, consumer, violations, headers, body)
+                select md5(n::text)::uuid, now(), 1, n % 100, 0, 'rejected', 'identity-conflict', 'c' || n % 100, '[]', '[]', ''
+                from generate_series(?, ?) n""";
+        try (RunningReceiver running = RunningReceiver.start(url)) {
+            jdbc.sql(insert).params(1, 20_000).update();
+            assertThat(running.client().get("/console").text()).contains("20,000 events are");
+
+            jdbc.sql(insert).params(20_001, 20_001).update();
+            assertThat(running.client().get("/console").text()).contains("At least", "201 events are");
+        }
+    }
+
+    @Test
     void manyUncertainMessagesAreNotOfferedAsSafeToSendAgain() {
         String url = PostgresServer.newDatabase();
         JdbcClient jdbc = JdbcClient.create(new DriverManagerDataSource(url, "postgres", "postgres"));
@@ -245,12 +266,14 @@ class LargeDatabaseIntegrationTests {
             jdbc.sql("update event_receipts_traffic set source = '', type = ''").update(); // no index helps
             lock.setAutoCommit(false);
             String contract = LargeDatabase.CHECK.split(" ", 3)[2];
-            Form form = new Form(running.client().get("/console/incident" + CAUSE));
+            Form form = Form.of(running.client());
             Map<String, String> bodies = Map.of(
                     "POST /contracts/check",
                     contract,
                     "POST /console/incident/check" + CAUSE,
-                    form.body("yaml=" + URLEncoder.encode(contract, UTF_8)),
+                    form.body(LargeDatabase.CONTRACT_FIELD),
+                    "POST /console/consumer/check?id=orders-projection@1",
+                    form.body(LargeDatabase.CONTRACT_FIELD),
                     "GET /receipts?type=unknown",
                     "",
                     "GET /events.jsonl?type=unknown",
@@ -287,6 +310,13 @@ class LargeDatabaseIntegrationTests {
                             .matches("(?s)HTTP/1.1 200.*HTTP/1.1 200.*");
                 }
             }
+
+            jdbc.sql("alter table event_receipts_event rename column data to hidden")
+                    .update();
+            assertThat(form.send(running.client(), "/console/incident/check" + CAUSE, LargeDatabase.CONTRACT_FIELD)
+                            .status())
+                    .as("a check that cannot read its samples")
+                    .isEqualTo(503);
         }
     }
 
@@ -298,27 +328,11 @@ class LargeDatabaseIntegrationTests {
     }
 
     /** Sends a form of the console, and returns the page that follows. */
-    private static String submit(Receiver receiver, String page, String action, String fields) {
-        Form form = new Form(receiver.get(page));
-        var headers = Map.of("Content-Type", Form.TYPE, "Cookie", form.cookie());
-        return receiver.get(receiver.post(action, headers, form.body(fields))
+    private static String submit(Receiver receiver, String action, String fields) {
+        return receiver.get(LargeDatabase.send(receiver, "POST " + action + " " + fields)
                         .headers()
                         .get("location"))
                 .text();
-    }
-
-    /** A page of the console with its CSRF token. */
-    private record Form(Receiver.Response page) {
-
-        static final String TYPE = "application/x-www-form-urlencoded";
-
-        String cookie() {
-            return page.headers().get("set-cookie").split(";")[0];
-        }
-
-        String body(String fields) {
-            return fields + "&_csrf=" + page.text().replaceFirst("(?s).*?name=\"_csrf\" value=\"([^\"]*).*", "$1");
-        }
     }
 
     /** A connection reports its counts when it ends, and PostgreSQL 13 shows them up to half a second later. */
@@ -331,7 +345,7 @@ class LargeDatabaseIntegrationTests {
                         .query(Boolean.class)
                         .single());
         return jdbc.sql(
-                        "select relname || ' ' || seq_tup_read from pg_stat_user_tables where relname ~ '^event_receipts_(event|receipt|rejection|outbox)$' order by 1")
+                        "select relname || ' ' || seq_tup_read from pg_stat_user_tables where relname ~ '^event_receipts_(event|receipt|rejection|outbox|audit_entry)$' order by 1")
                 .query(String.class)
                 .list();
     }
