@@ -66,6 +66,7 @@ public final class LargeDatabase {
                 /rejections?type=unknown
                 /rejections?source=urn:checkout:orders&state=contract-update-required&from=2020-01-01T00:00:00Z
                 /rejections?producer=old-shop&resolution=open
+                /rejections?producer=old-shop
                 /incidents
                 /outages
                 /outbox

@@ -15,6 +15,7 @@ import dev.eventreceipts.query.EventHistories.History;
 import dev.eventreceipts.query.ReceiptFilter;
 import dev.eventreceipts.query.ReceiptSearch;
 import dev.eventreceipts.query.RejectionFilter;
+import dev.eventreceipts.query.RejectionSearch;
 import dev.eventreceipts.replay.RejectionReplays;
 import dev.eventreceipts.security.Operators;
 import dev.eventreceipts.web.Conditions;
@@ -52,6 +53,7 @@ import org.springframework.web.servlet.support.ServletUriComponentsBuilder;
 record EventPages(
         ReceiptSearch search,
         Rejections rejections,
+        RejectionSearch rejectionSearch,
         EventHistories histories,
         OutboxMessages messages,
         AuditLog audit,
@@ -73,8 +75,7 @@ record EventPages(
     @GetMapping("/console/rejections")
     String refused(RejectionFilter filter, Paging paging, WebRequest request, Model model) {
         var listing = new Listing<>(
-                "firstSeenAt," + EVENT + ",reason,count,resolution,id",
-                page -> page.newestFirst(rejections, filter.conditions(), "firstSeenAt"));
+                "firstSeenAt," + EVENT + ",reason,count,resolution,id", page -> rejectionSearch.find(filter, page));
         return list(filter, request, model.addAttribute("refused", byInput(listing.show(paging, model))));
     }
 

@@ -1,9 +1,11 @@
 package dev.eventreceipts.ledger;
 
+import java.time.Instant;
 import java.util.Optional;
 import java.util.UUID;
 import org.springframework.data.jpa.repository.EntityGraph;
 import org.springframework.data.jpa.repository.JpaSpecificationExecutor;
+import org.springframework.data.jpa.repository.Query;
 import org.springframework.data.repository.Repository;
 
 /** Finds rejections. In specifications, {@code project("input")} loads the stored inputs with them. */
@@ -12,4 +14,9 @@ public interface Rejections extends Repository<Rejection, UUID>, JpaSpecificatio
     /** A rejection with its input. */
     @EntityGraph(attributePaths = "input")
     Optional<Rejection> findById(UUID id);
+
+    /** When the rejection so many places before this time was first seen; empty if there are fewer. */
+    @Query(
+            "select r.firstSeenAt from Rejection r where r.firstSeenAt < ?1 order by r.firstSeenAt desc limit 1 offset ?2")
+    Optional<Instant> findTimeBefore(Instant time, int places);
 }

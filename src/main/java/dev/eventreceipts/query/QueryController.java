@@ -40,6 +40,7 @@ record QueryController(
         Traffic traffic,
         Ledger ledger,
         Rejections rejections,
+        RejectionSearch rejectionSearch,
         Incidents incidents,
         ProducerAuthentication producers,
         ContractFiles contracts,
@@ -118,7 +119,7 @@ record QueryController(
     /** Rejections, newest first. */
     @GetMapping("/rejections")
     Page<Rejection> listRejections(RejectionFilter filter, Paging paging) {
-        return paging.newestFirst(rejections, filter.conditions(), "firstSeenAt");
+        return rejectionSearch.find(filter, paging);
     }
 
     /** A rejection with its input as received. */

@@ -7,12 +7,10 @@ import dev.eventreceipts.ledger.Receipts;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.traffic.Kind;
 import dev.eventreceipts.traffic.Traffic;
-import dev.eventreceipts.web.Client;
 import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.Position;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
@@ -44,8 +42,6 @@ public record ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, J
     /** Receipts of each kind whose positions an export keeps in memory. */
     private static final int READ_AHEAD = 100;
 
-    private static final Duration MAX_SCAN = Duration.ofMillis(500);
-
     /** Receipts with their events, newest first. Where no index helps, a short or empty page may have a next one. */
     public Page<Receipt> find(ReceiptFilter filter, Paging paging) {
         if (filter.hasOnlyTimes()) {
@@ -56,24 +52,8 @@ public record ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, J
             return paging.newestFirst(
                     receipts, filter.conditions().and(Conditions.idIn(candidates)), "recordedAt", "event");
         }
-        long deadline = System.nanoTime() + MAX_SCAN.toNanos();
-        Position start = paging.start().before(filter.to());
-        while (true) {
-            Instant end = findEndOfSlice(start.time())
-                    .filter(time -> filter.from() == null || time.isAfter(filter.from()))
-                    .orElse(null);
-            var slice =
-                    Conditions.<Receipt>between("recordedAt", end, start.time().plusNanos(1_000));
-            Page<Receipt> page = paging.newestFirst(receipts, slice.and(filter.conditions()), "recordedAt", "event");
-            if (end == null || page.next() != null) {
-                return page;
-            }
-            start = new Position(end);
-            if (!page.items().isEmpty() || System.nanoTime() - deadline > 0) {
-                return new Page<>(page.items(), start.toString());
-            }
-            Client.stopIfGone();
-        }
+        return paging.search(
+                receipts, filter.conditions(), start -> findEndOfSlice(start, filter), "recordedAt", "event");
     }
 
     /** A few receipts, among which are those of the page; null if no index tells them. */
@@ -121,13 +101,14 @@ public record ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, J
         return newest.stream().map(Position::id).toList();
     }
 
-    private Optional<Instant> findEndOfSlice(Instant start) {
+    private Optional<Instant> findEndOfSlice(Instant start, ReceiptFilter filter) {
         return jdbc.sql(
                         "select recorded_at from event_receipts_receipt where recorded_at < ? order by recorded_at desc limit 1 offset ?")
-                .params(start.atOffset(ZoneOffset.UTC), SLICE)
+                .params(new Position(start).before(filter.to()).time().atOffset(ZoneOffset.UTC), SLICE)
                 .query(OffsetDateTime.class)
                 .optional()
-                .map(OffsetDateTime::toInstant);
+                .map(OffsetDateTime::toInstant)
+                .filter(end -> filter.from() == null || end.isAfter(filter.from()));
     }
 
     /**

@@ -5,6 +5,8 @@ import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.web.Conditions;
 import java.time.Instant;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.hibernate.query.criteria.HibernateCriteriaBuilder;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.jpa.domain.Specification;
@@ -34,12 +36,20 @@ public record RejectionFilter(
         @Nullable Instant to) {
 
     public Specification<Rejection> conditions() {
+        return conditionsWithoutTimes().and(Conditions.between("firstSeenAt", from, to));
+    }
+
+    boolean hasOnlyTimes() {
+        return Stream.of(state, resolution, reason, consumer, producer, source, id, type, subject, schemaVersion)
+                .allMatch(Objects::isNull);
+    }
+
+    Specification<Rejection> conditionsWithoutTimes() {
         return Specification.allOf(
                 source != null && id != null ? RecordedEvent.isAbout("", source, id) : Conditions.equal("eventId", id),
                 Rejection.hasSource(source),
                 Conditions.equal("state", state),
                 Conditions.equal("resolution", resolution),
-                Conditions.between("firstSeenAt", from, to),
                 subject == null ? Specification.unrestricted() : hasSubject(subject),
                 cause());
     }

@@ -2,7 +2,9 @@ package dev.eventreceipts.web;
 
 import io.swagger.v3.oas.annotations.media.Schema;
 import jakarta.persistence.criteria.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -33,6 +35,7 @@ public record Paging(
 
     private static final int DEFAULT_LIMIT = 50;
     private static final int PAGES_IN_A_STEP = 5;
+    private static final Duration MAX_SEARCH = Duration.ofMillis(500);
     public static final int MAX_LIMIT = 200;
 
     /** Rows may have a megabyte each. */
@@ -67,6 +70,38 @@ public record Paging(
     }
 
     /**
+     * Reads the page in slices of time, newest first, for a filter that no index may serve. After half a second, it
+     * returns what it has found and a cursor.
+     *
+     * @param endOfSlice where the slice ends that begins at a time; empty if it is the last one
+     * @throws ProblemException with 408 if the client of the current request has gone
+     */
+    public <T> Page<T> search(
+            JpaSpecificationExecutor<T> table,
+            Specification<T> filter,
+            Function<Instant, Optional<Instant>> endOfSlice,
+            String time,
+            String... fetch) {
+        long deadline = System.nanoTime() + MAX_SEARCH.toNanos();
+        List<T> found = new ArrayList<>();
+        Paging rest = this;
+        while (true) {
+            Instant end = endOfSlice.apply(rest.start().time()).orElse(null);
+            Page<T> slice = rest.newestFirst(table, filter.and(Conditions.between(time, end, null)), time, fetch);
+            found.addAll(slice.items());
+            if (end == null || slice.next() != null) {
+                return new Page<>(found, slice.next());
+            }
+            String next = new Position(end).toString();
+            if (found.size() == size() || System.nanoTime() - deadline > 0) {
+                return new Page<>(found, next);
+            }
+            Client.stopIfGone();
+            rest = new Paging(size() - found.size(), next);
+        }
+    }
+
+    /**
      * Reads the page from several ranges of an index, which the database would read whole to sort them. The filter is
      * tried on the newest {@code most} rows, so a page may be short or empty and still have a next one.
      */
@@ -77,12 +112,25 @@ public record Paging(
             Specification<T> filter,
             String time,
             String... fetch) {
-        List<Position> rows = ranges.stream()
+        Stream<Position> rows = ranges.stream()
                 .flatMap(range -> rows(table, range, Sort.Order.desc(time), most).stream())
-                .map(row -> positionOf(row, time))
-                .sorted(Comparator.reverseOrder())
-                .limit(most)
-                .toList();
+                .map(row -> positionOf(row, time));
+        return among(table, rows, most, filter, time, fetch);
+    }
+
+    /**
+     * Reads the page from the newest {@code most} candidates. They may not match the filter, or match it no longer, so
+     * a page may be short or empty and still have a next one.
+     */
+    public <T> Page<T> among(
+            JpaSpecificationExecutor<T> table,
+            Stream<Position> candidates,
+            int most,
+            Specification<T> filter,
+            String time,
+            String... fetch) {
+        List<Position> rows =
+                candidates.sorted(Comparator.reverseOrder()).limit(most).toList();
         Specification<T> found = Conditions.idIn(rows.stream().map(Position::id).toList());
         Page<T> page = newestFirst(table, found.and(filter), time, fetch);
         return page.next() != null || rows.size() < most

@@ -9,15 +9,23 @@ import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.RawHttp;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.ledger.Rejection;
+import dev.eventreceipts.ledger.Rejections;
 import dev.eventreceipts.outbox.OutboxMessages;
+import dev.eventreceipts.web.Conditions;
+import dev.eventreceipts.web.Page;
+import dev.eventreceipts.web.Paging;
+import dev.eventreceipts.web.Position;
 import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
+import org.springframework.data.jpa.domain.Specification;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.test.util.ReflectionTestUtils;
@@ -30,6 +38,12 @@ class LargeDatabaseIntegrationTests {
     private static final String CAUSE =
             "?reason=schema-version-not-accepted&consumer=orders-projection@1&producer=shop&schemaVersion=3&type="
                     + Receiver.TYPE;
+
+    /** A range of numbers, the lowest one newest, in 100 incidents. */
+    private static final String ADD_REJECTIONS = """
+            insert into event_receipts_rejection (id, first_seen_at, event_id, size, cause, source_hash, state, reason, consumer, violations, headers, body)
+            select md5(n::text)::uuid, now() - n * interval '1 second', n, 1, n % 100, 0, 'rejected', 'identity-conflict', 'c' || n % 100, '[]', '[]', ''
+            from generate_series(?, ?) n""";
 
     @Test
     void noRequestAndNoJobScansATableThatGrows() throws Exception {
@@ -169,8 +183,8 @@ class LargeDatabaseIntegrationTests {
         for (String left :
                 List.of("/outbox?target=billing&state=refused", "/rejections" + CAUSE + "&resolution=open")) {
             await().atMost(Duration.ofMinutes(1))
-                    .untilAsserted(() ->
-                            assertThat(receiver.get(left).body().get("items")).isEmpty());
+                    .untilAsserted(
+                            () -> assertThat(receiver.get(left).text()).isEqualTo("{\"items\":[],\"next\":null}"));
         }
     }
 
@@ -215,17 +229,72 @@ class LargeDatabaseIntegrationTests {
     void eventsOfManySmallIncidentsAreComparedUpToALimit() {
         String url = PostgresServer.newDatabase();
         JdbcClient jdbc = JdbcClient.create(new DriverManagerDataSource(url, "postgres", "postgres"));
-        String insert = """
-                insert into event_receipts_rejection (id, first_seen_at, size, cause, source_hash, state, reason, consumer, violations, headers, body)
-                select md5(n::text)::uuid, now(), 1, n % 100, 0, 'rejected', 'identity-conflict', 'c' || n % 100, '[]', '[]', ''
-                from generate_series(?, ?) n""";
+
         try (RunningReceiver running = RunningReceiver.start(url)) {
-            jdbc.sql(insert).params(1, 20_000).update();
+            jdbc.sql(ADD_REJECTIONS).params(1, 20_000).update();
             assertThat(running.client().get("/console").text()).contains("20,000 events are");
 
-            jdbc.sql(insert).params(20_001, 20_001).update();
+            jdbc.sql(ADD_REJECTIONS).params(20_001, 20_001).update();
             assertThat(running.client().get("/console").text()).contains("At least", "201 events are");
         }
+    }
+
+    @Test
+    void searchOfRejectionsFindsOldOnesOrReturnsACursor() {
+        String url = PostgresServer.newDatabase();
+        JdbcClient jdbc = JdbcClient.create(new DriverManagerDataSource(url, "postgres", "postgres"));
+        try (RunningReceiver running = RunningReceiver.start(url)) {
+            jdbc.sql(ADD_REJECTIONS).params(1, 56_000).update();
+            jdbc.sql("update event_receipts_rejection set type = 'old' where event_id = '1' or event_id::int > 50000")
+                    .update();
+            Receiver receiver = running.client();
+
+            // many matches, in two slices
+            await().untilAsserted(() -> assertThat(eventIds(receiver.get("/rejections?type=old&limit=4")))
+                    .containsExactly("1", "50001", "50002", "50003"));
+
+            String few = "/rejections?type=old&consumer=c1&limit=2";
+            Receiver.Response first = receiver.get(few);
+            assertThat(eventIds(first)).containsExactly("1", "50001");
+            assertThat(eventIds(receiver.get(few + "&cursor=" + first.at("/next"))))
+                    .containsExactly("50101", "50201");
+            assertThat(receiver.get("/rejections?type=unknown").at("/next")).isEmpty();
+
+            Rejections rejections = running.bean(Rejections.class);
+            Page<Rejection> slow = new Paging(null, null)
+                    .search(
+                            rejections,
+                            Specification.unrestricted(),
+                            start -> {
+                                jdbc.sql("select pg_sleep(0.5)").query().listOfRows();
+                                return rejections.findTimeBefore(start, 1);
+                            },
+                            "firstSeenAt");
+            assertThat(slow.items()).map(each -> each.event().id()).containsExactly("1", "2");
+            assertThat(eventIds(receiver.get("/rejections?limit=1&cursor=" + slow.next())))
+                    .containsExactly("3");
+
+            Rejection newest = slow.items().get(0);
+            Page<Rejection> changed = new Paging(null, null)
+                    .among(
+                            rejections,
+                            Stream.of(new Position(newest.firstSeenAt(), newest.id())),
+                            1,
+                            Conditions.equal("resolution", "dismissed"),
+                            "firstSeenAt");
+            assertThat(changed.items()).isEmpty();
+            assertThat(eventIds(receiver.get("/rejections?limit=1&cursor=" + changed.next())))
+                    .as("the list goes on after candidates that no longer match")
+                    .containsExactly("2");
+        }
+    }
+
+    private static List<String> eventIds(Receiver.Response page) {
+        return page.body()
+                .path("items")
+                .valueStream()
+                .map(item -> item.at("/event/id").asString())
+                .toList();
     }
 
     @Test
