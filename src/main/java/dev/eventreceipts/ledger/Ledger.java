@@ -194,13 +194,13 @@ public class Ledger implements AutoCloseable {
     }
 
     /**
-     * Runs a query that counts many rejections, and makes it read an index. After many have changed, PostgreSQL would
-     * scan the whole table, stored bodies included, until the next vacuum. Measured with 400,000, of which a third were
-     * just dismissed: 0.08 s instead of 0.28 s for the incidents. Call it outside a transaction, which would keep the
-     * settings.
+     * Runs a query that counts or searches many rejections, and makes it read an index. After many have changed,
+     * PostgreSQL would scan the whole table, stored bodies included, until the next vacuum. Measured with 400,000, of
+     * which a third were just dismissed: 0.08 s instead of 0.28 s for the incidents. Call it outside a transaction,
+     * which would keep the settings.
      */
-    public <T> T countRejections(Supplier<T> query) {
-        return rejections.count(query);
+    public <T> T preferIndexes(Supplier<T> query) {
+        return rejections.preferIndexes(query);
     }
 
     /** How much of the space for rejections is taken, in percent: of all, or of the producer that has least left. */

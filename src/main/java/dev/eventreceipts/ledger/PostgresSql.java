@@ -56,16 +56,14 @@ sealed class PostgresSql extends LedgerSql {
         }
     }
 
-    /** Locks the rows in the order of their ids: an UPDATE alone would lock them in the order of its plan. */
+    /**
+     * Locks the rows in the order of their ids: an UPDATE alone would lock them in the order of its plan. Has no join:
+     * in a table that was empty when it was analyzed, PostgreSQL compared each row with each other, 13 s for 3,000.
+     */
     private static final String COUNT = """
-            update event_receipts_receipt set repeats = repeats + times, last_repeated_at = ?,
-                input_differed = input_differed or differed
-            from (select r.id as locked, times, differed
-                  from unnest(?::uuid array, ?::bigint array, ?::boolean array) as duplicate (id, times, differed)
-                  join event_receipts_receipt r on r.id = duplicate.id
-                  order by r.id
-                  for update of r) as duplicate
-            where id = locked and\s""";
+            update event_receipts_receipt set repeats = repeats + (?::bigint array)[array_position(?::uuid array, id)],
+                last_repeated_at = ?, input_differed = input_differed or id = any(?)
+            where id = any(array(select id from event_receipts_receipt where id = any(?) order by id for update)) and\s""";
 
     private final String countSql;
 
@@ -201,12 +199,14 @@ sealed class PostgresSql extends LedgerSql {
 
     @Override
     void count(Collection<Duplicates> duplicates, Instant now) {
+        var receipts = ids(duplicates, Duplicates::receipt);
         jdbc.update(
                 countSql,
-                timestamp(now),
-                ids(duplicates, Duplicates::receipt),
                 BulkInsert.array(Long.class, duplicates, Duplicates::times),
-                BulkInsert.array(Boolean.class, duplicates, Duplicates::differed));
+                receipts,
+                timestamp(now),
+                ids(duplicates.stream().filter(Duplicates::differed).toList(), Duplicates::receipt),
+                receipts);
     }
 
     /**

@@ -161,8 +161,8 @@ class RejectionStore {
         return 2_048L + input.body().length;
     }
 
-    /** See {@link Ledger#countRejections}. */
-    <T> T count(Supplier<T> query) {
+    /** See {@link Ledger#preferIndexes}. */
+    <T> T preferIndexes(Supplier<T> query) {
         return transactions.execute(status -> {
             sql.preferIndexes();
             return query.get();
@@ -176,7 +176,7 @@ class RejectionStore {
             boolean isDue = clock.instant().isAfter(measuredAt.plusSeconds(60));
             if (isDue || open < BATCH * BATCHES_PER_RUN) { // many are counted less often
                 String select = "select count(*) from event_receipts_rejection where resolution = 'open'";
-                open = count(() -> Objects.requireNonNull(sql.jdbc.queryForObject(select, Long.class)));
+                open = preferIndexes(() -> Objects.requireNonNull(sql.jdbc.queryForObject(select, Long.class)));
             }
             if (isDue) {
                 makeSpace();
@@ -218,7 +218,7 @@ class RejectionStore {
     private void measure() {
         String select = "select coalesce(producer, ''), sum(size) from event_receipts_rejection group by producer";
         Map<String, Long> measured = new HashMap<>();
-        count(() -> sql.jdbc.query(select, (row, number) -> measured.put(row.getString(1), row.getLong(2))));
+        preferIndexes(() -> sql.jdbc.query(select, (row, number) -> measured.put(row.getString(1), row.getLong(2))));
         measured.put(ALL, measured.values().stream().mapToLong(Long::longValue).sum());
         sizes.keySet().retainAll(measured.keySet());
         sizes.putAll(measured);
@@ -240,7 +240,7 @@ class RejectionStore {
     private boolean hasClosed(String producer) {
         String select =
                 "select count(*) > 0 from event_receipts_rejection where resolution in ('resolved', 'dismissed') and ? in ('', producer)";
-        return count(() -> Objects.requireNonNull(sql.jdbc.queryForObject(select, Boolean.class, producer)));
+        return preferIndexes(() -> Objects.requireNonNull(sql.jdbc.queryForObject(select, Boolean.class, producer)));
     }
 
     /** Removes about so many bytes, or a limited number of batches. Returns whether it has removed anything. */

@@ -156,9 +156,9 @@ public record OutboxStore(
                         state = case when attempts < ? then 'pending' else 'uncertain' end,
                         due_at = case when attempts < ? then (select current_timestamp) end,
                         changed_at = case when attempts < ? then changed_at else (select current_timestamp) end
-                    where receipt in (select receipt from event_receipts_outbox
+                    where receipt = any(array(select receipt from event_receipts_outbox
                         where target = ? and state = 'sending' and retry = false and due_at < current_timestamp
-                        order by receipt for update skip locked)""", OutboxMessage.STOPPED, maxAttempts, maxAttempts, maxAttempts, target.name());
+                        order by receipt for update skip locked))""", OutboxMessage.STOPPED, maxAttempts, maxAttempts, maxAttempts, target.name());
         });
     }
 

@@ -137,7 +137,7 @@ public record Incidents(JdbcClient jdbc, Ledger ledger, SecurityProperties secur
                 having count(*) <= %s""".formatted(MAX_COMPARED + 1, MAX_COMPARED)).query(Long.class);
         return inputs > MAX_COMPARED
                 ? OptionalLong.empty()
-                : ledger.countRejections(events::list).stream()
+                : ledger.preferIndexes(events::list).stream()
                         .mapToLong(Long::longValue)
                         .findAny();
     }
@@ -174,6 +174,6 @@ public record Incidents(JdbcClient jdbc, Ledger ledger, SecurityProperties secur
         var incidents = query.param("resolutions", resolutions)
                 .param("cause", cause)
                 .query((row, number) -> Incident.fromRow(row, this));
-        return ledger.countRejections(incidents::list);
+        return ledger.preferIndexes(incidents::list);
     }
 }

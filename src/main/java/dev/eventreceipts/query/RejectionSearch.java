@@ -31,7 +31,7 @@ public record RejectionSearch(Rejections rejections, Ledger ledger) {
         if (filter.id() != null || filter.subject() != null || filter.hasOnlyTimes()) {
             return paging.newestFirst(rejections, filter.conditions(), "firstSeenAt");
         }
-        List<Match> matches = ledger.countRejections(() -> rejections.findBy(
+        List<Match> matches = ledger.preferIndexes(() -> rejections.findBy(
                 filter.conditionsWithoutTimes(),
                 query -> query.as(Match.class).limit(FEW).all()));
         if (matches.size() == FEW) {
@@ -47,7 +47,7 @@ public record RejectionSearch(Rejections rejections, Ledger ledger) {
 
     private Optional<Instant> findEndOfSlice(Instant start, RejectionFilter filter) {
         Instant before = new Position(start).before(filter.to()).time();
-        return ledger.countRejections(() -> rejections.findTimeBefore(before, SLICE))
+        return ledger.preferIndexes(() -> rejections.findTimeBefore(before, SLICE))
                 .filter(end -> filter.from() == null || end.isAfter(filter.from()));
     }
 }

@@ -60,7 +60,7 @@ public interface Usages extends Repository<Receipt, UUID> {
         Stream<Usage> mostFrequent = recorded.values().stream()
                 .sorted(Comparator.comparing(Usage::count).reversed())
                 .limit(MAX_ROWS.max());
-        List<Usage> refused = ledger.countRejections(() -> countRefused(consumer, source, MAX_ROWS));
+        List<Usage> refused = ledger.preferIndexes(() -> countRefused(consumer, source, MAX_ROWS));
         return Stream.concat(mostFrequent, refused.stream())
                 .sorted(Comparator.comparing(Usage::source))
                 .toList();

@@ -91,7 +91,7 @@ public record RejectionReplays(
         var criteria = entities.getCriteriaBuilder();
         var query = criteria.createQuery(Long.class).select(criteria.count(criteria.literal(1)));
         query.where(which.toPredicate(query.from(Rejection.class), query, criteria));
-        return ledger.countRejections(() -> entities.createQuery(query).getSingleResult());
+        return ledger.preferIndexes(() -> entities.createQuery(query).getSingleResult());
     }
 
     /** Closes a rejection without an effect. */

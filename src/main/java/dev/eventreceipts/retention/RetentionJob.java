@@ -166,9 +166,9 @@ class RetentionJob implements SchedulingConfigurer {
     /** Comes back to expired events that kept their data for a message. */
     private List<Row> removeDataOfFinishedMessages() {
         List<Row> rows = jdbc.query("""
-                select recorded_at, id, event from event_receipts_receipt where id in (
+                select recorded_at, id, event from event_receipts_receipt where id = any(array(
                     select receipt from event_receipts_outbox where keeps_data = true and state in ('confirmed', 'dismissed')
-                    order by keeps_data, state limit ?)""", Row::new, BATCH);
+                    order by keeps_data, state limit ?))""", Row::new, BATCH);
         jdbc.update(
                 "update event_receipts_outbox set keeps_data = false where receipt = any(?) and not " + UNFINISHED,
                 array(rows.stream().map(Row::receipt).toList()));

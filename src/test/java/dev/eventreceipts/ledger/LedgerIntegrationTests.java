@@ -2,6 +2,7 @@ package dev.eventreceipts.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.eventreceipts.OnH2;
 import dev.eventreceipts.OnPostgres;
@@ -51,6 +52,10 @@ class LedgerIntegrationTests {
     @OnPostgres
     class OnPostgresTests extends LedgerBehaviour {
 
+        /** Hides the real table from this connection. */
+        private static final String COPY_OF_RECEIPTS =
+                "create temporary table event_receipts_receipt (like event_receipts_receipt including all);";
+
         @Test
         void eventsWithoutAConsumerAreLookedUpByOneStatement(
                 @Autowired DataSource database, @Autowired TrafficCounter traffic) {
@@ -88,17 +93,38 @@ class LedgerIntegrationTests {
                     .isEqualTo(receipt(outcomes.get(0)).event().id());
         }
 
+        /** A join once read nine million rows here, and duplicates were answered 503 until the next analysis. */
+        @Test
+        @Tag("plan")
+        void duplicateIsCountedInOnePassThoughTheTableWasEmptyWhenItWasAnalyzed(@Autowired LedgerDatabase database) {
+            Long rowsRead = transactions.execute(status -> {
+                status.setRollbackOnly();
+                jdbc.sql(COPY_OF_RECEIPTS + receipts(2_000)
+                                + "delete from event_receipts_receipt; analyze event_receipts_receipt;"
+                                + receipts(3_000))
+                        .update();
+                UUID any = jdbc.sql("select id from event_receipts_receipt limit 1")
+                        .query(UUID.class)
+                        .single();
+
+                database.background.count(List.of(new LedgerSql.Duplicates(any, 1, false)), Instant.now());
+
+                return jdbc.sql(
+                                "select seq_tup_read + idx_tup_fetch from pg_stat_xact_all_tables where relid = 'event_receipts_receipt'::regclass")
+                        .query(Long.class)
+                        .single();
+            });
+
+            assertThat(rowsRead).isBetween(2_000L, 10_000L); // the deletion has read 2,000
+        }
+
         @Test
         @Tag("plan")
         void receiptsThatResolveRejectionsAreFoundByPrimaryKey() {
             List<String> plan = transactions.execute(status -> {
                 status.setRollbackOnly();
-                jdbc.sql("""
-                        create temporary table event_receipts_receipt (like event_receipts_receipt including all);
-                        insert into event_receipts_receipt (kind, id, event, recorded_at, schema_version, result_version, consumer, projection)
-                        select 1, gen_random_uuid(), gen_random_uuid(), clock_timestamp(), 1, 1, 'orders@1', '{}'
-                        from generate_series(1, 50000);
-                        analyze event_receipts_receipt""").update();
+                jdbc.sql(COPY_OF_RECEIPTS + receipts(50_000) + "analyze event_receipts_receipt")
+                        .update();
                 return jdbc.sql("explain " + RejectionStore.NEXT_OPEN)
                         .param(new UUID(0, 0))
                         .query(String.class)
@@ -112,6 +138,13 @@ class LedgerIntegrationTests {
                     .first()
                     .asString()
                     .contains("Index Only Scan");
+        }
+
+        private static String receipts(int rows) {
+            return """
+                    insert into event_receipts_receipt (kind, id, event, recorded_at, schema_version, result_version, consumer, projection)
+                    select 1, gen_random_uuid(), gen_random_uuid(), clock_timestamp(), 1, 1, 'orders@1', '{}'
+                    from generate_series(1, %s);""".formatted(rows);
         }
     }
 
@@ -170,6 +203,25 @@ class LedgerIntegrationTests {
 
             assertThat(outcomes).filteredOn(Outcome::hasEffect).hasSize(1);
             assertThat(receipt(outcomes.get(0)).repeats()).isEqualTo(63);
+        }
+
+        @Test
+        void duplicatesInOneGroupAreCountedForTheirOwnReceipts() {
+            List<Outcome> first = Stream.of("a", "b", "c")
+                    .map(name -> record(paid(id + name)))
+                    .toList();
+            Candidate.Valid differing = new Candidate.Valid(
+                    event(id + "b", "{\"schemaVersion\":1,\"status\":\"paid\",\"unread\":1}"),
+                    delivery(),
+                    List.of(accepted("orders@1", "paid")));
+
+            ledger.record(
+                    List.of(paid(id + "c"), differing, paid(id + "a"), paid(id + "c"), paid(id + "b"), paid(id + "c")),
+                    Ledger.TIMEOUT);
+
+            assertThat(first.stream().map(this::receipt))
+                    .extracting(Receipt::repeats, Receipt::inputDiffered)
+                    .containsExactly(tuple(1L, false), tuple(2L, true), tuple(3L, false));
         }
 
         @Test
