@@ -40,11 +40,11 @@ class LedgerSql {
      */
     static final String RECEIPTS_BY_ID = """
             select r.*, e.source, e.event_id, e.type, e.subject, e.producer, e.data_removed, %s
-            from event_receipts_receipt r join event_receipts_event e on e.id = r.event
+            from event_receipts_receipt r join %s
             where r.id = any(?)""";
 
-    private static final String FIND = RECEIPTS_BY_ID.formatted(
-            "(select m.state from event_receipts_outbox m where m.receipt = r.id) as message_state");
+    private static final String MESSAGE_STATE =
+            "(select m.state from event_receipts_outbox m where m.receipt = r.id) as message_state";
 
     static final BulkInsert<Receipt> RECEIPTS = new BulkInsert<>(
             "event_receipts_receipt",
@@ -203,14 +203,22 @@ class LedgerSql {
                 .toArray();
     }
 
+    /** The event {@code e} of the receipt {@code r}, for a join. */
+    String eventOfReceiptSql() {
+        return "event_receipts_event e on e.id = r.event";
+    }
+
     List<Receipt> find(Collection<UUID> receipts) {
-        return jdbc.query(FIND, (row, number) -> new Receipt(row), ids(receipts, id -> id));
+        return jdbc.query(
+                RECEIPTS_BY_ID.formatted(MESSAGE_STATE, eventOfReceiptSql()),
+                (row, number) -> new Receipt(row),
+                ids(receipts, id -> id));
     }
 
     /** Like {@link #find}, with the whole events, and without the states of messages. */
     List<Receipt> findWithData(Collection<UUID> receipts) {
         return jdbc.query(
-                RECEIPTS_BY_ID.formatted(RecordedEvent.OTHER_COLUMNS + ", null as message_state"),
+                RECEIPTS_BY_ID.formatted(RecordedEvent.OTHER_COLUMNS + ", null as message_state", eventOfReceiptSql()),
                 (row, number) -> {
                     Receipt receipt = new Receipt(row);
                     receipt.event().readOtherColumns(row);

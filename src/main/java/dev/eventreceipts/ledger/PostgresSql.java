@@ -189,6 +189,14 @@ sealed class PostgresSql extends LedgerSql {
                 hasMessages ? sql.withMessages : sql.withoutMessages, UUID.class, parameters.toArray());
     }
 
+    /**
+     * The limit enforces a lookup by key. With the statistics of an empty table, each receipt would read all events.
+     */
+    @Override
+    String eventOfReceiptSql() {
+        return "lateral (select * from event_receipts_event where id = r.event limit 1) e on true";
+    }
+
     /** The subqueries hide the number of events, and the limit that of receipts: both would start the JIT compiler. */
     @Override
     List<UUID> findIdsAbout(Collection<UUID> events) {

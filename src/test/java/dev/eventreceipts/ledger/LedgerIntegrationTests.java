@@ -52,10 +52,6 @@ class LedgerIntegrationTests {
     @OnPostgres
     class OnPostgresTests extends LedgerBehaviour {
 
-        /** Hides the real table from this connection. */
-        private static final String COPY_OF_RECEIPTS =
-                "create temporary table event_receipts_receipt (like event_receipts_receipt including all);";
-
         @Test
         void eventsWithoutAConsumerAreLookedUpByOneStatement(
                 @Autowired DataSource database, @Autowired TrafficCounter traffic) {
@@ -93,29 +89,34 @@ class LedgerIntegrationTests {
                     .isEqualTo(receipt(outcomes.get(0)).event().id());
         }
 
-        /** A join once read nine million rows here, and duplicates were answered 503 until the next analysis. */
+        /** Joins once compared each row with each other, so duplicates were answered 503 until the next analysis. */
         @Test
         @Tag("plan")
-        void duplicateIsCountedInOnePassThoughTheTableWasEmptyWhenItWasAnalyzed(@Autowired LedgerDatabase database) {
-            Long rowsRead = transactions.execute(status -> {
+        void duplicatesNeedOnePassAtMostThoughTheTablesWereEmptyWhenTheyWereAnalyzed(
+                @Autowired LedgerDatabase database) {
+            String add = receipts(3_000) + """
+                    insert into event_receipts_event (id, received_at, data_is_json, source, event_id, type)
+                    select event, now(), true, 's', id, 't' from event_receipts_receipt;""";
+            String rowsRead =
+                    "select sum(seq_tup_read + idx_tup_fetch) from pg_stat_xact_all_tables where schemaname like 'pg_temp%'";
+
+            transactions.executeWithoutResult(status -> {
                 status.setRollbackOnly();
-                jdbc.sql(COPY_OF_RECEIPTS + receipts(2_000)
-                                + "delete from event_receipts_receipt; analyze event_receipts_receipt;"
-                                + receipts(3_000))
-                        .update();
-                UUID any = jdbc.sql("select id from event_receipts_receipt limit 1")
+                jdbc.sql(copyOf("receipt") + copyOf("event") + add + """
+                        delete from event_receipts_receipt;
+                        delete from event_receipts_event;
+                        analyze event_receipts_receipt, event_receipts_event;""" + add).update();
+                List<UUID> ids = jdbc.sql("select id from event_receipts_receipt limit 100")
                         .query(UUID.class)
-                        .single();
+                        .list();
+                long before = jdbc.sql(rowsRead).query(Long.class).single();
 
-                database.background.count(List.of(new LedgerSql.Duplicates(any, 1, false)), Instant.now());
+                assertThat(database.background.find(ids)).hasSize(100);
+                database.background.count(List.of(new LedgerSql.Duplicates(ids.get(0), 1, false)), Instant.now());
 
-                return jdbc.sql(
-                                "select seq_tup_read + idx_tup_fetch from pg_stat_xact_all_tables where relid = 'event_receipts_receipt'::regclass")
-                        .query(Long.class)
-                        .single();
+                assertThat(jdbc.sql(rowsRead).query(Long.class).single() - before)
+                        .isBetween(200L, 10_000L);
             });
-
-            assertThat(rowsRead).isBetween(2_000L, 10_000L); // the deletion has read 2,000
         }
 
         @Test
@@ -123,7 +124,7 @@ class LedgerIntegrationTests {
         void receiptsThatResolveRejectionsAreFoundByPrimaryKey() {
             List<String> plan = transactions.execute(status -> {
                 status.setRollbackOnly();
-                jdbc.sql(COPY_OF_RECEIPTS + receipts(50_000) + "analyze event_receipts_receipt")
+                jdbc.sql(copyOf("receipt") + receipts(50_000) + "analyze event_receipts_receipt")
                         .update();
                 return jdbc.sql("explain " + RejectionStore.NEXT_OPEN)
                         .param(new UUID(0, 0))
@@ -138,6 +139,12 @@ class LedgerIntegrationTests {
                     .first()
                     .asString()
                     .contains("Index Only Scan");
+        }
+
+        /** Hides the real table from this connection. */
+        private static String copyOf(String table) {
+            return "create temporary table event_receipts_%1$s (like event_receipts_%1$s including all);"
+                    .formatted(table);
         }
 
         private static String receipts(int rows) {
