@@ -6,6 +6,7 @@ import dev.eventreceipts.OnH2;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
 import org.junit.jupiter.api.Test;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
 
 class WarmUpIntegrationTests {
 
@@ -13,6 +14,9 @@ class WarmUpIntegrationTests {
     void firstPageIsRenderedWithoutARequest() {
         try (RunningReceiver running = RunningReceiver.start(OnH2.Database.newDatabase())) {
             WarmUp warmUp = running.bean(WarmUp.class);
+            assertThat(running.bean(ScheduledTaskHolder.class).getScheduledTasks())
+                    .extracting(Object::toString)
+                    .contains(WarmUp.class.getName() + ".run");
 
             assertThat(warmUp.render()).contains("Waiting for the first event", "</html>");
             assertThat(running.client().get("/console").text()).contains("curl -i http://", running.port() + "/events");

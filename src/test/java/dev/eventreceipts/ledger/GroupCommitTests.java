@@ -41,7 +41,7 @@ class GroupCommitTests {
         }
     }
 
-    /** From Java 21 on, these are virtual threads, and enough of them wait to start further writers. */
+    /** From Java 21 on, the senders are virtual threads, which may pass the lead to further writers. */
     @Test
     void eachOfManyDeliveriesIsWrittenOnce() {
         Queue<GroupCommit.Pending> written = new ConcurrentLinkedQueue<>();
