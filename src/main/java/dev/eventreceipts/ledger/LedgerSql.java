@@ -36,7 +36,8 @@ import tools.jackson.databind.json.JsonMapper;
 class LedgerSql {
 
     /**
-     * What the constructors of {@link Receipt} and {@link RecordedEvent} read. The caller adds {@code message_state}.
+     * What the constructors of {@link Receipt} and {@link RecordedEvent} read. The caller adds {@code message_state}
+     * and {@link #eventOfReceiptSql}.
      */
     static final String RECEIPTS_BY_ID = """
             select r.*, e.source, e.event_id, e.type, e.subject, e.producer, e.data_removed, %s

@@ -4,6 +4,7 @@ import dev.eventreceipts.cloudevent.Ids;
 import java.sql.SQLWarning;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -58,11 +59,13 @@ sealed class PostgresSql extends LedgerSql {
 
     /**
      * Locks the rows in the order of their ids: an UPDATE alone would lock them in the order of its plan. Has no join:
-     * in a table that was empty when it was analyzed, PostgreSQL compared each row with each other, 13 s for 3,000.
+     * in a table that was analyzed while empty, PostgreSQL compared every row with every other, 13 s for 3,000 rows.
+     * Instead, {@code width_bucket} finds a row's place among the sorted ids by binary search.
      */
     private static final String COUNT = """
-            update event_receipts_receipt set repeats = repeats + (?::bigint array)[array_position(?::uuid array, id)],
-                last_repeated_at = ?, input_differed = input_differed or id = any(?)
+            update event_receipts_receipt set last_repeated_at = ?,
+                repeats = repeats + (?::bigint array)[width_bucket(id, ?::uuid array)],
+                input_differed = input_differed or (?::boolean array)[width_bucket(id, ?::uuid array)]
             where id = any(array(select id from event_receipts_receipt where id = any(?) order by id for update)) and\s""";
 
     private final String countSql;
@@ -190,11 +193,12 @@ sealed class PostgresSql extends LedgerSql {
     }
 
     /**
-     * The limit enforces a lookup by key. With the statistics of an empty table, each receipt would read all events.
+     * Order and limit make PostgreSQL use the key. In a plain join, it read all events for each receipt if the table
+     * was analyzed while empty.
      */
     @Override
     String eventOfReceiptSql() {
-        return "lateral (select * from event_receipts_event where id = r.event limit 1) e on true";
+        return "lateral (select * from event_receipts_event where id >= r.event order by id limit 1) e on e.id = r.event";
     }
 
     /** The subqueries hide the number of events, and the limit that of receipts: both would start the JIT compiler. */
@@ -207,13 +211,17 @@ sealed class PostgresSql extends LedgerSql {
 
     @Override
     void count(Collection<Duplicates> duplicates, Instant now) {
-        var receipts = ids(duplicates, Duplicates::receipt);
+        List<Duplicates> sorted = duplicates.stream()
+                .sorted(Comparator.comparing(each -> each.receipt().toString())) // Java compares UUIDs with a sign
+                .toList();
+        var receipts = ids(sorted, Duplicates::receipt);
         jdbc.update(
                 countSql,
-                BulkInsert.array(Long.class, duplicates, Duplicates::times),
-                receipts,
                 timestamp(now),
-                ids(duplicates.stream().filter(Duplicates::differed).toList(), Duplicates::receipt),
+                BulkInsert.array(Long.class, sorted, Duplicates::times),
+                receipts,
+                BulkInsert.array(Boolean.class, sorted, Duplicates::differed),
+                receipts,
                 receipts);
     }
 

@@ -2,7 +2,6 @@ package dev.eventreceipts.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.tuple;
 
 import dev.eventreceipts.OnH2;
 import dev.eventreceipts.OnPostgres;
@@ -22,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -89,11 +89,12 @@ class LedgerIntegrationTests {
                     .isEqualTo(receipt(outcomes.get(0)).event().id());
         }
 
-        /** Joins once compared each row with each other, so duplicates were answered 503 until the next analysis. */
+        /**
+         * Joins used to compare every row with every other, so duplicates were answered 503 until the next analysis.
+         */
         @Test
         @Tag("plan")
-        void duplicatesNeedOnePassAtMostThoughTheTablesWereEmptyWhenTheyWereAnalyzed(
-                @Autowired LedgerDatabase database) {
+        void duplicatesReadFewRowsThoughTheTablesWereAnalyzedWhileEmpty(@Autowired LedgerDatabase database) {
             String add = receipts(3_000) + """
                     insert into event_receipts_event (id, received_at, data_is_json, source, event_id, type)
                     select event, now(), true, 's', id, 't' from event_receipts_receipt;""";
@@ -214,21 +215,22 @@ class LedgerIntegrationTests {
 
         @Test
         void duplicatesInOneGroupAreCountedForTheirOwnReceipts() {
-            List<Outcome> first = Stream.of("a", "b", "c")
-                    .map(name -> record(paid(id + name)))
-                    .toList();
+            List<Outcome> first =
+                    IntStream.range(0, 20).mapToObj(n -> record(paid(id + n))).toList();
+            Stream<Candidate.Valid> again =
+                    IntStream.range(0, 20).boxed().flatMap(n -> Collections.nCopies(n, paid(id + n)).stream());
             Candidate.Valid differing = new Candidate.Valid(
-                    event(id + "b", "{\"schemaVersion\":1,\"status\":\"paid\",\"unread\":1}"),
+                    event(id + 0, "{\"schemaVersion\":1,\"status\":\"paid\",\"unread\":1}"),
                     delivery(),
                     List.of(accepted("orders@1", "paid")));
 
-            ledger.record(
-                    List.of(paid(id + "c"), differing, paid(id + "a"), paid(id + "c"), paid(id + "b"), paid(id + "c")),
-                    Ledger.TIMEOUT);
+            ledger.record(Stream.concat(again, Stream.of(differing)).toList(), Ledger.TIMEOUT);
 
-            assertThat(first.stream().map(this::receipt))
-                    .extracting(Receipt::repeats, Receipt::inputDiffered)
-                    .containsExactly(tuple(1L, false), tuple(2L, true), tuple(3L, false));
+            for (int n = 0; n < 20; n++) {
+                assertThat(receipt(first.get(n)))
+                        .returns(Math.max(n, 1L), Receipt::repeats)
+                        .returns(n == 0, Receipt::inputDiffered);
+            }
         }
 
         @Test
