@@ -17,7 +17,7 @@ import tools.jackson.core.JsonToken;
 public final class CloudEventReader {
 
     private static final String EVENT_FORMATS = "application/cloudevents";
-    private static final String STRICTLY = " in UTF-8, without duplicate members and with nothing after it.";
+
     private static final EventSummary UNREADABLE = new EventSummary(null, null, null, null);
 
     private final EventRules rules;
@@ -64,14 +64,16 @@ public final class CloudEventReader {
         if ("application/cloudevents+json".equals(format)) {
             RawEvent event = StrictJson.parse(delivery.body(), CloudEventReader::readObject);
             return event == null
-                    ? new Invalid("malformed-event", "The body must be one JSON object" + STRICTLY, UNREADABLE)
+                    ? new Invalid("malformed-event", "The body must be one JSON object" + StrictJson.RULES, UNREADABLE)
                     : readSingle(event, delivery, versions);
         }
         if ("application/cloudevents-batch+json".equals(format)) {
             List<BatchItem> events = StrictJson.parse(delivery.body(), CloudEventReader::readArray);
             return events == null
                     ? new Invalid(
-                            "malformed-event", "The body must be one JSON array of objects" + STRICTLY, UNREADABLE)
+                            "malformed-event",
+                            "The body must be one JSON array of objects" + StrictJson.RULES,
+                            UNREADABLE)
                     : readBatch(events, delivery, versions);
         }
         return new Invalid(

@@ -181,9 +181,7 @@ final class EventValidator {
             if (json == null && bytes != null && bytes.length > 0) {
                 json = StrictJson.parse(bytes);
                 if (json == null && (declared || !anyMediaType)) {
-                    violate(
-                            "malformed-event",
-                            "The data must be one JSON value in UTF-8, without duplicate members and with nothing after it.");
+                    violate("malformed-event", "The data must be one JSON value" + StrictJson.RULES);
                     return null;
                 }
             }

@@ -23,6 +23,10 @@ public final class StrictJson {
     private static final int MAX_DEPTH = 64;
     private static final int MAX_TOKENS = 100_000;
 
+    /** Ends a sentence that says what a refused text must be. */
+    static final String RULES = " in UTF-8, without duplicate members and with nothing after it. It may have "
+            + MAX_DEPTH + " levels and " + MAX_TOKENS + " names, values and brackets at most.";
+
     private static final JsonMapper MAPPER = mapper(StreamReadConstraints.builder()
             .maxNestingDepth(MAX_DEPTH)
             .maxTokenCount(MAX_TOKENS)

@@ -283,6 +283,13 @@ class CloudEventReaderTests {
     }
 
     @Test
+    void batchThatIsTooLongToParseIsToldTheLimit() {
+        var refused = (ReadResult.Invalid) read(batch("[" + (event() + ",").repeat(5_000) + event() + "]"));
+
+        assertThat(refused.violations().get(0).detail()).contains("100000 names, values and brackets");
+    }
+
+    @Test
     void invalidEventRefusesItsBatchAndIsLocated() {
         String events = String.join(",", event(), event("id", null), event("source", "\"urn:x\""));
 
