@@ -35,13 +35,10 @@ import tools.jackson.databind.json.JsonMapper;
  */
 class LedgerSql {
 
-    /**
-     * What the constructors of {@link Receipt} and {@link RecordedEvent} read. The caller adds {@code message_state}
-     * and {@link #eventOfReceiptSql}.
-     */
+    /** What the constructors of {@link Receipt} and {@link RecordedEvent} read. */
     static final String RECEIPTS_BY_ID = """
             select r.*, e.source, e.event_id, e.type, e.subject, e.producer, e.data_removed, %s
-            from event_receipts_receipt r join %s
+            from event_receipts_receipt r join %s e on e.id = r.event
             where r.id = any(?)""";
 
     private static final String MESSAGE_STATE =
@@ -87,14 +84,20 @@ class LedgerSql {
 
     final JdbcTemplate jdbc;
     final TransactionTemplate transactions;
+    private final String findSql;
+    private final String findWithDataSql;
 
     LedgerSql(DataSource dataSource) {
-        this(new JdbcTemplate(dataSource), new JdbcTransactionManager(dataSource));
+        this(new JdbcTemplate(dataSource), new JdbcTransactionManager(dataSource), "event_receipts_event");
     }
 
-    LedgerSql(JdbcTemplate jdbc, PlatformTransactionManager transactionManager) {
+    /** @param events the table or subquery in which the event of a receipt {@code r} is found */
+    LedgerSql(JdbcTemplate jdbc, PlatformTransactionManager transactionManager, String events) {
         this.jdbc = jdbc;
         this.transactions = new TransactionTemplate(transactionManager);
+        this.findSql = RECEIPTS_BY_ID.formatted(MESSAGE_STATE, events);
+        this.findWithDataSql =
+                RECEIPTS_BY_ID.formatted(RecordedEvent.OTHER_COLUMNS + ", null as message_state", events);
     }
 
     /** Duplicates of one receipt in a group. */
@@ -204,22 +207,14 @@ class LedgerSql {
                 .toArray();
     }
 
-    /** The event {@code e} of the receipt {@code r}, for a join. */
-    String eventOfReceiptSql() {
-        return "event_receipts_event e on e.id = r.event";
-    }
-
     List<Receipt> find(Collection<UUID> receipts) {
-        return jdbc.query(
-                RECEIPTS_BY_ID.formatted(MESSAGE_STATE, eventOfReceiptSql()),
-                (row, number) -> new Receipt(row),
-                ids(receipts, id -> id));
+        return jdbc.query(findSql, (row, number) -> new Receipt(row), ids(receipts, id -> id));
     }
 
     /** Like {@link #find}, with the whole events, and without the states of messages. */
     List<Receipt> findWithData(Collection<UUID> receipts) {
         return jdbc.query(
-                RECEIPTS_BY_ID.formatted(RecordedEvent.OTHER_COLUMNS + ", null as message_state", eventOfReceiptSql()),
+                findWithDataSql,
                 (row, number) -> {
                     Receipt receipt = new Receipt(row);
                     receipt.event().readOtherColumns(row);
@@ -240,7 +235,7 @@ class LedgerSql {
                 .toList();
     }
 
-    /** Counts duplicates, in the order of their receipts. */
+    /** @param duplicates in the order of their receipts' ids, which is the same in Java and SQL (see {@link Ids}) */
     void count(Collection<Duplicates> duplicates, Instant now) {
         jdbc.batchUpdate("""
                 update event_receipts_receipt set repeats = repeats + ?, last_repeated_at = ?, input_differed = input_differed or ?

@@ -4,7 +4,6 @@ import dev.eventreceipts.cloudevent.Ids;
 import java.sql.SQLWarning;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -68,6 +67,13 @@ sealed class PostgresSql extends LedgerSql {
                 input_differed = input_differed or (?::boolean array)[width_bucket(id, ?::uuid array)]
             where id = any(array(select id from event_receipts_receipt where id = any(?) order by id for update)) and\s""";
 
+    /**
+     * Order and limit make PostgreSQL use the key. In a plain join, it read all events for each receipt if the table
+     * was analyzed while empty.
+     */
+    private static final String EVENT_OF_RECEIPT =
+            "lateral (select * from event_receipts_event where id >= r.event order by id limit 1)";
+
     private final String countSql;
 
     PostgresSql(DataSource dataSource) {
@@ -75,7 +81,7 @@ sealed class PostgresSql extends LedgerSql {
     }
 
     private PostgresSql(Statements jdbc, String countSql, String commitSql) {
-        super(jdbc, new Transactions(jdbc, commitSql));
+        super(jdbc, new Transactions(jdbc, commitSql), EVENT_OF_RECEIPT);
         this.countSql = countSql;
     }
 
@@ -192,15 +198,6 @@ sealed class PostgresSql extends LedgerSql {
                 hasMessages ? sql.withMessages : sql.withoutMessages, UUID.class, parameters.toArray());
     }
 
-    /**
-     * Order and limit make PostgreSQL use the key. In a plain join, it read all events for each receipt if the table
-     * was analyzed while empty.
-     */
-    @Override
-    String eventOfReceiptSql() {
-        return "lateral (select * from event_receipts_event where id >= r.event order by id limit 1) e on e.id = r.event";
-    }
-
     /** The subqueries hide the number of events, and the limit that of receipts: both would start the JIT compiler. */
     @Override
     List<UUID> findIdsAbout(Collection<UUID> events) {
@@ -211,16 +208,13 @@ sealed class PostgresSql extends LedgerSql {
 
     @Override
     void count(Collection<Duplicates> duplicates, Instant now) {
-        List<Duplicates> sorted = duplicates.stream()
-                .sorted(Comparator.comparing(each -> each.receipt().toString())) // Java compares UUIDs with a sign
-                .toList();
-        var receipts = ids(sorted, Duplicates::receipt);
+        var receipts = ids(duplicates, Duplicates::receipt);
         jdbc.update(
                 countSql,
                 timestamp(now),
-                BulkInsert.array(Long.class, sorted, Duplicates::times),
+                BulkInsert.array(Long.class, duplicates, Duplicates::times),
                 receipts,
-                BulkInsert.array(Boolean.class, sorted, Duplicates::differed),
+                BulkInsert.array(Boolean.class, duplicates, Duplicates::differed),
                 receipts,
                 receipts);
     }

@@ -219,12 +219,11 @@ class LedgerIntegrationTests {
                     IntStream.range(0, 20).mapToObj(n -> record(paid(id + n))).toList();
             Stream<Candidate.Valid> again =
                     IntStream.range(0, 20).boxed().flatMap(n -> Collections.nCopies(n, paid(id + n)).stream());
-            Candidate.Valid differing = new Candidate.Valid(
-                    event(id + 0, "{\"schemaVersion\":1,\"status\":\"paid\",\"unread\":1}"),
-                    delivery(),
-                    List.of(accepted("orders@1", "paid")));
 
-            ledger.record(Stream.concat(again, Stream.of(differing)).toList(), Ledger.TIMEOUT);
+            ledger.record(
+                    Stream.concat(again, Stream.of(paidWithUnreadMember(id + 0)))
+                            .toList(),
+                    Ledger.TIMEOUT);
 
             for (int n = 0; n < 20; n++) {
                 assertThat(receipt(first.get(n)))
@@ -302,12 +301,8 @@ class LedgerIntegrationTests {
         @Test
         void unreadDifferenceIsADuplicateThatIsMarked() {
             record(paid(id));
-            Candidate.Valid other = new Candidate.Valid(
-                    event(id, "{\"schemaVersion\":1,\"status\":\"paid\",\"unread\":1}"),
-                    delivery(),
-                    List.of(accepted("orders@1", "paid")));
 
-            Outcome outcome = record(other);
+            Outcome outcome = record(paidWithUnreadMember(id));
 
             assertThat(outcome.state()).isEqualTo(State.DUPLICATE_OR_REPLAY_SUPPRESSED);
             assertThat(receipt(outcome).inputDiffered()).isTrue();
@@ -482,6 +477,13 @@ class LedgerIntegrationTests {
 
         static Candidate.Valid paid(String id) {
             return request(id, "paid");
+        }
+
+        static Candidate.Valid paidWithUnreadMember(String id) {
+            return new Candidate.Valid(
+                    event(id, "{\"schemaVersion\":1,\"status\":\"paid\",\"unread\":1}"),
+                    delivery(),
+                    List.of(accepted("orders@1", "paid")));
         }
 
         static Candidate.Valid request(String id, String status) {
