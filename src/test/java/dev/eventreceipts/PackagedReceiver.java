@@ -42,28 +42,31 @@ public final class PackagedReceiver implements AutoCloseable {
         return start(extractedJar(), directory, environment);
     }
 
-    /** This project's jar, extracted, with an archive of its classes. That takes 15 s once, and saves 5 s a start. */
+    /** This project's jar, {@link #extract extracted} once. */
     public static synchronized Path extractedJar() {
         if (extracted == null) {
-            try {
-                Path jar = jar(Path.of("target"));
-                Path home = Files.createTempDirectory(jar.getParent(), "extracted-");
-                Runtime.getRuntime()
-                        .addShutdownHook(new Thread(() -> FileSystemUtils.deleteRecursively(home.toFile())));
-                Path copy = home.resolve(jar.getFileName());
-                run(java(home, "-Djarmode=tools", "-jar", jar.toString(), "extract", "--destination", "."));
-                run(java(
-                        home,
-                        "-XX:ArchiveClassesAtExit=" + CLASSES,
-                        "-Dspring.context.exit=onRefresh",
-                        "-jar",
-                        copy.toString()));
-                extracted = copy;
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            extracted = extract(jar(Path.of("target")));
         }
         return extracted;
+    }
+
+    /** Extracts a jar and makes an archive of its classes. That takes 15 s, and saves 5 s a start. */
+    public static Path extract(Path jar) {
+        try {
+            Path home = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "extracted-");
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> FileSystemUtils.deleteRecursively(home.toFile())));
+            Path copy = home.resolve(jar.getFileName());
+            run(java(home, "-Djarmode=tools", "-jar", jar.toString(), "extract", "--destination", "."));
+            run(java(
+                    home,
+                    "-XX:ArchiveClassesAtExit=" + CLASSES,
+                    "-Dspring.context.exit=onRefresh",
+                    "-jar",
+                    copy.toString()));
+            return copy;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static ProcessBuilder java(Path directory, String... arguments) {

@@ -10,6 +10,8 @@ import dev.eventreceipts.Receiver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -27,6 +29,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +47,9 @@ class OutboxFaultTests {
     private static final List<String> TARGETS = List.of("idempotent", "once", "rows");
 
     private static final String HANDLER = "dev/eventreceipts/standalone/RowHandler.class";
+
+    /** A receiver that a team has built with a handler of its own. */
+    private static Path jarWithHandler;
 
     @TempDir
     Path directory;
@@ -149,7 +155,7 @@ class OutboxFaultTests {
     private Map<String, Map<String, Integer>> stop(int rounds, StopReceiver stop) throws Exception {
         try (Database database = new Database(directory.resolve("postgres"))) {
             try (TwoReceivers receivers =
-                    new TwoReceivers(jarWithHandler(), configure(TARGETS), Database.environment(database.port()))) {
+                    new TwoReceivers(jarWithHandler, configure(TARGETS), Database.environment(database.port()))) {
                 database.jdbc()
                         .sql("create table handled (receipt uuid not null)")
                         .update();
@@ -216,14 +222,14 @@ class OutboxFaultTests {
         return jdbc.sql("select count(*) from " + rows).query(Integer.class).single();
     }
 
-    /** A receiver that a team has built with a handler of its own. */
-    private Path jarWithHandler() throws IOException {
-        Path jar = Files.copy(PackagedReceiver.jar(Path.of("target")), directory.resolve("receiver.jar"));
+    @BeforeAll
+    static void addHandlerToJar(@TempDir Path build) throws IOException {
+        Path jar = Files.copy(PackagedReceiver.jar(Path.of("target")), build.resolve("receiver.jar"));
         try (FileSystem entries = FileSystems.newFileSystem(jar)) {
             Path classes = Files.createDirectories(entries.getPath("BOOT-INF/classes/dev/eventreceipts/standalone"));
             Files.copy(Path.of("target/test-classes", HANDLER), classes.resolve("RowHandler.class"));
         }
-        return jar;
+        jarWithHandler = PackagedReceiver.extract(jar);
     }
 
     /** Writes the configuration and a contract for each target; returns their directory. */
@@ -252,37 +258,41 @@ class OutboxFaultTests {
     }
 
     @Test
-    void targetThatIsDownDelaysNoDelivery() throws Exception {
+    void deliveriesDoNotWaitForATargetThatIsSilentOrDown() throws Exception {
         int events = Scale.of(20_000);
         int port = server.getAddress().getPort();
         configure(List.of("idempotent"));
         Files.writeString(
                 directory.resolve("application.yaml"),
-                "receiver.targets: [{ name: idempotent, url: \"http://127.0.0.1:%d\", idempotent: true }]"
+                "receiver.targets: [{ name: idempotent, url: \"http://127.0.0.1:%d\", idempotent: true, timeout: 10m }]"
                         .formatted(port));
         try (Database database = new Database(directory.resolve("postgres"));
                 PackagedReceiver receiver = PackagedReceiver.start(directory, Database.environment(database.port()))) {
             Producers producers = new Producers(attempt -> receiver.client());
-            producers.deliver(Producers.events("warm-up", events, random));
-            double up = secondsFor(producers, Producers.events("up", events, random));
-            server.stop(0);
-            double down = secondsFor(producers, Producers.events("down", events, random));
-            int waiting = count(database.jdbc(), "event_receipts_outbox where state <> 'confirmed'");
-            server = startTarget(port);
-            await().atMost(Duration.ofMinutes(5))
-                    .until(() -> count(database.jdbc(), "event_receipts_outbox where state <> 'confirmed'") == 0);
-            System.out.printf(
-                    "%d deliveries in %.1f s, without the target in %.1f s; %d messages waited for it%n",
-                    events, up, down, waiting);
-            assertThat(waiting).isGreaterThanOrEqualTo(events);
-            assertThat(processed).hasSize(3 * events);
-            assertThat(down).isLessThan(1.5 * up);
-        }
-    }
 
-    private static double secondsFor(Producers producers, List<Producers.Event> events) throws InterruptedException {
-        long start = System.nanoTime();
-        producers.deliver(events);
-        return (System.nanoTime() - start) / 1e9;
+            server.stop(0);
+            try (ServerSocket silent = new ServerSocket(port, 0, InetAddress.getLoopbackAddress())) {
+                silent.setSoTimeout(60_000);
+                producers.deliver(Producers.events("first", 1, random));
+                try (Socket unanswered = silent.accept()) {
+                    assertThat(unanswered.getInputStream().readNBytes(4))
+                            .asString()
+                            .isEqualTo("POST");
+                    producers.deliver(Producers.events("silent", events, random));
+                    assertThat(count(database.jdbc(), "event_receipts_outbox where state = 'sending'"))
+                            .as("requests that still wait")
+                            .isPositive();
+                }
+            }
+            producers.deliver(Producers.events("down", events, random));
+
+            String waiting = "event_receipts_outbox where state <> 'confirmed'";
+            assertThat(producers.counted(Producers.UNAVAILABLE)).isZero();
+            assertThat(count(database.jdbc(), waiting)).isEqualTo(2 * events + 1);
+
+            server = startTarget(port);
+            await().atMost(Duration.ofMinutes(5)).until(() -> count(database.jdbc(), waiting) == 0);
+            assertThat(processed).hasSize(2 * events + 1);
+        }
     }
 }
