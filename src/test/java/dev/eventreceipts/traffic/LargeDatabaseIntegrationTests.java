@@ -3,6 +3,7 @@ package dev.eventreceipts.traffic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.eventreceipts.LargeDatabase;
 import dev.eventreceipts.LargeDatabase.Form;
 import dev.eventreceipts.PostgresServer;
@@ -16,12 +17,16 @@ import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.Position;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -45,23 +50,27 @@ class LargeDatabaseIntegrationTests {
             select md5(n::text)::uuid, now() - n * interval '1 second', n, 1, n % 100, 0, 'rejected', 'identity-conflict', 'c' || n % 100, '[]', '[]', ''
             from generate_series(?, ?) n""";
 
+    private static final String HISTORY = "^event_receipts_(event|receipt)_";
+
+    private final String url = PostgresServer.newDatabase();
+    private final DataSource database = new DriverManagerDataSource(url, "postgres", "postgres");
+    private final JdbcClient jdbc = JdbcClient.create(database);
+
     @Test
     void noRequestAndNoJobScansATableThatGrows() throws Exception {
-        String url = PostgresServer.newDatabase();
-        DataSource database = new DriverManagerDataSource(url, "postgres", "postgres");
-        JdbcClient jdbc = JdbcClient.create(database);
         RunningReceiver.start(url).close(); // creates the tables
         LargeDatabase.fill(jdbc, 200_000);
-        List<String> before = scannedRows(jdbc);
-        long entriesBefore = indexEntriesRead(jdbc);
+        sendMessages();
+        List<String> before = scannedRows();
+        long entriesBefore = indexEntriesRead(HISTORY);
 
         try (RunningReceiver running = RunningReceiver.start(url, "--receiver.rejections.max-size-per-producer=10MB")) {
             LargeDatabase.requests(running.client()).forEach(request -> LargeDatabase.send(running.client(), request));
         }
 
-        assertThat(scannedRows(jdbc)).isEqualTo(before);
+        assertThat(scannedRows()).isEqualTo(before);
 
-        assertThat(indexEntriesRead(jdbc) - entriesBefore)
+        assertThat(indexEntriesRead(HISTORY) - entriesBefore)
                 .as("no request walks a whole index")
                 .isLessThan(100_000);
         assertThat(jdbc.sql("select pg_stat_get_tuples_returned('event_receipts_rejection_by_closing'::regclass)")
@@ -110,8 +119,8 @@ class LargeDatabaseIntegrationTests {
                     .hasLineCount(40);
         }
 
-        assertThat(scannedRows(jdbc)).isEqualTo(before);
-        entriesBefore = indexEntriesRead(jdbc);
+        assertThat(scannedRows()).isEqualTo(before);
+        entriesBefore = indexEntriesRead(HISTORY);
         try (RunningReceiver running =
                 RunningReceiver.start(url, "--receiver.retention.data=200d", "--receiver.retention.receipts=200d")) {
             Map<String, String> newest = Receiver.headers("newest");
@@ -139,8 +148,8 @@ class LargeDatabaseIntegrationTests {
                     .isEmpty();
         }
 
-        assertThat(scannedRows(jdbc)).hasSize(5).isEqualTo(before);
-        assertThat(indexEntriesRead(jdbc) - entriesBefore)
+        assertThat(scannedRows()).hasSize(5).isEqualTo(before);
+        assertThat(indexEntriesRead(HISTORY) - entriesBefore)
                 .as("a replay skips other sources")
                 .isLessThan(150_000);
 
@@ -155,7 +164,7 @@ class LargeDatabaseIntegrationTests {
                 alter table event_receipts_rejection set (autovacuum_enabled = false);
                 update event_receipts_rejection set tries = tries + 1;
                 analyze event_receipts_rejection""").update();
-        before = scannedRows(jdbc);
+        before = scannedRows();
         try (RunningReceiver running = RunningReceiver.start(url, "--receiver.rejections.max-size=10MB")) {
             LargeDatabase.requests(running.client()).stream()
                     .map(request -> request.replace("old-77", "old-177777")) // retention has removed the oldest
@@ -165,12 +174,49 @@ class LargeDatabaseIntegrationTests {
                     running.bean(Class.forName("dev.eventreceipts.ledger.RejectionStore")), "makeSpace");
         }
 
-        assertThat(scannedRows(jdbc)).isEqualTo(before);
+        assertThat(scannedRows()).isEqualTo(before);
         assertThat(jdbc.sql("select count(*) from event_receipts_rejection")
                         .query(Integer.class)
                         .single())
                 .as("9 MB at 2,120 bytes each, less up to one batch")
                 .isBetween(3_951, 4_451);
+    }
+
+    /** Of 80,000 messages, 200 are due, and as many were claimed by a receiver that was killed. */
+    private void sendMessages() throws IOException {
+        for (String change : List.of("due_at = now()", "due_at = now(), state = 'sending', retry = false")) {
+            jdbc.sql("""
+                    update event_receipts_outbox set %s where receipt in (select receipt from event_receipts_outbox
+                        where target = 'mail' and state = 'pending' and due_at > now() limit 200)""".formatted(change)).update();
+        }
+        List<String> before = scannedRows();
+        String indexes = HISTORY + "|outbox_(pkey|by_due)";
+        long entriesBefore = indexEntriesRead(indexes);
+        AtomicInteger requests = new AtomicInteger();
+        HttpServer target = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        target.createContext("/", exchange -> {
+            exchange.getRequestBody().readAllBytes();
+            exchange.sendResponseHeaders(204, -1);
+            requests.incrementAndGet();
+        });
+        target.start();
+        try (RunningReceiver running = RunningReceiver.start(
+                url,
+                "--receiver.targets[0].name=mail",
+                "--receiver.targets[0].url=http://127.0.0.1:"
+                        + target.getAddress().getPort(),
+                "--receiver.targets[0].idempotent=true")) {
+            await().atMost(Duration.ofMinutes(1)).until(() -> requests.get() >= 400);
+            assertThat(running.client().get("/actuator/health/readiness").status())
+                    .isEqualTo(200);
+        } finally {
+            target.stop(0);
+        }
+
+        assertThat(scannedRows()).isEqualTo(before);
+        assertThat(indexEntriesRead(indexes) - entriesBefore)
+                .as("sending walks no index")
+                .isBetween(1_200L, 20_000L);
     }
 
     private static void decideInSteps(Receiver receiver) {
@@ -190,8 +236,6 @@ class LargeDatabaseIntegrationTests {
 
     @Test
     void longOutageIsCountedUpToALimitAndHidesNoOtherCause() {
-        String url = PostgresServer.newDatabase();
-        JdbcClient jdbc = JdbcClient.create(new DriverManagerDataSource(url, "postgres", "postgres"));
         RunningReceiver.start(url).close();
         jdbc.sql("""
                 insert into event_receipts_outbox (receipt, target, state, result, failed_at)
@@ -199,7 +243,7 @@ class LargeDatabaseIntegrationTests {
                     case when n = 4 then 'status 500' when n in (5, 6) then 'status 504' else 'status 503' end, now()
                 from generate_series(1, 200000) n""").update();
         jdbc.sql("vacuum analyze event_receipts_outbox").update();
-        List<String> before = scannedRows(jdbc);
+        List<String> before = scannedRows();
 
         try (RunningReceiver running = RunningReceiver.start(url)) {
             assertThat(running.bean(OutboxMessages.class).findCauses())
@@ -222,13 +266,11 @@ class LargeDatabaseIntegrationTests {
                     .isOne();
         }
 
-        assertThat(scannedRows(jdbc)).isEqualTo(before);
+        assertThat(scannedRows()).isEqualTo(before);
     }
 
     @Test
     void eventsOfManySmallIncidentsAreComparedUpToALimit() {
-        String url = PostgresServer.newDatabase();
-        JdbcClient jdbc = JdbcClient.create(new DriverManagerDataSource(url, "postgres", "postgres"));
 
         try (RunningReceiver running = RunningReceiver.start(url)) {
             jdbc.sql(ADD_REJECTIONS).params(1, 20_000).update();
@@ -241,8 +283,6 @@ class LargeDatabaseIntegrationTests {
 
     @Test
     void searchOfRejectionsFindsOldOnesOrReturnsACursor() {
-        String url = PostgresServer.newDatabase();
-        JdbcClient jdbc = JdbcClient.create(new DriverManagerDataSource(url, "postgres", "postgres"));
         try (RunningReceiver running = RunningReceiver.start(url)) {
             jdbc.sql(ADD_REJECTIONS).params(1, 56_000).update();
             jdbc.sql("update event_receipts_rejection set type = 'old' where event_id = '1' or event_id::int > 50000")
@@ -299,8 +339,6 @@ class LargeDatabaseIntegrationTests {
 
     @Test
     void manyUncertainMessagesAreNotOfferedAsSafeToSendAgain() {
-        String url = PostgresServer.newDatabase();
-        JdbcClient jdbc = JdbcClient.create(new DriverManagerDataSource(url, "postgres", "postgres"));
         try (RunningReceiver running = RunningReceiver.start(url)) {
             jdbc.sql("""
                     insert into event_receipts_outbox (receipt, target, state, result, failed_at)
@@ -326,9 +364,6 @@ class LargeDatabaseIntegrationTests {
      */
     @Test
     void checkSearchAndExportEndWhenTheirClientHasGone() throws Exception {
-        String url = PostgresServer.newDatabase();
-        DataSource database = new DriverManagerDataSource(url, "postgres", "postgres");
-        JdbcClient jdbc = JdbcClient.create(database);
         try (RunningReceiver running = RunningReceiver.start(url);
                 Connection lock = database.getConnection()) {
             LargeDatabase.fill(jdbc, 11_000);
@@ -389,9 +424,9 @@ class LargeDatabaseIntegrationTests {
         }
     }
 
-    private static long indexEntriesRead(JdbcClient jdbc) {
-        return jdbc.sql(
-                        "select sum(idx_tup_read) from pg_stat_user_indexes where relname ~ '^event_receipts_(event|receipt)$'")
+    private long indexEntriesRead(String indexes) {
+        return jdbc.sql("select sum(idx_tup_read) from pg_stat_user_indexes where indexrelname ~ ?")
+                .param(indexes)
                 .query(Long.class)
                 .single();
     }
@@ -405,7 +440,7 @@ class LargeDatabaseIntegrationTests {
     }
 
     /** A connection reports its counts when it ends, and PostgreSQL 13 shows them up to half a second later. */
-    private static List<String> scannedRows(JdbcClient jdbc) {
+    private List<String> scannedRows() {
         await().atMost(Duration.ofMinutes(1))
                 .pollInterval(Duration.ofMillis(300))
                 .during(Duration.ofSeconds(1))
