@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.eventreceipts.Receiver.Response;
 import java.io.IOException;
 import java.net.URLEncoder;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -46,6 +48,8 @@ public final class LargeDatabase {
                         Stream.of(
                                 CHECK,
                                 CHECK.replace("/check", "/check?source=urn:checkout:partner"),
+                                CHECK.replace(
+                                        "/check", "/check?from=" + Instant.now().minus(Duration.ofDays(2))),
                                 CHECK.replace("*", "unknown.*"),
                                 "POST " + incident.replace("?", "/check?") + " " + CONTRACT_FIELD,
                                 incident),

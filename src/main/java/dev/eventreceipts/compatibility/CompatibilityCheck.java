@@ -9,7 +9,6 @@ import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
-import dev.eventreceipts.traffic.Kind;
 import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.web.Client;
 import dev.eventreceipts.web.Conditions;
@@ -18,12 +17,11 @@ import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.Position;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.time.OffsetDateTime;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -47,10 +45,7 @@ public record CompatibilityCheck(
         Traffic traffic,
         JdbcClient jdbc) {
 
-    /** Up to this many receipts are all tried, and about as many of more. */
-    private static final int MAX_EVENTS = 5_000;
-
-    private static final int MAX_KINDS = 1_000;
+    private static final int MAX_TYPES = 1_000;
     private static final int MAX_REJECTIONS = 1_000;
 
     /** Events may have a megabyte each. */
@@ -61,18 +56,35 @@ public record CompatibilityCheck(
     /** Reports what the candidate would change. */
     public CompatibilityReport check(ConsumerContract candidate, Filter filter) {
         Contracts inForce = contracts.current();
-        Contracts next = inForce.with(candidate);
         ConsumerContract current = inForce.find(candidate.id()).orElse(null);
         Comparison comparison = new Comparison(candidate, current);
-        List<Traffic.Row> rows = traffic
-                .count(new Traffic.Filter(
-                        null, null, filter.source, filter.type, filter.schemaVersion, filter.from, filter.to))
-                .stream()
+        addRecorded(filter, comparison);
+        addRejections(filter.rejections().and(solvableBy(current)), inForce.with(candidate), comparison);
+        return comparison.report();
+    }
+
+    private void addRecorded(Filter filter, Comparison comparison) {
+        var kinds = new Traffic.Filter(
+                null, null, filter.source, filter.type, filter.schemaVersion, filter.from, filter.to);
+        List<Traffic.Row> rows = traffic.count(kinds).stream()
                 .filter(row ->
                         row.kind().isRest() || comparison.isConcerned(row.kind().type()))
                 .toList();
-        Map<UUID, Long> weights = choose(rows, filter, comparison);
-        List<UUID> ids = List.copyOf(weights.keySet());
+        Position end = Position.END.before(filter.to);
+        Instant from = Objects.requireNonNullElse(filter.from, Instant.EPOCH);
+        // events whose data retention has removed would use up the sample
+        Instant kept = jdbc.sql("select recorded_at from event_receipts_retention")
+                .query(OffsetDateTime.class)
+                .single()
+                .toInstant();
+        if (kept.isAfter(from)) {
+            if (rows.stream().anyMatch(row -> hasReceipts(row, filter.from, end.before(kept)))) {
+                comparison.markIncomplete();
+            }
+            from = kept;
+        }
+        Sampler sampler = new Sampler(traffic, from, end);
+        List<UUID> ids = sampler.choose(rows, comparison);
         Set<Long> tried = new HashSet<>(); // several consumers record one event
         CompletableFuture<List<Receipt>> ahead = readPage(ids, 0);
         for (int i = 0; i < ids.size(); i += PAGE) {
@@ -81,7 +93,7 @@ public record CompatibilityCheck(
             ahead = readPage(ids, i + PAGE);
             List<Receipt> page = read.join().stream()
                     .filter(filter::matches)
-                    .sorted(Comparator.comparing(receipt -> -weights.getOrDefault(receipt.id(), 1L)))
+                    .sorted(Comparator.comparing(receipt -> -sampler.weightOf(receipt)))
                     .toList();
             for (Receipt receipt : page) {
                 RecordedEvent event = receipt.event();
@@ -89,12 +101,19 @@ public record CompatibilityCheck(
                     comparison.markIncomplete();
                 } else if (tried.add(event.contentHash())) {
                     String href = Links.toEvent(event.source(), event.eventId());
-                    comparison.addAccepted(event.toCloudEvent(), href, weights.getOrDefault(receipt.id(), 1L));
+                    comparison.addAccepted(event.toCloudEvent(), href, sampler.weightOf(receipt));
                 }
             }
         }
-        Specification<Rejection> open =
-                filter.rejections().and(ofConcernedTypes(comparison)).and(solvableBy(current));
+    }
+
+    private boolean hasReceipts(Traffic.Row row, @Nullable Instant from, Position end) {
+        return row.first().isBefore(end.time())
+                && !traffic.newest(row, from, end, 1).isEmpty();
+    }
+
+    private void addRejections(Specification<Rejection> solvable, Contracts next, Comparison comparison) {
+        Specification<Rejection> open = solvable.and(ofConcernedTypes(comparison));
         String cursor = null;
         for (int i = 0; i == 0 || (cursor != null && i < MAX_REJECTIONS); i += PAGE) {
             Client.stopIfGone();
@@ -105,7 +124,6 @@ public record CompatibilityCheck(
         if (cursor != null) {
             comparison.markIncomplete();
         }
-        return comparison.report();
     }
 
     /** Samples lie at random places on the disk, so the next page is read meanwhile. */
@@ -114,43 +132,6 @@ public record CompatibilityCheck(
         return page.isEmpty()
                 ? CompletableFuture.completedFuture(List.of())
                 : CompletableFuture.supplyAsync(() -> ledger.findWithData(page), READER);
-    }
-
-    /** The receipts to try, and how many each stands for: the newest for themselves, a fair sample for the others. */
-    private Map<UUID, Long> choose(List<Traffic.Row> rows, Filter filter, Comparison comparison) {
-        boolean few = rows.stream().mapToLong(Traffic.Row::events).sum() <= MAX_EVENTS;
-        int each = few ? MAX_EVENTS : Math.min(PAGE, MAX_EVENTS / 2 / Math.min(rows.size(), MAX_KINDS));
-        Set<List<Object>> shapes = new HashSet<>();
-        List<Traffic.Row> newShapesFirst = new ArrayList<>();
-        for (Traffic.Row row : rows) {
-            Kind kind = row.kind();
-            boolean isNew = shapes.add(List.of(kind.type(), kind.schemaVersion(), kind.shape()));
-            newShapesFirst.add(isNew ? shapes.size() - 1 : newShapesFirst.size(), row);
-        }
-
-        Set<Kind> counted = new HashSet<>();
-        Map<UUID, Long> weights = new LinkedHashMap<>();
-        for (Traffic.Row row : newShapesFirst.subList(0, Math.min(rows.size(), MAX_KINDS))) {
-            Client.stopIfGone();
-            boolean isCounted = !counted.add(row.kind().withoutConsumer());
-            List<Position> newest = traffic.newest(row, filter.from, Position.END.before(filter.to), each + 1);
-            newest.forEach(position -> weights.put(position.id(), 1L));
-            if (newest.size() > each) {
-                comparison.markIncomplete();
-                List<UUID> sample = traffic.sample(row).stream()
-                        .filter(id -> !weights.containsKey(id))
-                        .limit(each)
-                        .toList();
-                long others = Math.max(sample.size(), isCounted ? 0 : row.events() - newest.size());
-                for (int i = 0; i < sample.size(); i++) {
-                    weights.put(sample.get(i), (others + i) / sample.size());
-                }
-            }
-        }
-        for (Traffic.Row row : newShapesFirst.subList(Math.min(rows.size(), MAX_KINDS), rows.size())) {
-            comparison.addUntried(counted.add(row.kind().withoutConsumer()) ? row.events() : 0);
-        }
-        return weights;
     }
 
     /** Reports what a contract would say about refused inputs, such as those that a replay would process. */
@@ -165,12 +146,12 @@ public record CompatibilityCheck(
     private Specification<Rejection> ofConcernedTypes(Comparison comparison) {
         var refusedTypes = jdbc.sql(
                         "select distinct type from event_receipts_rejection where resolution = 'open' and type is not null limit ?")
-                .param(MAX_KINDS)
+                .param(MAX_TYPES)
                 .query((row, number) -> row.getString(1));
         List<String> types = ledger.preferIndexes(refusedTypes::list);
         List<String> concerned = types.stream().filter(comparison::isConcerned).toList();
         return (rejection, query, criteria) ->
-                types.size() == MAX_KINDS ? null : rejection.get("type").in(concerned);
+                types.size() == MAX_TYPES ? null : rejection.get("type").in(concerned);
     }
 
     /** Open rejections by this consumer, and of events that reach none. A new consumer may replace any other. */

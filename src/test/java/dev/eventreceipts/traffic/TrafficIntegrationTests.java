@@ -9,6 +9,8 @@ import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -90,9 +92,13 @@ class TrafficIntegrationTests {
         }
 
         private Response check(String field) {
+            return check(field, "");
+        }
+
+        private Response check(String field, String parameters) {
             return new Receiver(port)
                     .post(
-                            "/contracts/check?source=" + source,
+                            "/contracts/check?source=" + source + parameters,
                             Map.of(),
                             "{ id: new, types: ['*'], result-version: 1, accepts: [{ version: 1 }], reads: [{ field: %s, type: string }] }"
                                     .formatted(field));
@@ -129,6 +135,55 @@ class TrafficIntegrationTests {
                             "select id from event_receipts_receipt where kind = ? order by id limit 100",
                             UUID.class,
                             frequent.id()));
+        }
+
+        @Test
+        void checkOfAPartOfAMonthCountsAndTriesOnlyThatPart() {
+            deliver(5_300, n -> source, n -> "\"a\":1");
+            List<OffsetDateTime> batches = jdbc.queryForList(
+                    "select distinct recorded_at from event_receipts_receipt where kind = ? order by 1",
+                    OffsetDateTime.class,
+                    traffic.count(ofThisTest).get(0).id());
+            String from = "&from=" + batches.get(1).toInstant();
+
+            assertThat(summarize(check("status", from + "&to=" + batches.get(15).toInstant())))
+                    .isEqualTo("compatible, 1400 known, 1400 tried");
+            assertThat(summarize(check("status", from))).isEqualTo("no-difference-in-sample, 5200 known, 201 tried");
+
+            String dataRemovedUntil = "update event_receipts_retention set recorded_at = ?";
+            try {
+                jdbc.update(dataRemovedUntil, batches.get(43));
+                assertThat(summarize(check("status"))).isEqualTo("no-difference-in-sample, 1000 known, 1000 tried");
+            } finally {
+                jdbc.update(dataRemovedUntil, Instant.EPOCH.atOffset(ZoneOffset.UTC));
+            }
+        }
+
+        private static String summarize(Response check) {
+            return "%s, %s known, %s tried".formatted(check.at("/verdict"), check.at("/known"), check.at("/tried"));
+        }
+
+        @Test
+        void eventsOfConsumersThatReplaceEachOtherAddUpAndThoseOfTheSameTimeDoNot() {
+            deliver(5_100, n -> source, n -> n < 3_000 ? "\"a\":1" : "\"b\":1");
+            List<Traffic.Row> rows = traffic.count(ofThisTest);
+            jdbc.update(
+                    "update event_receipts_traffic set consumer = 'next', shape = ? where id = ?",
+                    rows.get(0).kind().shape(),
+                    rows.get(1).id());
+            String setLastTime = "update event_receipts_traffic set last_at = ? where id = ?";
+
+            jdbc.update(
+                    setLastTime,
+                    rows.get(1).last().atOffset(ZoneOffset.UTC),
+                    rows.get(0).id());
+            assertThat(check("status").body().path("known").intValue()).isBetween(3_000, 3_201);
+
+            jdbc.update(
+                    setLastTime,
+                    rows.get(0).last().atOffset(ZoneOffset.UTC),
+                    rows.get(0).id());
+            assertThat(check("status").at("/known")).isEqualTo("5100");
         }
 
         @Test

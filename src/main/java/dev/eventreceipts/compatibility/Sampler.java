@@ -1,0 +1,140 @@
+package dev.eventreceipts.compatibility;
+
+import dev.eventreceipts.ledger.Receipt;
+import dev.eventreceipts.traffic.Kind;
+import dev.eventreceipts.traffic.Traffic;
+import dev.eventreceipts.traffic.Traffic.Row;
+import dev.eventreceipts.web.Client;
+import dev.eventreceipts.web.Position;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Supplier;
+
+/**
+ * Chooses the receipts for one check. Of each kind, the newest stand for themselves, and a fair sample for the others.
+ */
+final class Sampler {
+
+    /** Up to this many receipts are all tried, and about as many of more. */
+    private static final int MAX_EVENTS = 5_000;
+
+    private static final int MAX_KINDS = 1_000;
+
+    /** Of one kind, so many of the newest receipts are tried, and so many others. */
+    private static final int MAX_OF_KIND = 100;
+
+    /** Receipts that are counted one by one in the months that the period cuts. */
+    private static final int MAX_COUNTED = 50_000;
+
+    private static final Weight ONE = new Weight(1, List.of());
+
+    /** The receipts of a kind within the period. */
+    private record Part(Row row, long events, Supplier<List<UUID>> sample) {}
+
+    /** @param larger the rows of other consumers, which stand for the same events between their first and last time */
+    private record Weight(long events, List<Row> larger) {}
+
+    private final Traffic traffic;
+    private final Instant from;
+    private final Position end;
+    private final Map<UUID, Weight> weights = new LinkedHashMap<>();
+
+    Sampler(Traffic traffic, Instant from, Position end) {
+        this.traffic = traffic;
+        this.from = from;
+        this.end = end;
+    }
+
+    /**
+     * The ids of the receipts to try. Tells the comparison what is left out.
+     *
+     * @param rows in each month, the largest first
+     */
+    List<UUID> choose(List<Row> rows, Comparison comparison) {
+        List<Row> sorted = newShapesFirst(rows.stream()
+                .filter(row -> !row.kind().period().isBefore(Kind.periodOf(from)))
+                .toList());
+        int kinds = Math.min(sorted.size(), MAX_KINDS);
+        List<Part> parts = withinPeriod(sorted.subList(0, kinds));
+        boolean few = parts.stream().mapToLong(Part::events).sum() <= MAX_EVENTS;
+        int each = few ? MAX_EVENTS : Math.min(MAX_OF_KIND, MAX_EVENTS / 2 / parts.size());
+
+        Map<Kind, List<Row>> counted = new HashMap<>();
+        for (Part part : parts) {
+            Client.stopIfGone();
+            List<Row> larger = counted.computeIfAbsent(part.row.kind().withoutConsumer(), kind -> new ArrayList<>());
+            List<Position> newest = traffic.newest(part.row, from, end, each + 1);
+            newest.forEach(position -> weights.put(position.id(), ONE));
+            if (newest.size() > each) {
+                comparison.markIncomplete();
+                List<UUID> sample = part.sample.get().stream()
+                        .filter(id -> !weights.containsKey(id))
+                        .limit(each)
+                        .toList();
+                long others = Math.max(sample.size(), part.events - newest.size());
+                for (int i = 0; i < sample.size(); i++) {
+                    weights.put(sample.get(i), new Weight((others + i) / sample.size(), List.copyOf(larger)));
+                }
+            }
+            larger.add(part.row);
+        }
+        for (Row row : sorted.subList(kinds, sorted.size())) {
+            boolean isCounted = counted.putIfAbsent(row.kind().withoutConsumer(), List.of()) != null;
+            comparison.addUntried(isCounted ? 0 : row.events());
+        }
+        return List.copyOf(weights.keySet());
+    }
+
+    /** How many events a chosen receipt stands for. */
+    long weightOf(Receipt receipt) {
+        Weight weight = weights.getOrDefault(receipt.id(), ONE);
+        Instant time = receipt.recordedAt();
+        boolean isCounted =
+                weight.larger.stream().anyMatch(row -> !time.isBefore(row.first()) && !time.isAfter(row.last()));
+        return isCounted ? 1 : weight.events;
+    }
+
+    private static List<Row> newShapesFirst(List<Row> rows) {
+        Set<List<Object>> shapes = new HashSet<>();
+        List<Row> sorted = new ArrayList<>();
+        for (Row row : rows) {
+            Kind kind = row.kind();
+            boolean isNew = shapes.add(List.of(kind.type(), kind.schemaVersion(), kind.shape()));
+            sorted.add(isNew ? shapes.size() - 1 : sorted.size(), row);
+        }
+        return sorted;
+    }
+
+    /**
+     * A row has the count and the sample of a whole month, and a short period may contain none of that sample. A long
+     * one contains its share, so the check can drop the others when it reads them.
+     */
+    private List<Part> withinPeriod(List<Row> rows) {
+        List<Part> parts = new ArrayList<>();
+        int left = MAX_COUNTED;
+        for (Row row : rows) {
+            Part part = new Part(row, row.events(), () -> traffic.sample(row));
+            if (row.first().isBefore(from) || !row.last().isBefore(end.time())) {
+                Client.stopIfGone();
+                int most = Math.max(left, MAX_OF_KIND);
+                List<Position> found = traffic.newest(row, from, end, most);
+                left -= found.size();
+                if (found.size() < most) {
+                    part = new Part(
+                            row,
+                            found.size(),
+                            () -> found.stream().map(Position::id).sorted().toList());
+                }
+            }
+            parts.add(part);
+        }
+        return parts.stream().filter(part -> part.events > 0).toList();
+    }
+}
