@@ -72,7 +72,7 @@ public record CompatibilityCheck(
                 .toList();
         Position end = Position.END.before(filter.to);
         Instant from = Objects.requireNonNullElse(filter.from, Instant.EPOCH);
-        // events whose data retention has removed would use up the sample
+        // Starts where retention has stopped: older events have no data, and would waste the sample.
         Instant kept = jdbc.sql("select recorded_at from event_receipts_retention")
                 .query(OffsetDateTime.class)
                 .single()

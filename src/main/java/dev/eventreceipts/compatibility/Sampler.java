@@ -8,6 +8,7 @@ import dev.eventreceipts.web.Client;
 import dev.eventreceipts.web.Position;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -17,28 +18,28 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 
-/**
- * Chooses the receipts for one check. Of each kind, the newest stand for themselves, and a fair sample for the others.
- */
+/** Chooses the receipts that a check tries: of each kind, the newest, and a fair sample that stands for the rest. */
 final class Sampler {
 
-    /** Up to this many receipts are all tried, and about as many of more. */
+    /** Up to this many receipts, all are tried. Of more, the sample has about this size at most. */
     private static final int MAX_EVENTS = 5_000;
 
     private static final int MAX_KINDS = 1_000;
 
-    /** Of one kind, so many of the newest receipts are tried, and so many others. */
+    /** Of each kind, at most this many of the newest receipts are tried, and as many others. */
     private static final int MAX_OF_KIND = 100;
 
-    /** Receipts that are counted one by one in the months that the period cuts. */
-    private static final int MAX_COUNTED = 50_000;
+    /** How many receipts are counted exactly, in months that lie only partly within the period. */
+    private static final int MAX_COUNTED = 20_000;
 
     private static final Weight ONE = new Weight(1, List.of());
 
     /** The receipts of a kind within the period. */
     private record Part(Row row, long events, Supplier<List<UUID>> sample) {}
 
-    /** @param larger the rows of other consumers, which stand for the same events between their first and last time */
+    /**
+     * @param larger the kind's rows of consumers with more events, which count all between their first and last time
+     */
     private record Weight(long events, List<Row> larger) {}
 
     private final Traffic traffic;
@@ -112,29 +113,44 @@ final class Sampler {
         return sorted;
     }
 
-    /**
-     * A row has the count and the sample of a whole month, and a short period may contain none of that sample. A long
-     * one contains its share, so the check can drop the others when it reads them.
-     */
+    /** Rows count and sample whole months. The smallest are looked at first, and leave their budget to the others. */
     private List<Part> withinPeriod(List<Row> rows) {
-        List<Part> parts = new ArrayList<>();
+        List<Row> cut = rows.stream()
+                .filter(row -> row.first().isBefore(from) || !row.last().isBefore(end.time()))
+                .sorted(Comparator.comparing(Row::events))
+                .toList();
+        Map<Row, Part> parts = new HashMap<>();
         int left = MAX_COUNTED;
-        for (Row row : rows) {
-            Part part = new Part(row, row.events(), () -> traffic.sample(row));
-            if (row.first().isBefore(from) || !row.last().isBefore(end.time())) {
-                Client.stopIfGone();
-                int most = Math.max(left, MAX_OF_KIND);
-                List<Position> found = traffic.newest(row, from, end, most);
-                left -= found.size();
-                if (found.size() < most) {
-                    part = new Part(
-                            row,
-                            found.size(),
-                            () -> found.stream().map(Position::id).sorted().toList());
-                }
-            }
-            parts.add(part);
+        for (Row row : cut) {
+            Client.stopIfGone();
+            int most = Math.max(MAX_OF_KIND, left / (cut.size() - parts.size()));
+            List<Position> found = traffic.newest(row, from, end, most);
+            left -= found.size();
+            Supplier<List<UUID>> sample =
+                    () -> found.stream().map(Position::id).sorted().toList();
+            parts.put(row, found.size() < most ? new Part(row, found.size(), sample) : estimate(row, most, sample));
         }
-        return parts.stream().filter(part -> part.events > 0).toList();
+        return rows.stream()
+                .map(row -> parts.getOrDefault(row, whole(row)))
+                .filter(part -> part.events > 0)
+                .toList();
+    }
+
+    /**
+     * For a period with too many receipts to count. A long one has its share of the month's sample, and the check drops
+     * the rest of that when it reads them. A short one may have none, so its newest receipts are sampled.
+     */
+    private Part estimate(Row row, int atLeast, Supplier<List<UUID>> sampleOfNewest) {
+        long first = row.first().toEpochMilli();
+        long last = row.last().toEpochMilli();
+        long shared = Math.min(last, end.time().toEpochMilli()) - Math.max(first, from.toEpochMilli());
+        double share = shared / (last - first + 1.0);
+        return share < 0.1
+                ? new Part(row, Math.max(atLeast, (long) (row.events() * share)), sampleOfNewest)
+                : whole(row);
+    }
+
+    private Part whole(Row row) {
+        return new Part(row, row.events(), () -> traffic.sample(row));
     }
 }

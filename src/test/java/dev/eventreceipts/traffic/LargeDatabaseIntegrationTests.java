@@ -1,6 +1,7 @@
 package dev.eventreceipts.traffic;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
@@ -23,6 +24,8 @@ import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -180,6 +183,38 @@ class LargeDatabaseIntegrationTests {
                         .single())
                 .as("9 MB at 2,120 bytes each, less up to one batch")
                 .isBetween(3_951, 4_451);
+
+        checkBusyPeriod();
+    }
+
+    /** The period has too many receipts to count. First it is most of its month, then a twentieth of a larger row. */
+    private void checkBusyPeriod() {
+        OffsetDateTime month =
+                Kind.periodOf(Instant.now()).minusMonths(2).atStartOfDay().atOffset(ZoneOffset.UTC);
+        int events = jdbc.sql("select count(*) from event_receipts_receipt where recorded_at >= ? and recorded_at < ?")
+                .params(month.plusDays(1), month.plusMonths(1))
+                .query(Integer.class)
+                .single();
+        String check = LargeDatabase.CHECK.replace(
+                "/check",
+                "/check?from=" + month.plusDays(1).toInstant() + "&to="
+                        + month.plusMonths(1).toInstant());
+        try (RunningReceiver running = RunningReceiver.start(url)) {
+            assertThat(LargeDatabase.send(running.client(), check)
+                            .body()
+                            .path("known")
+                            .intValue())
+                    .isCloseTo(events, withinPercentage(15));
+
+            jdbc.sql("""
+                    update event_receipts_traffic set first_at = last_at - 20 * (last_at - first_at), events = 20 * events, sample = null
+                    where period = ?""").param(month.toLocalDate()).update();
+            assertThat(LargeDatabase.send(running.client(), check)
+                            .body()
+                            .path("known")
+                            .intValue())
+                    .isCloseTo(events, withinPercentage(5));
+        }
     }
 
     /** Of 80,000 messages, 200 are due, and as many were claimed by a receiver that was killed. */
