@@ -88,12 +88,17 @@ final class Database implements AutoCloseable {
         server = start();
     }
 
-    /** Sends a signal to all processes of the server: {@code STOP} freezes them, {@code KILL} ends them. */
+    /**
+     * Sends a signal to all processes of the server: {@code STOP} freezes them, {@code KILL} ends them. The postmaster
+     * is frozen first and gets the signal last, so that no child appears or disappears meanwhile: {@code kill} would
+     * miss the one and fail on the other.
+     */
     void signal(String name) throws IOException, InterruptedException {
         ProcessHandle postmaster = postmaster();
+        run("kill", "-STOP", Long.toString(postmaster.pid()));
         run(Stream.concat(
                         Stream.of("kill", "-" + name),
-                        Stream.concat(Stream.of(postmaster), postmaster.children())
+                        Stream.concat(postmaster.children(), Stream.of(postmaster))
                                 .map(process -> Long.toString(process.pid())))
                 .toArray(String[]::new));
     }

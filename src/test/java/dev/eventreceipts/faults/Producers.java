@@ -92,7 +92,7 @@ final class Producers {
                     observer.afterAttempt(attempts.incrementAndGet());
                     if (!settled) {
                         assertThat(System.nanoTime())
-                                .as("%s has an outcome in time", event)
+                                .as("%s has an outcome in time, after these responses: %s", event, counts)
                                 .isLessThan(end);
                         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
                     }
