@@ -3,10 +3,7 @@ package dev.eventreceipts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,21 +28,17 @@ class UpgradeIntegrationTests {
                 .execute(Files.readString(RELEASE.resolve(product + ".sql"))
                         + "update event_receipts_outbox set due_at = current_timestamp");
         List<String> sent = new CopyOnWriteArrayList<>();
-        HttpServer billing = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        billing.createContext("/", exchange -> {
-            sent.add(exchange.getRequestHeaders().getFirst("ce-id"));
-            exchange.sendResponseHeaders(204, -1);
-            exchange.close();
-        });
-        billing.start();
 
-        try (RunningReceiver running = RunningReceiver.start(
-                url,
-                "--receiver.contracts=" + RELEASE.resolve("contracts"),
-                "--receiver.targets[0].name=billing",
-                "--receiver.targets[0].idempotent=true",
-                "--receiver.targets[0].url=http://127.0.0.1:"
-                        + billing.getAddress().getPort())) {
+        try (WebServer billing = new WebServer(exchange -> {
+                    sent.add(exchange.getRequestHeaders().getFirst("ce-id"));
+                    WebServer.answer(204).handle(exchange);
+                });
+                RunningReceiver running = RunningReceiver.start(
+                        url,
+                        "--receiver.contracts=" + RELEASE.resolve("contracts"),
+                        "--receiver.targets[0].name=billing",
+                        "--receiver.targets[0].idempotent=true",
+                        "--receiver.targets[0].url=" + billing.url())) {
             Receiver receiver = running.client();
             assertThat(receiver.get("/receipts").at("/items/0/repeats")).isEqualTo("1");
             assertThat(receiver.get("/incidents").text()).containsOnlyOnce("\"schema-version-not-accepted\"");
@@ -61,8 +54,6 @@ class UpgradeIntegrationTests {
                     .isEqualTo(201);
             await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(() -> assertThat(sent).containsExactlyInAnyOrder("recorded", "new"));
-        } finally {
-            billing.stop(0);
         }
     }
 }

@@ -1,18 +1,14 @@
 package dev.eventreceipts.bench;
 
-import com.sun.net.httpserver.HttpServer;
 import dev.eventreceipts.PackagedReceiver;
+import dev.eventreceipts.WebServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -34,23 +30,12 @@ final class OutboxBenchmark {
     private OutboxBenchmark() {}
 
     public static void main(String[] args) throws Exception {
-        ExecutorService threads = Executors.newFixedThreadPool(16);
-        HttpServer target = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        target.setExecutor(threads);
-        target.createContext("/", exchange -> {
-            exchange.getRequestBody().readAllBytes();
-            exchange.sendResponseHeaders(204, -1);
-            exchange.close();
-        });
-        target.start();
-        try (Databases databases = new Databases();
+        try (WebServer target = new WebServer(WebServer.answer(204));
+                Databases databases = new Databases();
                 PackagedReceiver without = databases.receiver("plain");
-                PackagedReceiver with = databases.receiver(
-                        "delivering", settings(target.getAddress().getPort()))) {
+                PackagedReceiver with = databases.receiver("delivering", settings(target.port()))) {
             run(without, with, databases);
         } finally {
-            target.stop(0);
-            threads.shutdown();
             BROKER.destroy();
         }
     }

@@ -3,13 +3,11 @@ package dev.eventreceipts.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.sun.net.httpserver.HttpServer;
 import dev.eventreceipts.OnH2;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.WebServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +46,7 @@ class ConsoleIntegrationTests {
     @TempDir
     static Path contracts;
 
-    private static HttpServer target;
+    private static WebServer target;
     private static RunningReceiver running;
     private static Receiver receiver;
 
@@ -66,17 +64,11 @@ class ConsoleIntegrationTests {
         declare("letters@1", "letter.sent", 1);
         declare("parcels@1", "parcel.sent", 1);
         Files.writeString(contracts.resolve("parcels@1.yaml"), "deliver-to: parcels\n", StandardOpenOption.APPEND);
-        target = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        target.createContext("/", exchange -> {
-            exchange.sendResponseHeaders(422, -1);
-            exchange.close();
-        });
-        target.start();
+        target = new WebServer(WebServer.answer(422));
         running = RunningReceiver.start(
                 OnH2.Database.newDatabase(),
                 "--receiver.targets[0].name=parcels",
-                "--receiver.targets[0].url=http://127.0.0.1:"
-                        + target.getAddress().getPort(),
+                "--receiver.targets[0].url=" + target.url(),
                 "--receiver.targets[0].idempotent=true",
                 "--receiver.contracts=" + contracts,
                 "--server.servlet.context-path=/shop");
@@ -86,7 +78,7 @@ class ConsoleIntegrationTests {
     @AfterAll
     static void stop() {
         running.close();
-        target.stop(0);
+        target.close();
     }
 
     private static void declare(String consumer, String type, int version) throws IOException {

@@ -3,14 +3,12 @@ package dev.eventreceipts.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.sun.net.httpserver.HttpServer;
 import dev.eventreceipts.OnH2;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.WebServer;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +34,7 @@ class NightBrowserTests {
 
     private final List<String> delivered = new CopyOnWriteArrayList<>();
     private volatile boolean repaired;
-    private HttpServer billing;
+    private WebServer billing;
     private RunningReceiver running;
     private ChromeDriver browser;
     private int clicks;
@@ -44,8 +42,7 @@ class NightBrowserTests {
 
     @BeforeEach
     void start(@TempDir Path contracts) throws IOException {
-        billing = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        billing.createContext("/", exchange -> {
+        billing = new WebServer(exchange -> {
             if (repaired) {
                 delivered.add(exchange.getRequestHeaders().getFirst("ce-id"));
                 exchange.sendResponseHeaders(204, -1);
@@ -56,15 +53,14 @@ class NightBrowserTests {
             }
             exchange.close();
         });
-        billing.start();
+
         Files.copy(Path.of("src/test/resources/outbox-contracts/billing.yaml"), contracts.resolve("billing.yaml"));
         running = RunningReceiver.start(
                 OnH2.Database.newDatabase(),
                 "--spring.config.additional-location=classpath:secured.yaml",
                 "--receiver.contracts=" + contracts,
                 "--receiver.targets[0].name=billing",
-                "--receiver.targets[0].url=http://127.0.0.1:"
-                        + billing.getAddress().getPort(),
+                "--receiver.targets[0].url=" + billing.url(),
                 "--receiver.targets[0].idempotent=true");
         browser = new ChromeDriver(
                 new ChromeDriverService.Builder()
@@ -75,7 +71,7 @@ class NightBrowserTests {
 
     @AfterEach
     void stop() {
-        billing.stop(0);
+        billing.close();
         running.close();
         browser.quit();
     }

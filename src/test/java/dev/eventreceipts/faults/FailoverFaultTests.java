@@ -3,13 +3,11 @@ package dev.eventreceipts.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.sun.net.httpserver.HttpServer;
 import dev.eventreceipts.PackagedReceiver;
 import dev.eventreceipts.Receiver;
+import dev.eventreceipts.WebServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +31,7 @@ class FailoverFaultTests {
 
     private final Random random = Scale.random();
     private final int events = Scale.of(5_000);
-    private HttpServer target;
+    private WebServer target;
     private Database primary;
     private Database standby;
     private PackagedReceiver receiver;
@@ -41,13 +39,7 @@ class FailoverFaultTests {
 
     @BeforeEach
     void start() throws Exception {
-        target = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        target.createContext("/", exchange -> {
-            exchange.getRequestBody().readAllBytes();
-            exchange.sendResponseHeaders(204, -1);
-            exchange.close();
-        });
-        target.start();
+        target = new WebServer(WebServer.answer(204));
         Files.writeString(Files.createDirectory(directory.resolve("contracts")).resolve("orders.yaml"), """
                 id: orders@1
                 types: [%s]
@@ -65,9 +57,7 @@ class FailoverFaultTests {
                 "jdbc:postgresql://127.0.0.1:%d,127.0.0.1:%d/postgres?targetServerType=primary"
                         .formatted(primary.port(), standby.port()));
         environment.put("RECEIVER_TARGETS_0_NAME", "target");
-        environment.put(
-                "RECEIVER_TARGETS_0_URL",
-                "http://127.0.0.1:" + target.getAddress().getPort());
+        environment.put("RECEIVER_TARGETS_0_URL", target.url());
         environment.put("RECEIVER_TARGETS_0_IDEMPOTENT", "true");
         receiver = PackagedReceiver.start(directory, environment);
         producers = new Producers(attempt -> receiver.client());
@@ -78,7 +68,7 @@ class FailoverFaultTests {
         receiver.close();
         standby.close();
         primary.close();
-        target.stop(0);
+        target.close();
     }
 
     @Test
@@ -168,6 +158,7 @@ class FailoverFaultTests {
     private void failOverDuringDeliveries(int deliveries, Fault fault) throws Exception {
         CompletableFuture<Duration> outage = new CompletableFuture<>();
         producers.deliver(Producers.events("during", events, random), attempts -> {
+            outage.getNow(null); // throws if the failover has failed, which would look like a receiver that stays down
             if (attempts == deliveries) {
                 CompletableFuture.runAsync(() -> {
                     try {

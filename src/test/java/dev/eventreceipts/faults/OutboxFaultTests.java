@@ -4,12 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import dev.eventreceipts.PackagedReceiver;
 import dev.eventreceipts.Receiver;
+import dev.eventreceipts.WebServer;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.FileSystem;
@@ -24,8 +23,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -55,12 +52,11 @@ class OutboxFaultTests {
     Path directory;
 
     private final Random random = Scale.random();
-    private final ExecutorService threads = Executors.newCachedThreadPool();
 
     /** How often the targets have processed a message, by its key. */
     private final Map<String, AtomicInteger> processed = new ConcurrentHashMap<>();
 
-    private HttpServer server;
+    private WebServer server;
     private volatile boolean losesAnswers;
     private volatile Stop next = new Stop(Point.NEVER, 0, () -> {});
 
@@ -82,21 +78,12 @@ class OutboxFaultTests {
 
     @BeforeEach
     void startTarget() throws IOException {
-        server = startTarget(0);
-    }
-
-    private HttpServer startTarget(int port) throws IOException {
-        HttpServer started = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
-        started.setExecutor(threads);
-        started.createContext("/", this::answer);
-        started.start();
-        return started;
+        server = new WebServer(this::answer);
     }
 
     @AfterEach
     void stopTarget() {
-        server.stop(0);
-        threads.shutdownNow();
+        server.close();
     }
 
     private void answer(HttpExchange exchange) throws IOException {
@@ -245,7 +232,6 @@ class OutboxFaultTests {
                     deliver-to: %1$s
                     """.formatted(target, Receiver.TYPE));
         }
-        String url = "http://127.0.0.1:" + server.getAddress().getPort();
         Files.writeString(directory.resolve("application.yaml"), """
                 spring.profiles.active: faults
                 receiver:
@@ -253,14 +239,14 @@ class OutboxFaultTests {
                     - { name: idempotent, url: "%1$s", idempotent: true, timeout: 5s }
                     - { name: once, url: "%1$s", idempotent: false, timeout: 5s }
                     - { name: rows, handler: rows, timeout: 5s }
-                """.formatted(url));
+                """.formatted(server.url()));
         return directory;
     }
 
     @Test
     void deliveriesDoNotWaitForATargetThatIsSilentOrDown() throws Exception {
         int events = Scale.of(20_000);
-        int port = server.getAddress().getPort();
+        int port = server.port();
         configure(List.of("idempotent"));
         Files.writeString(
                 directory.resolve("application.yaml"),
@@ -270,7 +256,7 @@ class OutboxFaultTests {
                 PackagedReceiver receiver = PackagedReceiver.start(directory, Database.environment(database.port()))) {
             Producers producers = new Producers(attempt -> receiver.client());
 
-            server.stop(0);
+            server.close();
             try (ServerSocket silent = new ServerSocket(port, 0, InetAddress.getLoopbackAddress())) {
                 silent.setSoTimeout(60_000);
                 producers.deliver(Producers.events("first", 1, random));
@@ -290,7 +276,7 @@ class OutboxFaultTests {
             assertThat(producers.counted(Producers.UNAVAILABLE)).isZero();
             assertThat(count(database.jdbc(), waiting)).isEqualTo(2 * events + 1);
 
-            server = startTarget(port);
+            server = new WebServer(port, this::answer);
             await().atMost(Duration.ofMinutes(5)).until(() -> count(database.jdbc(), waiting) == 0);
             assertThat(processed).hasSize(2 * events + 1);
         }

@@ -5,14 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.standardwebhooks.Webhook;
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import dev.eventreceipts.OnH2;
 import dev.eventreceipts.OnPostgres;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.WebServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -24,7 +22,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.htmlunit.WebClient;
 import org.htmlunit.html.HtmlButton;
@@ -59,7 +56,7 @@ class OutboxIntegrationTests {
     /** Requests and handlers that wait, by the id of their event. */
     private static final Map<String, CountDownLatch> HELD = new ConcurrentHashMap<>();
 
-    private static HttpServer server;
+    private static WebServer server;
 
     /** What a target has received. */
     private record Request(Map<String, String> headers, String body) {}
@@ -115,15 +112,12 @@ class OutboxIntegrationTests {
 
     @BeforeAll
     static void startTarget() throws IOException {
-        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.setExecutor(Executors.newCachedThreadPool());
-        server.createContext("/", OutboxIntegrationTests::answer);
-        server.start();
+        server = new WebServer(OutboxIntegrationTests::answer);
     }
 
     @AfterAll
     static void stopTarget() {
-        server.stop(0);
+        server.close();
     }
 
     @TestConfiguration
@@ -202,7 +196,7 @@ class OutboxIntegrationTests {
 
         @DynamicPropertySource
         static void targets(DynamicPropertyRegistry settings) {
-            String url = "http://127.0.0.1:" + server.getAddress().getPort() + "/";
+            String url = server.url() + "/";
             settings.add("receiver.contracts", () -> "src/test/resources/outbox-contracts");
             settings.add("receiver.targets[0].name", () -> "billing");
             settings.add("receiver.targets[0].url", () -> url);

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
 
-import com.sun.net.httpserver.HttpServer;
 import dev.eventreceipts.LargeDatabase;
 import dev.eventreceipts.LargeDatabase.Form;
 import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.RawHttp;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.WebServer;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
 import dev.eventreceipts.outbox.OutboxMessages;
@@ -19,8 +19,6 @@ import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.Position;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
@@ -228,24 +226,18 @@ class LargeDatabaseIntegrationTests {
         String indexes = HISTORY + "|outbox_(pkey|by_due)";
         long entriesBefore = indexEntriesRead(indexes);
         AtomicInteger requests = new AtomicInteger();
-        HttpServer target = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        target.createContext("/", exchange -> {
-            exchange.getRequestBody().readAllBytes();
-            exchange.sendResponseHeaders(204, -1);
-            requests.incrementAndGet();
-        });
-        target.start();
-        try (RunningReceiver running = RunningReceiver.start(
-                url,
-                "--receiver.targets[0].name=mail",
-                "--receiver.targets[0].url=http://127.0.0.1:"
-                        + target.getAddress().getPort(),
-                "--receiver.targets[0].idempotent=true")) {
+        try (WebServer target = new WebServer(exchange -> {
+                    WebServer.answer(204).handle(exchange);
+                    requests.incrementAndGet();
+                });
+                RunningReceiver running = RunningReceiver.start(
+                        url,
+                        "--receiver.targets[0].name=mail",
+                        "--receiver.targets[0].url=" + target.url(),
+                        "--receiver.targets[0].idempotent=true")) {
             await().atMost(Duration.ofMinutes(1)).until(() -> requests.get() >= 400);
             assertThat(running.client().get("/actuator/health/readiness").status())
                     .isEqualTo(200);
-        } finally {
-            target.stop(0);
         }
 
         assertThat(scannedRows()).isEqualTo(before);

@@ -18,11 +18,11 @@ import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import com.slack.api.app_backend.SlackSignature;
 import com.squareup.square.utilities.WebhooksHelper;
-import com.sun.net.httpserver.HttpServer;
 import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.WebServer;
 import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.ReadResult;
@@ -31,8 +31,6 @@ import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractDirectory;
 import dev.eventreceipts.contract.ContractFiles;
 import dev.eventreceipts.ledger.Rejections;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.http.HttpRequest;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -76,7 +74,7 @@ class WebhookIntegrationTests {
     private static String database;
     private static RunningReceiver running;
     private static Receiver ada;
-    private static HttpServer issuer;
+    private static WebServer issuer;
     private static RSAKey issuersKey;
     private static volatile boolean issuerIsAway;
 
@@ -86,18 +84,17 @@ class WebhookIntegrationTests {
     @BeforeAll
     static void start() throws Exception {
         issuersKey = new RSAKeyGenerator(2048).keyID("first").generate();
-        issuer = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        Map.of(
-                        "/.well-known/openid-configuration",
-                        "{\"jwks_uri\":\"" + issuerUrl() + "/keys\"}",
-                        "/keys",
-                        new JWKSet(issuersKey).toString())
-                .forEach((path, body) -> issuer.createContext(path, exchange -> {
-                    exchange.sendResponseHeaders(issuerIsAway ? 503 : 200, 0);
-                    exchange.getResponseBody().write(body.getBytes(UTF_8));
-                    exchange.close();
-                }));
-        issuer.start();
+        issuer = new WebServer(exchange -> {
+            Map<String, String> bodies = Map.of(
+                    "/.well-known/openid-configuration",
+                    "{\"jwks_uri\":\"" + issuer.url() + "/keys\"}",
+                    "/keys",
+                    new JWKSet(issuersKey).toString());
+            exchange.sendResponseHeaders(issuerIsAway ? 503 : 200, 0);
+            exchange.getResponseBody()
+                    .write(bodies.get(exchange.getRequestURI().getPath()).getBytes(UTF_8));
+            exchange.close();
+        });
         CONTRACTS.write("subscriptions", SUBSCRIPTIONS);
         CONTRACTS.write(
                 "others",
@@ -106,7 +103,7 @@ class WebhookIntegrationTests {
         running = RunningReceiver.start(
                 database,
                 "--spring.config.additional-location=classpath:webhooks.yaml",
-                "--issuer=" + issuerUrl(),
+                "--issuer=" + issuer.url(),
                 "--receiver.contracts=" + CONTRACTS.path());
         ada = running.client().as("Basic " + Base64.getEncoder().encodeToString("ada:ada-password".getBytes(UTF_8)));
     }
@@ -114,11 +111,7 @@ class WebhookIntegrationTests {
     @AfterAll
     static void stop() {
         running.close();
-        issuer.stop(0);
-    }
-
-    private static String issuerUrl() {
-        return "http://127.0.0.1:" + issuer.getAddress().getPort();
+        issuer.close();
     }
 
     private static Response post(String path, String body, String... headers) {
@@ -433,7 +426,7 @@ class WebhookIntegrationTests {
 
     private JWTClaimsSet.Builder claims() {
         return new JWTClaimsSet.Builder()
-                .issuer(issuerUrl())
+                .issuer(issuer.url())
                 .audience("receiver")
                 .subject("99")
                 .claim("email", "sender@example.test")
