@@ -13,7 +13,10 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 record AuditController(AuditLog entries) {
 
-    /** What operators did, newest first. */
+    /** Entries that one statement reads at most, whichever index the database chooses. */
+    private static final int SLICE = 50_000;
+
+    /** What operators did, newest first. A short or empty page may have a next one. */
     @GetMapping("/audit")
     Page<AuditEntry> list(Filter filter, Paging paging) {
         String prefix = Links.to("");
@@ -24,7 +27,11 @@ record AuditController(AuditLog entries) {
                 Conditions.equal("action", filter.action),
                 Conditions.equal("target", path),
                 Conditions.between("at", filter.from, filter.to));
-        return paging.newestFirst(entries, conditions, "at");
+        if (path != null) { // a target has few entries
+            return paging.newestFirst(entries, conditions, "at");
+        }
+        var slices = new Paging.Slices(filter.from, filter.to, start -> entries.findTimeBefore(start, SLICE));
+        return paging.search(entries, conditions, slices, "at");
     }
 
     /**

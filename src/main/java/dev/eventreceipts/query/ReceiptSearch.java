@@ -52,8 +52,8 @@ public record ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, J
             return paging.newestFirst(
                     receipts, filter.conditions().and(Conditions.idIn(candidates)), "recordedAt", "event");
         }
-        return paging.search(
-                receipts, filter.conditions(), start -> findEndOfSlice(start, filter), "recordedAt", "event");
+        var slices = new Paging.Slices(filter.from(), filter.to(), this::findEndOfSlice);
+        return paging.search(receipts, filter.conditions(), slices, "recordedAt", "event");
     }
 
     /** A few receipts, among which are those of the page; null if no index tells them. */
@@ -101,14 +101,13 @@ public record ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, J
         return newest.stream().map(Position::id).toList();
     }
 
-    private Optional<Instant> findEndOfSlice(Instant start, ReceiptFilter filter) {
+    private Optional<Instant> findEndOfSlice(Instant start) {
         return jdbc.sql(
                         "select recorded_at from event_receipts_receipt where recorded_at < ? order by recorded_at desc limit 1 offset ?")
-                .params(new Position(start).before(filter.to()).time().atOffset(ZoneOffset.UTC), SLICE)
+                .params(start.atOffset(ZoneOffset.UTC), SLICE)
                 .query(OffsetDateTime.class)
                 .optional()
-                .map(OffsetDateTime::toInstant)
-                .filter(end -> filter.from() == null || end.isAfter(filter.from()));
+                .map(OffsetDateTime::toInstant);
     }
 
     /**

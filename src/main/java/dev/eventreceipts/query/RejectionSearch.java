@@ -8,7 +8,6 @@ import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.Position;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.springframework.stereotype.Service;
@@ -35,7 +34,11 @@ public record RejectionSearch(Rejections rejections, Ledger ledger) {
                 filter.conditionsWithoutTimes(),
                 query -> query.as(Match.class).limit(FEW).all()));
         if (matches.size() == FEW) {
-            return paging.search(rejections, filter.conditions(), time -> findEndOfSlice(time, filter), "firstSeenAt");
+            var slices = new Paging.Slices(
+                    filter.from(),
+                    filter.to(),
+                    start -> ledger.preferIndexes(() -> rejections.findTimeBefore(start, SLICE)));
+            return paging.search(rejections, filter.conditions(), slices, "firstSeenAt");
         }
         Position start = paging.start().before(filter.to());
         Stream<Position> inTime = matches.stream()
@@ -43,11 +46,5 @@ public record RejectionSearch(Rejections rejections, Ledger ledger) {
                 .map(match -> new Position(match.firstSeenAt, match.id))
                 .filter(position -> position.compareTo(start) < 0);
         return paging.among(rejections, inTime, paging.size() + 1, filter.conditions(), "firstSeenAt");
-    }
-
-    private Optional<Instant> findEndOfSlice(Instant start, RejectionFilter filter) {
-        Instant before = new Position(start).before(filter.to()).time();
-        return ledger.preferIndexes(() -> rejections.findTimeBefore(before, SLICE))
-                .filter(end -> filter.from() == null || end.isAfter(filter.from()));
     }
 }

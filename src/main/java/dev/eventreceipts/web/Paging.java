@@ -73,20 +73,15 @@ public record Paging(
      * Reads the page in slices of time, newest first, for a filter that no index may serve. After half a second, it
      * returns what it has found and a cursor.
      *
-     * @param endOfSlice where the slice ends that begins at a time; empty if it is the last one
      * @throws ProblemException with 408 if the client of the current request has gone
      */
     public <T> Page<T> search(
-            JpaSpecificationExecutor<T> table,
-            Specification<T> filter,
-            Function<Instant, Optional<Instant>> endOfSlice,
-            String time,
-            String... fetch) {
+            JpaSpecificationExecutor<T> table, Specification<T> filter, Slices slices, String time, String... fetch) {
         long deadline = System.nanoTime() + MAX_SEARCH.toNanos();
         List<T> found = new ArrayList<>();
         Paging rest = this;
         while (true) {
-            Instant end = endOfSlice.apply(rest.start().time()).orElse(null);
+            Instant end = slices.findEnd(rest.start());
             Page<T> slice = rest.newestFirst(table, filter.and(Conditions.between(time, end, null)), time, fetch);
             found.addAll(slice.items());
             if (end == null || slice.next() != null) {
@@ -98,6 +93,20 @@ public record Paging(
             }
             Client.stopIfGone();
             rest = new Paging(size() - found.size(), next);
+        }
+    }
+
+    /**
+     * How a search divides the time that its filter allows.
+     *
+     * @param end where the slice ends that begins at a time; empty if it is the table's last one
+     */
+    public record Slices(@Nullable Instant from, @Nullable Instant to, Function<Instant, Optional<Instant>> end) {
+
+        private @Nullable Instant findEnd(Position start) {
+            return end.apply(start.before(to).time())
+                    .filter(time -> from == null || time.isAfter(from))
+                    .orElse(null);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.eventreceipts.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.eventreceipts.LargeDatabase;
 import dev.eventreceipts.PackagedReceiver;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,6 +39,28 @@ class ReceiverFaultTests {
             receivers.process(which).terminate();
         });
         assertThat(producers.counted(Producers.CUT)).isZero();
+    }
+
+    /** The kill comes right after the response. The constraint makes sure that no count is merged before. */
+    @Test
+    void shapeThatArrivesJustBeforeAKillIsFoundByTheNextCheck() throws Exception {
+        try (Database database = new Database(directory.resolve("postgres"))) {
+            try (PackagedReceiver killed = PackagedReceiver.start(directory, Database.environment(database.port()))) {
+                database.jdbc()
+                        .sql("alter table event_receipts_traffic add constraint unmerged check (events = 0)")
+                        .update();
+                String data = "{\"schemaVersion\":1,\"orderId\":\"o\",\"status\":\"paid\",\"currency\":978}";
+                assertThat(killed.client().binary("last", data).status()).isEqualTo(201);
+                killed.kill();
+                assertThat(killed.exitCode()).isEqualTo(137);
+            }
+            try (PackagedReceiver next = PackagedReceiver.start(directory, Database.environment(database.port()))) {
+                assertThat(LargeDatabase.send(next.client(), LargeDatabase.CHECK)
+                                .body()
+                                .at("/newlyRefused/reasons"))
+                        .hasToString("{\"invalid-data-currency\":1}");
+            }
+        }
     }
 
     private interface Stop {

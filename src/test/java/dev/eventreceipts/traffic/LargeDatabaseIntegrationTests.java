@@ -27,6 +27,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -332,10 +333,10 @@ class LargeDatabaseIntegrationTests {
                     .search(
                             rejections,
                             Specification.unrestricted(),
-                            start -> {
+                            new Paging.Slices(null, null, start -> {
                                 jdbc.sql("select pg_sleep(0.5)").query().listOfRows();
                                 return rejections.findTimeBefore(start, 1);
-                            },
+                            }),
                             "firstSeenAt");
             assertThat(slow.items()).map(each -> each.event().id()).containsExactly("1", "2");
             assertThat(eventIds(receiver.get("/rejections?limit=1&cursor=" + slow.next())))
@@ -353,6 +354,34 @@ class LargeDatabaseIntegrationTests {
             assertThat(eventIds(receiver.get("/rejections?limit=1&cursor=" + changed.next())))
                     .as("the list goes on after candidates that no longer match")
                     .containsExactly("2");
+        }
+    }
+
+    /** Both filters match half of the entries, and together only the oldest one. */
+    @Test
+    void searchOfTheAuditLogFindsOldEntriesOrReturnsACursor() throws Exception {
+        String search = "/audit?operator=ada&action=replay";
+        try (RunningReceiver running = RunningReceiver.start(url);
+                Connection lock = database.getConnection()) {
+            jdbc.sql("""
+                    insert into event_receipts_audit_entry (id, at, operator, action, target, outcome)
+                    select md5(n::text)::uuid, now() - n * interval '1 second', case n % 2 when 0 then 'ada' else 'bob' end,
+                        case when n % 2 = 0 and n < 60000 then 'dismiss' else 'replay' end, '/rejections/' || n, 'done'
+                    from generate_series(1, 60000) n""").update();
+            Receiver receiver = running.client();
+            lock.setAutoCommit(false);
+            lock.createStatement().execute("lock table event_receipts_audit_entry");
+            var slow = CompletableFuture.supplyAsync(() -> receiver.get(search));
+            await().until(() -> jdbc.sql("""
+                    select count(*) > 0 from pg_stat_activity where wait_event = 'relation' and datname = current_database()
+                        and query like '%audit_entry%offset%' and query_start < now() - interval '0.5 seconds'""").query(Boolean.class).single());
+            lock.commit();
+
+            assertThat(slow.get().body().path("items")).isEmpty();
+            Receiver.Response rest =
+                    receiver.get(search + "&cursor=" + slow.get().at("/next"));
+            assertThat(rest.body().findValuesAsString("target")).containsExactly("/rejections/60000");
+            assertThat(rest.at("/next")).isEmpty();
         }
     }
 
