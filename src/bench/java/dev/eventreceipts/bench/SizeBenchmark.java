@@ -6,6 +6,7 @@ import dev.eventreceipts.Receiver;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -37,6 +38,8 @@ final class SizeBenchmark {
                     .query(String.class)
                     .list()
                     .forEach(System.out::println);
+            // from now on, each statement that starts the JIT compiler leaves a file
+            jdbc.sql("alter database large set jit_dump_bitcode = on").update();
             try (PackagedReceiver large = databases.receiver("large", MUCH_SPACE)) {
                 large.awaitReadiness();
                 measureRequests(large.client());
@@ -53,6 +56,30 @@ final class SizeBenchmark {
                     measure(large.client(), "POST /outbox/retry?target=" + messages + " {\"reason\":\"repaired\"}", 1);
                 }
             }
+            measureRetention(databases);
+            System.out.println(jdbc.sql("""
+                    select case when pg_jit_available() then count(*) || ' statements started the JIT compiler'
+                        else 'This PostgreSQL has no JIT compiler' end
+                    from pg_ls_dir('.') file where file like '%.optimized.bc'""").query(String.class).single());
+        }
+    }
+
+    /** The job begins a minute after the start. */
+    private static void measureRetention(Databases databases) throws InterruptedException {
+        Map<String, String> settings = new HashMap<>(MUCH_SPACE);
+        settings.put("RECEIVER_RETENTION_RECEIPTS", "1d");
+        var removed = databases
+                .jdbc("large")
+                .sql("select pg_stat_get_tuples_deleted('event_receipts_receipt'::regclass)")
+                .query(Long.class);
+        try (PackagedReceiver large = databases.receiver("large", settings)) {
+            large.awaitReadiness();
+            Thread.sleep(65_000);
+            long before = removed.single();
+            Thread.sleep(30_000);
+            System.out.printf(
+                    "%,d receipts a second removed by retention, without deliveries%n",
+                    (removed.single() - before) / 30);
         }
     }
 
