@@ -38,7 +38,7 @@ final class SizeBenchmark {
                     .query(String.class)
                     .list()
                     .forEach(System.out::println);
-            // from now on, each statement that starts the JIT compiler leaves a file
+            // from now on, the JIT compiler leaves a file for each module that it compiles
             jdbc.sql("alter database large set jit_dump_bitcode = on").update();
             try (PackagedReceiver large = databases.receiver("large", MUCH_SPACE)) {
                 large.awaitReadiness();
@@ -58,7 +58,7 @@ final class SizeBenchmark {
             }
             measureRetention(databases);
             System.out.println(jdbc.sql("""
-                    select case when pg_jit_available() then count(*) || ' statements started the JIT compiler'
+                    select case when pg_jit_available() then count(*) || ' modules were compiled by the JIT compiler'
                         else 'This PostgreSQL has no JIT compiler' end
                     from pg_ls_dir('.') file where file like '%.optimized.bc'""").query(String.class).single());
         }

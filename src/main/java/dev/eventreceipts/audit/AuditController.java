@@ -27,7 +27,7 @@ record AuditController(AuditLog entries) {
                 Conditions.equal("action", filter.action),
                 Conditions.equal("target", path),
                 Conditions.between("at", filter.from, filter.to));
-        if (path != null) { // a target has few entries
+        if (path != null || (filter.operator == null && filter.action == null)) { // a target has few entries
             return paging.newestFirst(entries, conditions, "at");
         }
         var slices = new Paging.Slices(filter.from, filter.to, start -> entries.findTimeBefore(start, SLICE));

@@ -34,7 +34,7 @@ public interface AuditLog extends Repository<AuditEntry, UUID>, JpaSpecification
     /** What was done to these targets, which are paths without a context path; newest first. */
     List<AuditEntry> findByTargetInOrderByAtDesc(List<String> targets, Limit limit);
 
-    /** When the entry so many places before this time was added; empty if there are fewer. */
+    /** The time of the newest entry before this time, after skipping so many; empty if there are fewer. */
     @Query("select e.at from AuditEntry e where e.at < ?1 order by e.at desc limit 1 offset ?2")
     Optional<Instant> findTimeBefore(Instant time, int places);
 }
