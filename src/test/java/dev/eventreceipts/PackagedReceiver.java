@@ -118,7 +118,7 @@ public final class PackagedReceiver implements AutoCloseable {
         }
     }
 
-    /** The system gives no connection a port this low, so it stays free while a server starts or restarts. */
+    /** Outgoing connections use higher ports, so this one stays free while a server starts or restarts. */
     public static int freePort() throws IOException {
         while (true) {
             int port = ThreadLocalRandom.current().nextInt(10_000, 32_000);

@@ -91,7 +91,7 @@ final class Database implements AutoCloseable {
     /**
      * Sends a signal to all processes of the server: {@code STOP} freezes them, {@code KILL} ends them. The postmaster
      * is frozen first and gets the signal last, so that no child appears or disappears meanwhile: {@code kill} would
-     * miss the one and fail on the other.
+     * miss a new child, and fail on one that has ended.
      */
     void signal(String name) throws IOException, InterruptedException {
         ProcessHandle postmaster = postmaster();

@@ -61,6 +61,7 @@ class DatabaseFaultTests {
                 }
             });
             producers.deliver(Producers.events("crash-" + i, 1_000, random), attempts -> {
+                crash.getNow(null); // throws if the database has not started again
                 if (attempts == when) {
                     reached.countDown();
                 }

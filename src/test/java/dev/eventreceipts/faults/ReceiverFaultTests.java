@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.LargeDatabase;
 import dev.eventreceipts.PackagedReceiver;
+import dev.eventreceipts.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -25,23 +29,33 @@ class ReceiverFaultTests {
     @Test
     void killsLoseAndDuplicateNothing() throws Exception {
         int kills = Scale.of(30);
-        Producers producers = stop(kills, (receivers, which) -> {
+        Producers producers = stop(kills, (database, receivers, which) -> {
             receivers.process(which).kill();
             receivers.avoid(which);
         });
         assertThat(producers.counted("201 effect-recorded")).isPositive();
     }
 
+    /** A lock holds the requests until those on their way have arrived, and the receiver has begun to stop. */
     @Test
     void replacingReceiversCutsNoRequest() throws Exception {
-        Producers producers = stop(Scale.of(6), (receivers, which) -> {
-            receivers.avoid(which);
-            receivers.process(which).terminate();
+        Producers producers = stop(Scale.of(6), (database, receivers, which) -> {
+            try (Connection lock = PostgresServer.connect(database.url());
+                    Statement statement = lock.createStatement()) {
+                lock.setAutoCommit(false);
+                statement.execute("lock table event_receipts_receipt");
+                receivers.avoid(which);
+                statement.execute("select pg_sleep(0.5)");
+                receivers.process(which).terminate();
+                statement.execute("select pg_sleep(0.5)");
+            } catch (SQLException e) {
+                throw new IllegalStateException(e);
+            }
         });
         assertThat(producers.counted(Producers.CUT)).isZero();
     }
 
-    /** The kill comes right after the response. The constraint makes sure that no count is merged before. */
+    /** The constraint makes sure that no count is merged before the kill. */
     @Test
     void shapeThatArrivesJustBeforeAKillIsFoundByTheNextCheck() throws Exception {
         try (Database database = new Database(directory.resolve("postgres"))) {
@@ -64,7 +78,7 @@ class ReceiverFaultTests {
     }
 
     private interface Stop {
-        void stop(TwoReceivers receivers, int which);
+        void stop(Database database, TwoReceivers receivers, int which);
     }
 
     /** Stops one of two receivers during each round of deliveries, and starts it again. */
@@ -77,7 +91,7 @@ class ReceiverFaultTests {
                 int when = 1 + random.nextInt(300);
                 producers.deliver(Producers.eventsWithDuplicates(round, 600, random), attempts -> {
                     if (attempts == when) {
-                        stop.stop(receivers, which);
+                        stop.stop(database, receivers, which);
                     }
                 });
                 assertThat(receivers.process(which).exitCode()).isIn(137, 143);
@@ -101,6 +115,7 @@ class ReceiverFaultTests {
                         .thenRun(() -> running[0] = PackagedReceiver.start(directory, Map.of()));
                 int when = 1 + random.nextInt(300);
                 producers.deliver(Producers.eventsWithDuplicates(round, 600, random), attempts -> {
+                    restart.getNow(null); // throws if the receiver has not started again
                     if (attempts == when) {
                         victim.kill();
                     }

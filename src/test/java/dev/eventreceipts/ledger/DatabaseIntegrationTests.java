@@ -86,9 +86,10 @@ class DatabaseIntegrationTests {
                         .query(String.class)
                         .list())
                 .containsExactly("receipts");
-        assertThat(database.sql("""
-                                select distinct application_name from pg_stat_activity
-                                where datname = current_database() and pid <> pg_backend_pid()""").query(String.class).list()).containsExactly("configured");
+        await().untilAsserted(() ->
+                assertThat(database.sql("""
+                select distinct application_name from pg_stat_activity
+                where datname = current_database() and pid <> pg_backend_pid()""").query(String.class).list()).containsExactly("configured"));
     }
 
     @Test
@@ -123,7 +124,9 @@ class DatabaseIntegrationTests {
         } finally {
             setReadOnly("off");
         }
-        await().until(() -> receiver.get(READINESS).status() == 200);
+        // the pool does not check a connection that it has used within half a second
+        await().pollDelay(Duration.ofSeconds(1))
+                .until(() -> receiver.get(READINESS).status() == 200);
     }
 
     /** New connections get the setting, so this ends the old ones. */

@@ -367,9 +367,9 @@ class ReplayIntegrationTests {
 
         @Test
         void replayFailsOnceNoContractDeclaresItsConsumer() {
-            deliver(1);
-            deliver(1);
-            deliver(1);
+            for (int second = 0; second < 30; second++) {
+                deliver(1);
+            }
             writeContract("invoices", 1);
             acceptVersions(1);
             String replay =

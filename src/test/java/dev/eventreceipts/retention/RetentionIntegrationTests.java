@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -93,6 +94,15 @@ class RetentionIntegrationTests {
         private DatabaseClock clock;
 
         private Receiver receiver;
+
+        /** While the receiver's own job runs, those of the tests would remove nothing. */
+        @BeforeEach
+        void stopScheduledJob(@Autowired ScheduledTaskHolder scheduler) {
+            assertThat(scheduler.getScheduledTasks())
+                    .filteredOn(task -> task.toString().contains("RetentionJob"))
+                    .hasSize(1)
+                    .allSatisfy(task -> task.cancel(false));
+        }
 
         @BeforeEach
         void emptyDatabase() {
@@ -249,8 +259,9 @@ class RetentionIntegrationTests {
         @Test
         void nothingIsRemovedWhileAReplayRuns() {
             receiver.binary(Receiver.newId(), Receiver.data(1, "paid"));
-            receiver.binary(Receiver.newId(), Receiver.data(3, "paid"));
-            receiver.binary(Receiver.newId(), Receiver.data(3, "paid"));
+            for (int second = 0; second < 30; second++) {
+                receiver.binary(Receiver.newId(), Receiver.data(3, "paid"));
+            }
             Map<String, String> json = Map.of("Content-Type", "application/json");
             String replay = receiver.post("/replays", json, "{\"rejections\":{},\"rate\":1}")
                     .at("/href");
