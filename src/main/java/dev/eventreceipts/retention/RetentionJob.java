@@ -11,6 +11,7 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -155,10 +156,10 @@ class RetentionJob implements SchedulingConfigurer {
             Row end = rows.get(rows.size() - 1);
             jdbc.update(
                     "update event_receipts_retention set recorded_at = ?, receipt = ?", end.recordedAt, end.receipt);
-            String keep = "update event_receipts_outbox set keeps_data = true where receipt between ? and ? and ";
-            var ranges = rows.stream().map(row -> new Object[] {Ids.lowest(row.receipt), Ids.highest(row.receipt)});
-            jdbc.batchUpdate(keep + UNFINISHED, ranges.toList());
-            emptyEvents(rows);
+            SqlArrayValue all = findReceiptsOfSameEvents(rows);
+            jdbc.update(
+                    "update event_receipts_outbox set keeps_data = true where receipt = any(?) and " + UNFINISHED, all);
+            emptyEvents(rows, all);
         }
         return rows;
     }
@@ -172,20 +173,33 @@ class RetentionJob implements SchedulingConfigurer {
         jdbc.update(
                 "update event_receipts_outbox set keeps_data = false where receipt = any(?) and not " + UNFINISHED,
                 array(rows.stream().map(Row::receipt).toList()));
-        emptyEvents(rows);
+        emptyEvents(rows, findReceiptsOfSameEvents(rows));
         return rows;
     }
 
-    private void emptyEvents(List<Row> rows) {
+    /** With these ids, one statement does for a batch. PostgreSQL would plan one for each range anew, for 0.1 ms. */
+    private SqlArrayValue findReceiptsOfSameEvents(List<Row> rows) {
+        return array(ledger.findReceiptIds(
+                rows.stream().map(row -> Ids.lowest(row.receipt)).distinct().toList()));
+    }
+
+    /** @param all the receipts of all consumers for these events */
+    private void emptyEvents(List<Row> rows, SqlArrayValue all) {
         // a target's answer may quote the data
         jdbc.update(
                 "update event_receipts_outbox set history = null where receipt = any(?) and keeps_data is not true",
                 array(rows.stream().map(Row::receipt).toList()));
-        var events =
-                rows.stream().map(row -> new Object[] {row.event, Ids.lowest(row.receipt), Ids.highest(row.receipt)});
-        jdbc.batchUpdate("""
-                update event_receipts_event set data = null, data_removed = true where id = ? and not data_removed
-                    and (select bool_or(keeps_data) from event_receipts_outbox where receipt between ? and ?) is not true""", events.toList());
+        // coalesce keeps PostgreSQL from reading the index of all kept data
+        Set<UUID> kept = Set.copyOf(jdbc.query(
+                "select receipt from event_receipts_outbox where receipt = any(?) and coalesce(keeps_data, false)",
+                (row, number) -> Ids.lowest(row.getObject(1, UUID.class)),
+                all));
+        var events = rows.stream()
+                .filter(row -> !kept.contains(Ids.lowest(row.receipt)))
+                .map(Row::event);
+        jdbc.update(
+                "update event_receipts_event set data = null, data_removed = true where id = any(?) and not data_removed",
+                array(events.toList()));
     }
 
     /** Removes receipts, and events that no receipt refers to. */
@@ -203,12 +217,10 @@ class RetentionJob implements SchedulingConfigurer {
         List<UUID> ids = rows.stream().map(Row::receipt).toList();
         jdbc.update("delete from event_receipts_receipt where id = any(?)", array(ids));
         jdbc.update("delete from event_receipts_outbox where receipt = any(?)", array(ids));
-        jdbc.batchUpdate(
-                "delete from event_receipts_event where id = ? and (select bool_or(event = ?) from event_receipts_receipt where id between ? and ?) is not true",
-                rows.stream()
-                        .map(row ->
-                                new Object[] {row.event, row.event, Ids.lowest(row.receipt), Ids.highest(row.receipt)})
-                        .toList());
+        jdbc.update(
+                "delete from event_receipts_event where id = any(?) and id not in (select event from event_receipts_receipt where id = any(?))",
+                array(rows.stream().map(Row::event).toList()),
+                findReceiptsOfSameEvents(rows));
         if (rows.size() < BATCH) {
             searchFrom = end.equals(before) ? BEGINNING : end;
             jdbc.update("""
