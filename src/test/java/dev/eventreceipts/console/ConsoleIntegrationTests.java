@@ -320,8 +320,12 @@ class ConsoleIntegrationTests {
     void messageThatItsTargetRefusedIsDecidedWithAReason() throws IOException {
         deliver("parcel.sent", Receiver.newId(), Receiver.data(1, "sent"), 201);
         try (WebClient browser = browser()) {
-            HtmlPage outbox = await().until(
-                            () -> open(browser, "/console/outbox"), page -> button(page, "Never send them") != null);
+            // a decision skips messages that changed while their page was rendered
+            await().until(() -> !receiver.get("/shop/outbox?state=refused")
+                    .body()
+                    .path("items")
+                    .isEmpty());
+            HtmlPage outbox = open(browser, "/console/outbox");
             assertThat(outbox.asNormalizedText()).contains("parcels", "refused", "status 422");
             assertThat(open(browser, "/console").getAnchorByText("parcels").getHrefAttribute())
                     .isEqualTo("/shop/console/outbox?show=undecided");
