@@ -205,8 +205,9 @@ class RetentionIntegrationTests {
         }
 
         @Test
-        void eventStaysWhileAReceiptRefersToIt() {
-            receiver.binary(Receiver.newId(), Receiver.data(1, "paid"));
+        void eventStaysForTheReceiptAndTheMessageOfAnotherConsumer() {
+            String receipt =
+                    receiver.binary(Receiver.newId(), Receiver.data(1, "paid")).at("/receipts/0/href");
             UUID first = jdbc.queryForList("select id from event_receipts_receipt", UUID.class)
                     .get(0);
             jdbc.update(
@@ -216,7 +217,13 @@ class RetentionIntegrationTests {
                     values (?, 1, ?, current_timestamp + interval '5' day, 1, 1, false, 0, 'later', '{}')""",
                     new UUID(first.getMostSignificantBits(), first.getLeastSignificantBits() ^ 1),
                     jdbc.queryForObject("select event from event_receipts_receipt", UUID.class));
+            jdbc.update(
+                    "insert into event_receipts_outbox (receipt, target, state) select id, 'billing', 'uncertain' from event_receipts_receipt where consumer = 'later'");
 
+            removeAfter(11);
+            assertThat(receiver.get(receipt).at("/event/data/status")).isEqualTo("paid");
+
+            jdbc.update("update event_receipts_outbox set state = 'confirmed'");
             removeAfter(31);
             assertThat(count("receipt")).isOne();
             assertThat(count("event")).isOne();
