@@ -210,15 +210,14 @@ class RetentionIntegrationTests {
                     receiver.binary(Receiver.newId(), Receiver.data(1, "paid")).at("/receipts/0/href");
             UUID first = jdbc.queryForList("select id from event_receipts_receipt", UUID.class)
                     .get(0);
-            jdbc.update(
-                    """
+            UUID later = new UUID(first.getMostSignificantBits(), first.getLeastSignificantBits() ^ 1);
+            jdbc.update("""
                     insert into event_receipts_receipt (id, kind, event, recorded_at, schema_version, result_version, input_differed, repeats,
                         consumer, projection)
-                    values (?, 1, ?, current_timestamp + interval '5' day, 1, 1, false, 0, 'later', '{}')""",
-                    new UUID(first.getMostSignificantBits(), first.getLeastSignificantBits() ^ 1),
-                    jdbc.queryForObject("select event from event_receipts_receipt", UUID.class));
+                    values (?, 1, ?, current_timestamp + interval '5' day, 1, 1, false, 0, 'later', '{}')""", later, jdbc.queryForObject("select event from event_receipts_receipt", UUID.class));
             jdbc.update(
-                    "insert into event_receipts_outbox (receipt, target, state) select id, 'billing', 'uncertain' from event_receipts_receipt where consumer = 'later'");
+                    "insert into event_receipts_outbox (receipt, target, state) values (?, 'billing', 'uncertain')",
+                    later);
 
             removeAfter(11);
             assertThat(receiver.get(receipt).at("/event/data/status")).isEqualTo("paid");
