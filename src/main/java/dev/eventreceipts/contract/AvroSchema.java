@@ -35,6 +35,7 @@ import org.apache.avro.io.BinaryDecoder;
 import org.apache.avro.io.DecoderFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
+import tools.jackson.core.io.NumberOutput;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -118,6 +119,9 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
 
     private static final class Reader {
 
+        /** Asks for the shortest digits, as a person writes them. Java 17 writes 2e23 as 1.9999999999999998E23. */
+        private static final boolean SHORTEST = true;
+
         private final BinaryDecoder decoder;
 
         /** Values that may still follow: an array of a billion nulls takes six bytes. */
@@ -162,7 +166,7 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
                     }
                     yield map;
                 }
-                case UNION -> read(schema.getTypes().get(decoder.readIndex()), depth + 1);
+                case UNION -> read(schema.getTypes().get(decoder.readIndex()), depth); // no level in JSON
                 case ENUM -> JSON.stringNode(schema.getEnumSymbols().get(decoder.readEnum()));
                 case STRING -> JSON.stringNode(readText());
                 case BYTES -> toJson(decoder.readBytes(null), schema);
@@ -173,8 +177,8 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
                 }
                 case INT -> toJson(decoder.readInt(), logical);
                 case LONG -> toJson(decoder.readLong(), logical);
-                case FLOAT -> toJson(Float.toString(decoder.readFloat()));
-                case DOUBLE -> toJson(Double.toString(decoder.readDouble()));
+                case FLOAT -> toJson(NumberOutput.toString(decoder.readFloat(), SHORTEST));
+                case DOUBLE -> toJson(NumberOutput.toString(decoder.readDouble(), SHORTEST));
                 case BOOLEAN -> JSON.booleanNode(decoder.readBoolean());
                 case NULL -> JSON.nullNode();
             };

@@ -46,7 +46,9 @@ public record JsonSchema(@JsonValue String location, String text, Schema schema)
 
     private static final SchemaRegistry REGISTRY = SchemaRegistry.withDialect(
             Dialect.builder(Dialects.getDraft202012())
-                    .keyword(new UniqueItems())
+                    .keyword(EqualityKeyword.CONST)
+                    .keyword(EqualityKeyword.ENUM)
+                    .keyword(EqualityKeyword.UNIQUE_ITEMS)
                     .build(),
             builder -> builder.schemaCacheEnabled(false)
                     .schemaRegistryConfig(SchemaRegistryConfig.builder()
@@ -107,6 +109,8 @@ public record JsonSchema(@JsonValue String location, String text, Schema schema)
                     .toList();
         } catch (SchemaException | StackOverflowError e) { // a reference that leads nowhere or round in circles
             return List.of(violation("References cannot be followed in " + name, ""));
+        } catch (RuntimeException e) { // must not fail the other events of a batch
+            return List.of(violation("The data cannot be checked against " + name, ""));
         }
     }
 

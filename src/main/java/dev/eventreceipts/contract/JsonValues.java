@@ -2,7 +2,16 @@ package dev.eventreceipts.contract;
 
 import dev.eventreceipts.cloudevent.AttributeSyntax;
 import dev.eventreceipts.cloudevent.StrictJson;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.format.DateTimeParseException;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -10,7 +19,13 @@ import tools.jackson.databind.json.JsonMapper;
 /** Compares JSON values by content: numbers by decimal value, object members by name. */
 public final class JsonValues {
 
-    private static final JsonMapper MAPPER = StrictJson.mapper(StreamReadConstraints.defaults());
+    /** A number that was received with up to 1,000 digits may be stored with a longer exponent. */
+    private static final JsonMapper MAPPER = StrictJson.mapper(
+            StreamReadConstraints.builder().maxNumberLength(2_000).build());
+
+    /** The ISO 8601 forms that {@link AvroSchema} gives to times. */
+    private static final List<Function<String, Object>> TIMES =
+            List.of(Instant::parse, LocalDateTime::parse, LocalTime::parse);
 
     private JsonValues() {}
 
@@ -30,13 +45,57 @@ public final class JsonValues {
      * @param one the text of a JSON object, as in {@link Verdict.Accepted#projection}
      */
     public static boolean sameContent(String one, String other) {
+        return sameFields(one, other, JsonValues::same);
+    }
+
+    /**
+     * Like {@link #sameContent}, where one projection was read from Avro and the other from JSON. Avro does not keep
+     * how a time was written, and a field that is null there counts as absent.
+     */
+    public static boolean sameContentInAvroAndJson(String one, String other) {
+        return sameFields(one, other, JsonValues::sameInAvro);
+    }
+
+    private static boolean sameFields(String one, String other, BiPredicate<JsonNode, JsonNode> same) {
         if (one.equals(other)) {
             return true;
         }
-        JsonNode others = parse(other);
-        return parse(one)
-                .propertyStream()
-                .allMatch(field -> !others.has(field.getKey()) || same(field.getValue(), others.get(field.getKey())));
+        try {
+            JsonNode others = parse(other);
+            return parse(one)
+                    .propertyStream()
+                    .filter(field -> others.has(field.getKey()))
+                    .allMatch(field -> same.test(field.getValue(), others.get(field.getKey())));
+        } catch (NumberFormatException e) { // Java 17 writes 12e2147483647 with an exponent that it cannot read
+            return false;
+        }
+    }
+
+    private static boolean sameInAvro(JsonNode one, JsonNode other) {
+        if (one.isObject() && other.isObject()) {
+            return Stream.concat(one.propertyNames().stream(), other.propertyNames().stream())
+                    .distinct()
+                    .allMatch(name -> one.hasNonNull(name)
+                            ? sameInAvro(one.path(name), other.path(name))
+                            : !other.hasNonNull(name));
+        }
+        if (one.isArray() && other.isArray()) {
+            return one.size() == other.size()
+                    && IntStream.range(0, one.size()).allMatch(i -> sameInAvro(one.path(i), other.path(i)));
+        }
+        return same(one, other)
+                || (one.isString() && other.isString() && sameTime(one.stringValue(), other.stringValue()));
+    }
+
+    private static boolean sameTime(String one, String other) {
+        for (Function<String, Object> form : TIMES) {
+            try {
+                return form.apply(one).equals(form.apply(other));
+            } catch (DateTimeParseException e) {
+                // they may have the next form
+            }
+        }
+        return false;
     }
 
     /** Whether two values have the same content: {@code 10}, {@code 10.0} and {@code 1e1} do. */

@@ -22,6 +22,7 @@ import org.apache.avro.io.EncoderFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.StringNode;
 
@@ -89,6 +90,39 @@ class AvroSchemaTests {
                         .readTree("""
                 {"id": "0e2f3c4d-0000-4000-8000-000000000001", "amount": 1234567890123456.78, "rate": 0.1,
                  "tags": ["neu", "für dich"], "sizes": {"a": 1.1}, "raw": "AAE="}"""));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"double, 2e23", "double, 2.82879384806159e17", "double, 0.1", "float, 1.1e10", "float, 19.99"})
+    void floatingPointNumberEqualsTheSameNumberInJson(String type, String number) throws IOException {
+        AvroSchema schema = schema('"' + type + '"');
+        Object value = type.equals("float") ? (Object) Float.valueOf(number) : (Object) Double.valueOf(number);
+
+        assertThat(schema.read(write(schema, value), 0).decimalValue()).isEqualByComparingTo(number);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"const\": [7]}", "{\"enum\": [[7.0]]}", "{\"items\": {\"enum\": [7]}}"})
+    void jsonSchemaTakesEqualNumbersFromAvroAndJson(String text) throws IOException {
+        JsonSchema rules = JsonSchema.load("order.json", location -> text);
+        AvroSchema schema = schema("{\"type\": \"array\", \"items\": \"int\"}");
+
+        assertThat(rules.violations(schema.read(write(schema, List.of(7)), 0), "orders@1", "1"))
+                .isEmpty();
+        assertThat(rules.violations(JsonValues.parse("[7.00]"), "orders@1", "1"))
+                .isEmpty();
+        assertThat(rules.violations(schema.read(write(schema, List.of(8)), 0), "orders@1", "1"))
+                .hasSize(1);
+    }
+
+    @Test
+    void optionalFieldsMayBeNestedAsDeeplyAsInJson() {
+        AvroSchema list = schema("""
+                {"type": "record", "name": "List", "fields": [{"name": "next", "type": ["null", "List"]}]}""");
+        byte[] sixtyLevels = new byte[60];
+        Arrays.fill(sixtyLevels, 0, 59, (byte) 2);
+
+        assertThat(list.read(sixtyLevels, 0)).hasToString("{\"next\":".repeat(59) + "{}" + "}".repeat(59));
     }
 
     @Test

@@ -2,6 +2,9 @@ package dev.eventreceipts.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.eventreceipts.cloudevent.StrictJson;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,6 +35,34 @@ class JsonValuesTests {
     void sameContentComparesTheFieldsOfBothByValue(String one, String other, boolean same) {
         assertThat(JsonValues.sameContent(one, other)).isEqualTo(same);
         assertThat(JsonValues.sameContent(other, one)).isEqualTo(same);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"998, e5", "1000, ''", "994, e-1000", "2, e2147483647"})
+    void everyNumberThatIsAcceptedCanBeComparedOnceItIsStored(int digits, String exponent) {
+        String received = "{\"amount\":" + "7".repeat(digits) + exponent + "}";
+        String stored = Objects.requireNonNull(StrictJson.parse(received.getBytes(StandardCharsets.UTF_8)))
+                .toString();
+
+        assertThat(JsonValues.sameContent(stored, "{\"amount\":1}")).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"a":"2026-01-15T10:00:00Z"}     | {"a":"2026-01-15T10:00:00.000Z"}    | true
+            {"a":"2026-01-15T10:00:00.500Z"} | {"a":"2026-01-15T11:00:00.5+01:00"} | true
+            {"a":["2026-01-15T10:00:00"]}    | {"a":["2026-01-15T10:00:00.000"]}   | true
+            {"a":{"at":"10:00:00.5"}}        | {"a":{"at":"10:00:00.500"}}         | true
+            {"a":[{"b":1}]}                  | {"a":[{"b":1.0,"c":null}]}          | true
+            {"a":"2026-01-15T10:00:00Z"}     | {"a":"2026-01-15T10:00:00.001Z"}    | false
+            {"a":"2026-01-15T10:00:00Z"}     | {"a":"2026-01-15T10:00:00"}         | false
+            {"a":{"b":1}}                    | {"a":{"b":1,"c":0}}                 | false
+            {"a":[1]}                        | {"a":[1,null]}                      | false
+            """)
+    void avroAndJsonAreEqualHoweverTimesAndNullFieldsAreWritten(String avro, String json, boolean same) {
+        assertThat(JsonValues.sameContentInAvroAndJson(avro, json)).isEqualTo(same);
+        assertThat(JsonValues.sameContentInAvroAndJson(json, avro)).isEqualTo(same);
+        assertThat(JsonValues.sameContent(avro, json)).isFalse();
     }
 
     @ParameterizedTest
