@@ -24,6 +24,15 @@ public record Delivery(@Nullable String producer, List<Header> headers, byte[] b
         return new Delivery(producer, STRUCTURED, event);
     }
 
+    /** The bytes of its headers and body. */
+    public int size() {
+        int size = body.length;
+        for (Header header : headers) {
+            size += header.name().length() + header.value().length();
+        }
+        return size;
+    }
+
     /** The values of all header lines with this name, without white space around them. */
     public List<String> headers(String name) {
         List<String> values = new ArrayList<>(1);

@@ -194,7 +194,7 @@ final class GroupCommit implements AutoCloseable {
                 group.add(next);
                 events += next.candidates.size();
                 for (Candidate candidate : next.candidates) {
-                    bytes += candidate.delivery().body().length;
+                    bytes += candidate.delivery().size();
                 }
             }
             next = events < MAX_EVENTS && bytes < MAX_BYTES ? waiting.poll() : null;

@@ -4,7 +4,6 @@ import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.cloudevent.ReadResult;
 import dev.eventreceipts.cloudevent.Violation;
-import dev.eventreceipts.contract.JsonValues;
 import dev.eventreceipts.contract.Verdict;
 import dev.eventreceipts.ledger.LedgerSql.Duplicates;
 import dev.eventreceipts.ledger.LedgerSql.RefusedInput;
@@ -52,6 +51,9 @@ final class GroupTransaction {
 
     /** A delivery stores its own copy of an older event: after an hour, retention may be removing the first one. */
     private static final Duration MAX_AGE_TO_SHARE = Duration.ofMinutes(30);
+
+    /** Characters of a receipt that may stay in memory for each event of a group. */
+    private static final int SMALL_RECEIPT = 2_000;
 
     private final LedgerSql sql;
     private final TrafficCounter traffic;
@@ -142,7 +144,7 @@ final class GroupTransaction {
             }
             if (search) {
                 wanted.addAll(free.keySet());
-                add(sql.find(wanted));
+                find(wanted, candidates);
                 wanted.clear();
                 free.keySet().removeAll(receipts.keySet());
             } else if (!free.isEmpty()) {
@@ -165,10 +167,7 @@ final class GroupTransaction {
                 events.add(event.eventId());
             }
         }
-        List<UUID> found = events.isEmpty() ? events : sql.findIdsAbout(events);
-        if (!found.isEmpty()) {
-            add(sql.find(found));
-        }
+        find(events.isEmpty() ? events : sql.findIdsAbout(events), candidates);
         UUID oldest = RecordedEvent.key(now.minus(MAX_AGE_TO_SHARE), 0);
         return receipts.values().stream()
                 .map(Receipt::event)
@@ -214,8 +213,24 @@ final class GroupTransaction {
         return outcomes;
     }
 
-    private void add(Collection<Receipt> found) {
-        found.forEach(receipt -> receipts.put(receipt.id(), receipt));
+    /** Loads receipts. One small batch can name thousands of large ones, so only duplicates keep long texts. */
+    private void find(Collection<UUID> ids, List<? extends Candidate> candidates) {
+        sql.forEachReceipt(ids, receipt -> {
+            if (receipt.length() > SMALL_RECEIPT && candidates.stream().noneMatch(each -> repeats(each, receipt))) {
+                receipt.forgetContent();
+            }
+            receipts.put(receipt.id(), receipt);
+        });
+    }
+
+    private static boolean repeats(Candidate candidate, Receipt receipt) {
+        if (!(candidate instanceof Candidate.Valid event)) {
+            return false;
+        }
+        int consumer = event.receiptIds().indexOf(receipt.id());
+        return consumer < 0
+                ? receipt.event().contentHash() == event.contentHash()
+                : isDuplicate(event, event.verdicts().get(consumer), receipt);
     }
 
     @SuppressWarnings("ReferenceEquality") // two equal deliveries are still two
@@ -271,7 +286,7 @@ final class GroupTransaction {
                 || (verdict instanceof Verdict.Accepted accepted
                         && recorded.type().equals(event.type())
                         && Objects.equals(recorded.subject(), event.subject())
-                        && JsonValues.sameContent(receipt.projection(), accepted.projection()));
+                        && receipt.hasProjection(accepted.projection(), event));
     }
 
     private Outcome.Entry duplicate(Candidate.Valid event, Receipt receipt) {

@@ -35,6 +35,9 @@ public class Ledger implements AutoCloseable {
     private static final Violation UNSTORABLE =
             new Violation(ProblemType.MALFORMED_EVENT.code(), "The database cannot store a value of this event.");
 
+    private static final Violation UNPROCESSABLE =
+            new Violation(ProblemType.MALFORMED_EVENT.code(), "The receiver cannot process a value of this event.");
+
     private static final Logger log = LoggerFactory.getLogger(Ledger.class);
 
     private final LedgerDatabase database;
@@ -78,8 +81,8 @@ public class Ledger implements AutoCloseable {
     }
 
     /**
-     * Completes each delivery of a group. If the database refuses a row, or somebody else has locked it, each event is
-     * written again by itself: one bad row never fails its neighbours.
+     * Completes each delivery of a group. If that fails for any other reason than an unavailable database, each event
+     * is written again by itself: one bad event never fails its neighbours.
      */
     private void write(List<Pending> group) {
         var transaction = new GroupTransaction(database.deliveries, traffic, rejections, clock.instant(), true);
@@ -105,6 +108,8 @@ public class Ledger implements AutoCloseable {
         } catch (DataAccessException e) {
             group.forEach(delivery -> writeAlone(delivery, transaction));
             report(group.stream().allMatch(Pending::isCompletedExceptionally) ? e : null);
+        } catch (RuntimeException | Error e) { // is logged below if it happens again
+            group.forEach(delivery -> writeAlone(delivery, transaction));
         }
     }
 
@@ -120,6 +125,9 @@ public class Ledger implements AutoCloseable {
             delivery.complete(outcomes);
         } catch (DataAccessException | TransactionException e) {
             delivery.completeExceptionally(e);
+        } catch (RuntimeException | Error e) {
+            log.error("A delivery could not be recorded or kept, and is answered 503", e);
+            delivery.completeExceptionally(e);
         }
     }
 
@@ -129,13 +137,28 @@ public class Ledger implements AutoCloseable {
                     .count(database.deliveries.writeWithoutWaiting(() -> transaction.record(List.of(candidate), false)))
                     .get(0);
         } catch (DataIntegrityViolationException e) { // would fail again if it were sent again
-            if (candidate instanceof Candidate.Valid request) {
-                ReadResult.Invalid unstorable = new ReadResult.Invalid(
-                        List.of(UNSTORABLE), request.event().summary());
-                return writeAlone(new Candidate.Invalid(request.delivery(), unstorable), transaction);
+            return candidate instanceof Candidate.Invalid invalid
+                    ? new Outcome(invalid.result())
+                    : reject((Candidate.Valid) candidate, UNSTORABLE, transaction);
+        } catch (DataAccessException | TransactionException e) { // not the event's fault
+            throw e;
+        } catch (RuntimeException | StackOverflowError e) {
+            if (!(candidate instanceof Candidate.Valid event)) {
+                throw e;
             }
-            return new Outcome(((Candidate.Invalid) candidate).result());
+            // the exception's message may quote the event
+            log.error(
+                    "An event is kept as a rejection because recording it threw {}. Please report this as a bug, with"
+                            + " the stack trace that the level DEBUG logs",
+                    e.getClass().getName());
+            log.debug("Recording the event has failed", e);
+            return reject(event, UNPROCESSABLE, transaction);
         }
+    }
+
+    private Outcome reject(Candidate.Valid event, Violation why, GroupTransaction transaction) {
+        var invalid = new ReadResult.Invalid(List.of(why), event.event().summary());
+        return writeAlone(new Candidate.Invalid(event.delivery(), invalid), transaction);
     }
 
     /** Logs when the database stops recording, and when it records again. */

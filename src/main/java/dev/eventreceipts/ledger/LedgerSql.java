@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -37,9 +38,12 @@ class LedgerSql {
 
     /** What the constructors of {@link Receipt} and {@link RecordedEvent} read. */
     static final String RECEIPTS_BY_ID = """
-            select r.*, e.source, e.event_id, e.type, e.subject, e.producer, e.data_removed, %s
+            select r.*, e.source, e.event_id, e.type, e.subject, e.datacontenttype, e.producer, e.data_removed, %s
             from event_receipts_receipt r join %s e on e.id = r.event
             where r.id = any(?)""";
+
+    /** Receipts that one statement loads. Each may be as large as an event. */
+    private static final int RECEIPTS_AT_ONCE = 32;
 
     private static final String MESSAGE_STATE =
             "(select m.state from event_receipts_outbox m where m.receipt = r.id) as message_state";
@@ -209,6 +213,14 @@ class LedgerSql {
 
     List<Receipt> find(Collection<UUID> receipts) {
         return jdbc.query(findSql, (row, number) -> new Receipt(row), ids(receipts, id -> id));
+    }
+
+    /** Like {@link #find}, with only a few receipts in memory at a time. */
+    void forEachReceipt(Collection<UUID> receipts, Consumer<Receipt> action) {
+        List<UUID> ids = List.copyOf(receipts);
+        for (int i = 0; i < ids.size(); i += RECEIPTS_AT_ONCE) {
+            find(ids.subList(i, Math.min(ids.size(), i + RECEIPTS_AT_ONCE))).forEach(action);
+        }
     }
 
     /** Like {@link #find}, with the whole events, and without the states of messages. */

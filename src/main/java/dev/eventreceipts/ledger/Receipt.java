@@ -4,11 +4,15 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.annotation.JsonRawValue;
+import dev.eventreceipts.cloudevent.AvroData;
+import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.cloudevent.Ids;
+import dev.eventreceipts.contract.JsonValues;
 import dev.eventreceipts.contract.Verdict;
 import dev.eventreceipts.ledger.Outcome.State;
 import dev.eventreceipts.web.Links;
+import dev.eventreceipts.web.Sized;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;
@@ -21,6 +25,7 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.UUID;
+import org.hibernate.Hibernate;
 import org.hibernate.annotations.Formula;
 import org.hibernate.annotations.Immutable;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +38,7 @@ import org.jspecify.annotations.Nullable;
     "id", "consumer", "key", "state", "inputSchemaVersion", "resultVersion", "projection", "applied",
     "producer", "event", "messageState", "recordedAt", "repeats", "lastRepeatedAt", "inputDiffered", "href"
 })
-public class Receipt {
+public class Receipt implements Sized {
 
     @Id
     private UUID id;
@@ -116,6 +121,25 @@ public class Receipt {
 
     void assignKind(long kind) {
         this.kind = kind;
+    }
+
+    /** Whether the consumer has read the same values as it reads from another delivery. */
+    boolean hasProjection(String other, CloudEvent delivered) {
+        return AvroData.isAvro(event.datacontenttype()) == AvroData.isAvro(delivered.datacontenttype())
+                ? JsonValues.sameContent(projection, other)
+                : JsonValues.sameContentInAvroAndJson(projection, other);
+    }
+
+    /** Frees the memory of a receipt that only shows that its id is taken. It then equals no delivery. */
+    void forgetContent() {
+        projection = "{}";
+        adaptations = null;
+        event.forgetContent();
+    }
+
+    @Override
+    public long length() {
+        return Sized.lengthOf(projection, adaptations) + (Hibernate.isInitialized(event) ? event.length() : 0);
     }
 
     void addDuplicate(Instant now, boolean differed) {

@@ -10,6 +10,7 @@ import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.cloudevent.StrictJson;
 import dev.eventreceipts.contract.JsonValues;
 import dev.eventreceipts.web.Conditions;
+import dev.eventreceipts.web.Sized;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
@@ -47,13 +48,13 @@ import tools.jackson.databind.node.MissingNode;
     "dataschema", "datacontenttype", "extensions", "schemaVersion", "data",
     "data_base64", "dataRemoved", "receivedAt"
 })
-public class RecordedEvent {
+public class RecordedEvent implements Sized {
 
     /** Not for parsing: producers could make the names of members collide in its symbol table. */
     private static final JsonMapper JSON = JsonMapper.shared();
 
     static final String OTHER_COLUMNS =
-            "received_at, data_is_json, event_time, dataschema, datacontenttype, extensions, data, e.schema_version as named_version";
+            "received_at, data_is_json, event_time, dataschema, extensions, data, e.schema_version as named_version";
 
     @Id
     private UUID id;
@@ -138,6 +139,7 @@ public class RecordedEvent {
         this.eventId = row.getString("event_id");
         this.type = row.getString("type");
         this.subject = row.getString("subject");
+        this.datacontenttype = row.getString("datacontenttype");
         this.producer = row.getString("producer");
         this.dataRemoved = row.getBoolean("data_removed");
     }
@@ -148,7 +150,6 @@ public class RecordedEvent {
         dataIsJson = row.getBoolean("data_is_json");
         time = row.getString("event_time");
         dataschema = row.getString("dataschema");
-        datacontenttype = row.getString("datacontenttype");
         extensions = row.getString("extensions");
         schemaVersion = row.getString("named_version");
         content = new Data(id, row.getBytes("data"));
@@ -294,6 +295,20 @@ public class RecordedEvent {
 
     public EventSummary summary() {
         return new EventSummary(source, eventId, type, subject);
+    }
+
+    @Override
+    public long length() {
+        byte[] data = content == null ? null : loadedData();
+        return Sized.lengthOf(source, eventId, type, subject, time, dataschema, datacontenttype, extensions)
+                + (data == null ? 0 : data.length);
+    }
+
+    /** See {@link Receipt#forgetContent}. No event has an empty type. */
+    void forgetContent() {
+        type = "";
+        subject = null;
+        datacontenttype = null;
     }
 
     /** The event as it was when it was recorded. */

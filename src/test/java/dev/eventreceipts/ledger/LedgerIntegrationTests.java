@@ -17,6 +17,7 @@ import dev.eventreceipts.contract.Verdict;
 import dev.eventreceipts.ledger.Outcome.State;
 import dev.eventreceipts.query.EventHistories;
 import dev.eventreceipts.traffic.TrafficCounter;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -41,6 +42,7 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.transaction.support.TransactionTemplate;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
 
 class LedgerIntegrationTests {
 
@@ -377,6 +379,65 @@ class LedgerIntegrationTests {
                 jdbc.sql("alter table event_receipts_receipt drop constraint refused")
                         .update();
             }
+        }
+
+        @Test
+        void eventThatThrowsIsKeptAndItsNeighboursAreRecorded() {
+            record(with(paid(id), reading("not JSON")));
+
+            List<Outcome> outcomes =
+                    ledger.record(List.of(paid(id + "a"), request(id, "lost"), paid(id + "b")), Ledger.TIMEOUT);
+
+            assertThat(outcomes)
+                    .extracting(Outcome::state)
+                    .containsExactly(State.EFFECT_RECORDED, State.REJECTED, State.EFFECT_RECORDED);
+            assertThat(rejection(outcomes.get(1)).reason()).isEqualTo("malformed-event");
+        }
+
+        @Test
+        void numberOfAThousandDigitsConflictsWithAnother() {
+            record(with(paid(id), reading("{\"amount\":" + new BigDecimal("7".repeat(998) + "e5") + "}")));
+
+            assertThat(reasons(record(with(request(id, "lost"), reading("{\"amount\":1}")))))
+                    .containsExactly("identity-conflict");
+        }
+
+        @Test
+        void largeReceiptIsShownWholeToItsDuplicateAndConflictsWithOtherContent() {
+            String large = "{\"status\":\"" + "x".repeat(10_000) + "\"}";
+            record(with(paid(id), reading(large)));
+
+            Outcome conflict = record(request(id, "lost"));
+            Outcome duplicate = record(with(paidWithUnreadMember(id), reading(large)));
+
+            assertThat(reasons(conflict)).containsExactly("identity-conflict");
+            assertThat(duplicate.receipts().get(0).receipt().projection()).isEqualTo(large);
+        }
+
+        @Test
+        void avroEventIsADuplicateOfJsonWithTheSameTime() {
+            CloudEvent avro = new CloudEvent(
+                    id,
+                    Receiver.SOURCE,
+                    Receiver.TYPE,
+                    paid(id).event().subject(),
+                    null,
+                    "urn:schema",
+                    "application/avro",
+                    Map.of(),
+                    new byte[] {1},
+                    MissingNode.getInstance(),
+                    null,
+                    null);
+            record(new Candidate.Valid(avro, delivery(), List.of(reading("{\"at\":\"2026-01-15T10:00:00Z\"}"))));
+
+            assertThat(record(with(paid(id), reading("{\"at\":\"2026-01-15T10:00:00.000Z\"}")))
+                            .state())
+                    .isEqualTo(State.DUPLICATE_OR_REPLAY_SUPPRESSED);
+        }
+
+        private static Verdict reading(String projection) {
+            return new Verdict.Accepted("orders@1", 1, 1, projection, null, null);
         }
 
         @Test
