@@ -1,9 +1,12 @@
 # Spring Boot's settings for the standalone program. Only the executable jar has this file.
 receiver:
   path: ""
+  trust-localhost: true # without credentials, the program listens on 127.0.0.1 only
+  boundary:
+    name: orders
 
 standalone:
-  tunnels: true # without credentials, a tunnel on this machine may deliver events
+  program: true # has the sample contract; without credentials, a tunnel on this machine may deliver events
   unused: springdoc|data|hibernate|persistence|thymeleaf|task # packages of auto-configurations
 
 spring:
@@ -15,7 +18,7 @@ spring:
       - org.springframework.boot.actuate.autoconfigure.endpoint.jackson.Jackson2EndpointAutoConfiguration
   main:
     banner-mode: "off"
-    log-startup-info: false # StartupLog writes one line of its own
+    log-startup-info: false # StartupLog writes lines of its own
   threads:
     virtual:
       enabled: true # Java 21 and newer

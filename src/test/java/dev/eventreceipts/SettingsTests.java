@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatException;
 
 import dev.eventreceipts.autoconfigure.Settings;
 import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.host.Host;
 import dev.eventreceipts.standalone.EventReceiptsApplication;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
@@ -20,6 +21,7 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.Environment;
 
 /** A start that fails on a setting or a contract says in one message where the mistake is and what is allowed. */
@@ -28,13 +30,16 @@ class SettingsTests {
 
     /** All settings and the contracts, without web server and database. */
     static class SettingsAndContracts {
-        SettingsAndContracts(Environment environment) throws Exception {
+        SettingsAndContracts(Environment environment, ApplicationContext context) throws Exception {
             Settings settings = new Settings(environment);
             BeanUtils.instantiateClass(
                     EventReceiptsApplication.class.getDeclaredConstructors()[0], settings, environment);
             Constructor<?> contracts = ContractFiles.class.getDeclaredConstructors()[0];
             settings.explainingFailures(() -> BeanUtils.instantiateClass(
-                    contracts, settings.get(contracts.getParameterTypes()[0]), (ContractFiles.TargetNames) Set::of));
+                    contracts,
+                    settings.get(contracts.getParameterTypes()[0]),
+                    (ContractFiles.TargetNames) Set::of,
+                    new Host(context)));
         }
     }
 

@@ -121,6 +121,11 @@ public final class EventReceipts implements AutoCloseable {
         return context;
     }
 
+    /** What the receiver's addresses begin with, after the application's context path. */
+    String path() {
+        return path;
+    }
+
     boolean owns(HttpServletRequest request) {
         String uri =
                 Objects.toString(request.getAttribute(RequestDispatcher.ERROR_REQUEST_URI), request.getRequestURI());

@@ -50,6 +50,11 @@ public final class EventReceiptsAutoConfiguration {
         return new EventReceipts(host, settings, dataSource);
     }
 
+    @Bean
+    StartupLog eventReceiptsStartupLog(EventReceipts receiver) {
+        return new StartupLog(receiver);
+    }
+
     /** With the jar that reads contracts, the host's controllers would offer YAML and ignore their JSON settings. */
     @Bean
     @ConditionalOnMissingBean(JacksonYamlHttpMessageConverter.class)

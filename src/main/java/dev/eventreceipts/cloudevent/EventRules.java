@@ -28,8 +28,8 @@ public record EventRules(
      *     are exact
      */
     public record Boundary(
-            @DefaultValue("orders") String name,
-            @DefaultValue("urn:checkout:") List<String> sources) {
+            @DefaultValue("application") String name,
+            @DefaultValue("*") List<String> sources) {
 
         public Boundary {
             if (!name.matches("[a-z0-9]+(-[a-z0-9]+)*")) {

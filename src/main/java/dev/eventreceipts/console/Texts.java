@@ -5,11 +5,13 @@ import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.Header;
 import dev.eventreceipts.cloudevent.StrictJson;
 import dev.eventreceipts.cloudevent.Violation;
+import dev.eventreceipts.host.HostDatabase;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.outbox.OutboxMessages;
 import dev.eventreceipts.query.Incidents;
 import dev.eventreceipts.replay.Replay;
 import dev.eventreceipts.replay.Replays;
+import dev.eventreceipts.security.LocalAccess;
 import dev.eventreceipts.security.Operators;
 import dev.eventreceipts.web.Links;
 import java.nio.charset.StandardCharsets;
@@ -28,11 +30,16 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Turns what the ledger keeps into text for people. Templates call it {@code @texts}. */
 @Component
-record Texts(JsonMapper json, Incidents incidents, Replays replays) {
+record Texts(JsonMapper json, Incidents incidents, Replays replays, HostDatabase database, LocalAccess local) {
 
     private static final DefaultPrettyPrinter LINES = new DefaultPrettyPrinter(
                     Separators.createDefaultInstance().withObjectNameValueSpacing(Separators.Spacing.AFTER))
             .withArrayIndenter(DefaultIndenter.SYSTEM_LINEFEED_INSTANCE);
+
+    /** What every page says about the database; null if there is nothing to warn of. */
+    public @Nullable String databaseWarning() {
+        return database.isForTrials() && !local.isOpen() ? HostDatabase.TRIAL_WARNING : null;
+    }
 
     /** Of a URL only the host and the last segment. */
     public String shorten(String source) {

@@ -1,5 +1,6 @@
 package dev.eventreceipts.contract;
 
+import dev.eventreceipts.host.Host;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -54,7 +55,8 @@ public class ContractFiles implements MeterBinder {
      * Where the contracts are.
      *
      * @param contracts the directory with one YAML file for each consumer; may begin with classpath:. Without this
-     *     setting it is the directory "contracts" next to the program or, if there is none, a sample contract
+     *     setting it is the directory "contracts" where the receiver starts. If there is none, the standalone program
+     *     has a sample contract, and an application has no contract
      */
     @ConfigurationProperties("receiver")
     record Properties(@Nullable String contracts) {}
@@ -74,17 +76,22 @@ public class ContractFiles implements MeterBinder {
     private volatile @Nullable String problem;
 
     /** @throws InvalidContractException if a contract is invalid, or if there is a directory without any */
-    ContractFiles(Properties properties, TargetNames targets) throws IOException {
+    ContractFiles(Properties properties, TargetNames targets, Host host) throws IOException {
         this.targets = targets;
         String configured = properties.contracts();
         isPackaged = configured != null && configured.startsWith("classpath:");
         Path location = find(configured == null ? "contracts" : configured);
         directory = location.toAbsolutePath().normalize();
-        isSample = configured == null && !Files.exists(directory);
+        isSample = host.isProgram() && configured == null && !Files.exists(directory);
         seen = readFiles();
         checked = seen;
-        String sample = SAMPLE.getContentAsString(StandardCharsets.UTF_8);
-        current = isSample ? new Contracts(List.of(parse(sample))) : read(seen);
+        if (isSample) {
+            current = new Contracts(List.of(parse(SAMPLE.getContentAsString(StandardCharsets.UTF_8))));
+        } else if (!host.isProgram() && configured == null && seen.isEmpty()) {
+            current = new Contracts(List.of());
+        } else {
+            current = read(seen);
+        }
     }
 
     private Path find(String location) throws IOException {

@@ -1,6 +1,6 @@
 /** Consumer contracts: what each consumer accepts and reads, their YAML files, and their verdicts on events. */
 @NullMarked
-@ApplicationModule(allowedDependencies = "cloudevent")
+@ApplicationModule(allowedDependencies = {"cloudevent", "host"})
 package dev.eventreceipts.contract;
 
 import org.jspecify.annotations.NullMarked;

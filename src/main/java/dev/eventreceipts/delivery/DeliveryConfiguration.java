@@ -3,6 +3,7 @@ package dev.eventreceipts.delivery;
 import dev.eventreceipts.cloudevent.CloudEventReader;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.EventRules;
+import dev.eventreceipts.host.Host;
 import dev.eventreceipts.security.SecurityProperties;
 import dev.eventreceipts.webhook.Webhook;
 import java.util.ArrayList;
@@ -20,9 +21,15 @@ import org.springframework.core.env.Environment;
 @Configuration(proxyBeanMethods = false)
 class DeliveryConfiguration {
 
-    /** Without a configured boundary, it consists of the sources of the producers, if there are any. */
+    private static final String SAMPLE_SOURCES = "urn:checkout:";
+
+    /**
+     * Without a configured boundary, it consists of the sources of the producers. Without producers, the program takes
+     * the sources of its sample, and an application takes any.
+     */
     @Bean
-    CloudEventReader cloudEventReader(EventRules rules, SecurityProperties security, Environment environment) {
+    CloudEventReader cloudEventReader(
+            EventRules rules, SecurityProperties security, Environment environment, Host host) {
         List<String> sources = new ArrayList<>();
         Map<String, Function<Delivery, Map<String, Object>>> webhooks = new HashMap<>();
         for (SecurityProperties.Producer producer : security.producers()) {
@@ -33,6 +40,9 @@ class DeliveryConfiguration {
                         producer.name(),
                         delivery -> webhook.attributes(producer.sources().get(0), delivery));
             }
+        }
+        if (sources.isEmpty() && host.isProgram()) {
+            sources.add(SAMPLE_SOURCES);
         }
         EventRules.Boundary boundary = sources.isEmpty()
                         || Binder.get(environment)

@@ -8,6 +8,11 @@ import org.springframework.context.ApplicationContext;
  */
 public record Host(ApplicationContext context) {
 
+    /** Whether this is the standalone program, whose {@code application.yaml} says so, and not a user's application. */
+    public boolean isProgram() {
+        return context.getEnvironment().getProperty("standalone.program", Boolean.class, false);
+    }
+
     /** The primary bean of a type, or else the first. */
     public <T> Optional<T> find(Class<T> type) {
         var beans = context.getBeanProvider(type);

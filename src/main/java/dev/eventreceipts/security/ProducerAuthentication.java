@@ -37,8 +37,8 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.stereotype.Component;
 
 /**
- * Tells who sends a delivery: by a token (RFC 6750), a signature, or both, as configured for each producer. Without any
- * credentials configured, everybody on this machine may deliver. Refusals are counted in
+ * Tells who sends a delivery: by a token (RFC 6750), a signature, or both, as configured for each producer. While
+ * {@link LocalAccess} is open, everybody on this machine may deliver. Refusals are counted in
  * {@code receiver.authentication.failures}, by {@code reason}.
  */
 @Component
@@ -68,10 +68,11 @@ public class ProducerAuthentication {
     private final Clock clock;
     private final MeterRegistry metrics;
 
-    ProducerAuthentication(SecurityProperties properties, Host host, Clock clock, MeterRegistry metrics)
+    ProducerAuthentication(
+            SecurityProperties properties, LocalAccess local, Host host, Clock clock, MeterRegistry metrics)
             throws MalformedURLException {
-        this.open = !properties.hasCredentials();
-        this.isInHost = !host.context().getEnvironment().getProperty("standalone.tunnels", Boolean.class, false);
+        this.open = local.isOpen();
+        this.isInHost = !host.isProgram();
         this.clock = clock;
         this.metrics = metrics;
         for (Producer producer : properties.producers()) {
@@ -118,6 +119,12 @@ public class ProducerAuthentication {
                         "Without receiver.producers, only programs on this machine may send events.");
             }
             return body -> null;
+        }
+        if (byName.isEmpty()) {
+            throw unauthorized(
+                    "no-credentials",
+                    "This receiver has no producers. Configure receiver.producers. For development and tests without"
+                            + " any credentials, set receiver.trust-localhost=true.");
         }
         Producer owner = findByToken(request, producer -> producer.webhook() == null);
         if (owner != null && owner.signingKeys().isEmpty()) {

@@ -1,7 +1,12 @@
 package dev.eventreceipts.security;
 
+import dev.eventreceipts.security.SecurityProperties.Operator;
 import dev.eventreceipts.security.SecurityProperties.Role;
 import jakarta.servlet.http.HttpServletRequest;
+import java.util.List;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.annotation.Order;
@@ -11,6 +16,7 @@ import org.springframework.security.config.annotation.web.configurers.CsrfConfig
 import org.springframework.security.config.annotation.web.configurers.RequestCacheConfigurer;
 import org.springframework.security.core.userdetails.User;
 import org.springframework.security.core.userdetails.UserDetailsService;
+import org.springframework.security.crypto.bcrypt.BCrypt;
 import org.springframework.security.provisioning.InMemoryUserDetailsManager;
 import org.springframework.security.web.SecurityFilterChain;
 import org.springframework.security.web.authentication.Http403ForbiddenEntryPoint;
@@ -31,6 +37,8 @@ import org.springframework.security.web.util.matcher.AnyRequestMatcher;
 @EnableWebSecurity
 class SecurityConfiguration {
 
+    private static final Logger LOG = LoggerFactory.getLogger(SecurityConfiguration.class);
+
     private static final String LOGIN = "/console/login";
 
     /** Pages load only the receiver's own files, so no text of an event can run as a script. */
@@ -40,9 +48,9 @@ class SecurityConfiguration {
     private final SecurityProperties properties;
     private final boolean open;
 
-    SecurityConfiguration(SecurityProperties properties) {
+    SecurityConfiguration(SecurityProperties properties, LocalAccess local) {
         this.properties = properties;
-        this.open = !properties.hasCredentials();
+        this.open = local.isOpen();
     }
 
     static boolean isRead(HttpServletRequest request) {
@@ -94,7 +102,7 @@ class SecurityConfiguration {
                 .build();
     }
 
-    /** Without credentials configured, everybody on this machine has all roles. */
+    /** While {@link LocalAccess} is open, everybody on this machine has all roles. */
     private HttpSecurity authorize(HttpSecurity http) {
         // The host has the same session: its users are not operators, and operators are not its users.
         HttpSessionSecurityContextRepository logins = new HttpSessionSecurityContextRepository();
@@ -124,12 +132,26 @@ class SecurityConfiguration {
 
     @Bean
     UserDetailsService users() {
-        return new InMemoryUserDetailsManager(properties.operators().stream()
+        List<Operator> operators =
+                properties.operators().isEmpty() && !open ? List.of(generateOperator()) : properties.operators();
+        return new InMemoryUserDetailsManager(operators.stream()
                 .map(operator -> User.withUsername(operator.name())
                         .password(operator.password())
                         .roles(Role.LOOK.name(), operator.role().name())
                         .build())
                 .toList());
+    }
+
+    /** Lets whoever can read the log open the console, as Spring Boot does for an application without users. */
+    private static Operator generateOperator() {
+        String name = "operator";
+        String password = UUID.randomUUID().toString();
+        LOG.warn(
+                "Sign in to Event Receipts as {} with the generated password {} (it changes with each start)."
+                        + " For production, configure receiver.operators",
+                name,
+                password);
+        return new Operator(name, BCrypt.hashpw(password, BCrypt.gensalt()), Role.ACT);
     }
 
     /** Each endpoint validates the headers that it reads. */

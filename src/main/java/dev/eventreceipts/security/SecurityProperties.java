@@ -17,8 +17,8 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 import org.springframework.util.Assert;
 
 /**
- * Who may deliver, and who may read and act. With neither producers nor operators, everybody on this machine may do
- * everything. Messages about invalid settings begin with the key and never quote a secret.
+ * Who may deliver, and who may read and act. With neither producers nor operators, {@link LocalAccess} decides.
+ * Messages about invalid settings begin with the key and never quote a secret.
  *
  * @param producers who may deliver events
  * @param operators who may read everything and, with the role {@code act}, replay and dismiss rejections

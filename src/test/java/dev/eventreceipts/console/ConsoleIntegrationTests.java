@@ -427,7 +427,11 @@ class ConsoleIntegrationTests {
 
             HtmlPage list = signIn(wrong, "bob", "bob-password");
             assertThat(list.getUrl().getFile()).isEqualTo("/console/rejections?type=a");
-            assertThat(list.asNormalizedText()).contains("Signed in as bob");
+            assertThat(list.asNormalizedText()).contains("Signed in as bob", "the database for trials");
+            for (String error : List.of("/console/nothing", "/console/consumer?id=nobody")) {
+                HtmlPage page = browser.getPage(list.getFullyQualifiedUrl(error));
+                assertThat(page.asNormalizedText()).contains("the database for trials");
+            }
 
             HtmlPage signedOut = button(list, "Sign out").click();
             assertThat(signedOut.asNormalizedText()).contains("You are signed out");

@@ -3,6 +3,7 @@ package dev.eventreceipts.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.eventreceipts.host.Host;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.mock.env.MockEnvironment;
 
 @ExtendWith(OutputCaptureExtension.class)
 class ContractFilesTests {
@@ -28,6 +31,14 @@ class ContractFilesTests {
             accepts: [ { version: 1 } ]
             reads: []
             """;
+
+    private static final Host PROGRAM = program();
+
+    private static Host program() {
+        var context = new GenericApplicationContext();
+        context.setEnvironment(new MockEnvironment().withProperty("standalone.program", "true"));
+        return new Host(context);
+    }
 
     @TempDir
     private Path directory;
@@ -74,13 +85,13 @@ class ContractFilesTests {
                 new ContractFiles.Properties(directory.resolve(name).toString());
 
         assertThatExceptionOfType(InvalidContractException.class)
-                .isThrownBy(() -> new ContractFiles(properties, Set::of))
+                .isThrownBy(() -> new ContractFiles(properties, Set::of, PROGRAM))
                 .withMessageContaining("there is no .yaml file with a contract");
     }
 
     @Test
     void refusedContractLeavesNoFile() throws IOException {
-        ContractFiles files = new ContractFiles(new ContractFiles.Properties(null), Set::of);
+        ContractFiles files = new ContractFiles(new ContractFiles.Properties(null), Set::of, PROGRAM);
         String yaml = ORDERS.replace("orders@1", "orders-projection"); // needs the name of the sample's file
 
         assertThatExceptionOfType(InvalidContractException.class)
@@ -226,7 +237,7 @@ class ContractFilesTests {
 
     @Test
     void sampleContractIsInForceWithoutADirectory() throws IOException {
-        ContractFiles files = new ContractFiles(new ContractFiles.Properties(null), Set::of);
+        ContractFiles files = new ContractFiles(new ContractFiles.Properties(null), Set::of, PROGRAM);
 
         assertThat(files.current().all()).extracting(ConsumerContract::id).containsExactly("orders-projection@1");
         assertThat(files.origin()).startsWith("the sample contract, because there is no directory ");
@@ -235,7 +246,7 @@ class ContractFilesTests {
     }
 
     private ContractFiles start() throws IOException {
-        return new ContractFiles(new ContractFiles.Properties(directory.toString()), Set::of);
+        return new ContractFiles(new ContractFiles.Properties(directory.toString()), Set::of, PROGRAM);
     }
 
     private static void reload(ContractFiles files, int times) {

@@ -16,7 +16,7 @@ import org.springframework.boot.webmvc.test.autoconfigure.AutoConfigureMockMvc;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.web.servlet.assertj.MockMvcTester;
 
-@SpringBootTest
+@SpringBootTest("receiver.trust-localhost=true")
 @AutoConfigureMockMvc
 class DefaultsTests {
 
@@ -31,14 +31,14 @@ class DefaultsTests {
                 "org.thymeleaf.TemplateEngine",
                 "org.springdoc.core.utils.Constants",
                 "org.apache.hc.client5.http.classic.HttpClient",
-                "dev.eventreceipts.standalone.StartupLog"
+                "dev.eventreceipts.standalone.EventReceiptsApplication"
             })
     void libraryDoesNotBring(String type) {
         assertThatThrownBy(() -> Class.forName(type)).isInstanceOf(ClassNotFoundException.class);
     }
 
     @Test
-    void sampleContractAcceptsEvents() {
+    void thereIsNoSampleContract() {
         String event = """
                 {"specversion": "1.0", "id": "evt-1", "source": "urn:checkout:orders",
                  "type": "com.example.order.status.changed", "subject": "order-1",
@@ -47,7 +47,7 @@ class DefaultsTests {
                         .uri("/event-receipts/events")
                         .contentType("application/cloudevents+json")
                         .content(event))
-                .hasStatus(201);
+                .hasStatus(422);
         assertThat(mvc.get().uri("/event-receipts/receipts").header("Accept", "application/yaml"))
                 .hasStatusOk()
                 .hasContentType("application/json");

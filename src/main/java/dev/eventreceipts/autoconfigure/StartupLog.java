@@ -1,0 +1,156 @@
+package dev.eventreceipts.autoconfigure;
+
+import dev.eventreceipts.cloudevent.CloudEventReader;
+import dev.eventreceipts.cloudevent.EventRules.Boundary;
+import dev.eventreceipts.contract.ConsumerContract;
+import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.contract.ContractFiles.TargetNames;
+import dev.eventreceipts.host.Host;
+import dev.eventreceipts.host.HostDatabase;
+import dev.eventreceipts.security.LocalAccess;
+import dev.eventreceipts.security.SecurityProperties;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.web.server.Ssl;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.env.Environment;
+
+/** Logs the receiver's addresses and consumers when the application is ready, and warns of what will not work. */
+final class StartupLog {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StartupLog.class);
+
+    private static final String SOURCES = "receiver.boundary.sources";
+
+    private final ApplicationContext beans;
+    private final String path;
+    private final Host host;
+    private final Environment environment;
+    private final SecurityProperties security;
+    private final boolean isOpen;
+    private final HostDatabase database;
+    private final Boundary boundary;
+    private final ContractFiles contracts;
+
+    StartupLog(EventReceipts receiver) {
+        this.beans = receiver.context();
+        this.path = receiver.path();
+        this.host = beans.getBean(Host.class);
+        this.environment = host.context().getEnvironment();
+        this.security = beans.getBean(SecurityProperties.class);
+        this.isOpen = beans.getBean(LocalAccess.class).isOpen();
+        this.database = beans.getBean(HostDatabase.class);
+        this.boundary = beans.getBean(CloudEventReader.class).boundary();
+        this.contracts = beans.getBean(ContractFiles.class);
+    }
+
+    @EventListener(ApplicationReadyEvent.class)
+    void ready() {
+        List<String> consumers =
+                contracts.current().all().stream().map(ConsumerContract::id).toList();
+        String address = server() + environment.getProperty("server.servlet.context-path", "") + path;
+        LOG.info(
+                "Event Receipts {} listens on {} {}. Database: {}. Boundary {}: {}. Contracts: {} from {}",
+                beans.getEnvironment().getProperty("spring.application.version"),
+                address,
+                isOpen ? "for this machine only, because no credentials are configured" : "with credentials",
+                database.url(),
+                boundary.name(),
+                String.join(", ", boundary.sources()),
+                consumers.isEmpty() ? "none" : String.join(", ", consumers),
+                contracts.origin());
+        LOG.info("Producers send to {}. Console: {}", String.join(", ", deliveryAddresses(address)), console(address));
+        warnAboutAccess();
+        warnAboutContracts();
+        warnAboutSources();
+        if (!isOpen && database.isForTrials()) {
+            LOG.warn(HostDatabase.TRIAL_WARNING);
+        }
+    }
+
+    /** Empty if the application has no web server of its own, as in a test. */
+    private String server() {
+        String port = environment.getProperty("local.server.port");
+        if (port == null) {
+            return "";
+        }
+        boolean isLoopbackOnly = host.isProgram() && !security.hasCredentials();
+        String name = environment.getProperty("server.address", isLoopbackOnly ? "127.0.0.1" : "*");
+        boolean hasTls = Binder.get(environment)
+                .bind("server.ssl", Ssl.class)
+                .map(ssl -> ssl.isEnabled())
+                .orElse(false);
+        return (hasTls ? "https://" : "http://") + (name.contains(":") ? "[" + name + "]" : name) + ":" + port;
+    }
+
+    private List<String> deliveryAddresses(String address) {
+        List<String> addresses = new ArrayList<>(List.of(address + "/events"));
+        security.producers().stream()
+                .filter(producer -> producer.webhook() != null)
+                .forEach(producer -> addresses.add(address + "/webhooks/" + producer.name()));
+        return addresses;
+    }
+
+    private String console(String address) {
+        return beans.getBeanNamesForType(ReceiverConfiguration.Console.class).length > 0
+                ? address + "/console"
+                : "none. It needs spring-boot-starter-thymeleaf, and receiver.console must not be false";
+    }
+
+    private void warnAboutAccess() {
+        if (isOpen && !host.isProgram()) {
+            LOG.warn("receiver.trust-localhost lets requests from this machine do everything. A reverse proxy can make"
+                    + " every request look local: configure receiver.producers before you deploy");
+        }
+        if (!isOpen && security.producers().isEmpty() && security.topics().isEmpty()) {
+            LOG.warn("Every delivery is refused with 401. Configure receiver.producers");
+        }
+    }
+
+    private void warnAboutContracts() {
+        List<ConsumerContract> all = contracts.current().all();
+        if (all.isEmpty()) {
+            LOG.warn("There is no contract, so every event is refused and kept. Set receiver.contracts to a directory"
+                    + " with contracts, such as classpath:contracts");
+        }
+        if (contracts.isSample() && !isOpen) {
+            LOG.warn("Only the sample contract is in force. Set receiver.contracts to a directory with your own");
+        }
+        for (String name : beans.getBean(TargetNames.class).names()) {
+            if (all.stream().noneMatch(contract -> name.equals(contract.deliverTo()))) {
+                LOG.warn("The target {} gets no events. Add \"deliver-to: {}\" to a contract", name, name);
+            }
+        }
+    }
+
+    private void warnAboutSources() {
+        Set<String> sources = new TreeSet<>(boundary.sources());
+        for (SecurityProperties.Producer producer : security.producers()) {
+            if (producer.webhook() == null) {
+                sources.addAll(producer.sources());
+            } else {
+                sources.removeAll(producer.sources());
+            }
+        }
+        sources.stream()
+                .filter(source -> source.matches("urn:[^:]+|\\w+://[^/#]+|.+\\*"))
+                .forEach(source -> LOG.warn(
+                        "The source \"{}\" matches only itself. To accept all sources below it, write \"{}{}\"",
+                        source,
+                        source.replaceFirst("[:/]?\\*$", ""),
+                        source.startsWith("urn:") ? ":" : "/"));
+        var configured = Binder.get(environment).bind(SOURCES, Bindable.listOf(String.class));
+        if (host.isProgram() && !contracts.isSample() && security.producers().isEmpty() && !configured.isBound()) {
+            String allowed = String.join(" or ", boundary.sources());
+            LOG.warn("{} is not configured. Events are refused unless their source begins with {}", SOURCES, allowed);
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package dev.eventreceipts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.eventreceipts.Receiver.Response;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration;
+import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.http.HttpHeaders;
+import org.springframework.validation.Validator;
+import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
+
+/** What is open, and what the start says, when settings are missing. */
+@ExtendWith(OutputCaptureExtension.class)
+class ApplicationStartIntegrationTests {
+
+    private static final String PAID = Receiver.data(1, "paid");
+    private static final String TRIAL = "H2, the database for trials";
+
+    @EnableAutoConfiguration(
+            exclude = {HibernateJpaAutoConfiguration.class, DataJpaRepositoriesAutoConfiguration.class})
+    static class Application implements WebMvcConfigurer {
+
+        /** This build leaves out a dependency of Hibernate Validator. */
+        @Override
+        public Validator getValidator() {
+            return Validator.forInstanceOf(Void.class, (value, errors) -> {});
+        }
+    }
+
+    /** These requests look like those that a bare {@code proxy_pass} of nginx forwards. */
+    @Test
+    void applicationWithoutCredentialsTrustsNoLocalRequest(CapturedOutput log) {
+        try (var application = startApplication()) {
+            Receiver stranger = client(application);
+
+            assertThat(stranger.get("/events.jsonl").status()).isEqualTo(401);
+            assertThat(stranger.post("/replays", Map.of(), "{}").status()).isEqualTo(401);
+            assertThat(stranger.get("/console").headers().get("Location")).endsWith("/console/login");
+            Response delivery = stranger.binary(Receiver.newId(), PAID);
+            assertThat(delivery.status()).isEqualTo(401);
+            assertThat(delivery.at("/detail")).contains("receiver.producers", "receiver.trust-localhost");
+
+            assertThat(stranger.as(generatedLogin(log)).get("/consumers").text())
+                    .contains("\"items\":[]");
+            assertThat(log)
+                    .contains("/event-receipts/events. Console: http://", "Contracts: none")
+                    .contains("Every delivery is refused with 401", "There is no contract", TRIAL);
+        }
+    }
+
+    @Test
+    void applicationHasNeitherTheSampleContractNorItsBoundary(CapturedOutput log) {
+        try (var application = startApplication("receiver.trust-localhost=true")) {
+            Receiver receiver = client(application);
+            Map<String, String> headers = Receiver.headers(Receiver.newId());
+            assertThat(receiver.post("/events", headers, PAID).reason()).isEqualTo("type-not-in-contract");
+            headers.put("ce-source", "urn:elsewhere");
+            assertThat(receiver.post("/events", headers, PAID).reason()).isEqualTo("type-not-in-contract");
+            assertThat(receiver.get("/console").text()).contains("No consumer takes");
+
+            headers.put("X-Forwarded-For", "203.0.113.9");
+            assertThat(receiver.post("/events", headers, PAID).status()).isEqualTo(403);
+            assertThat(log).contains("receiver.trust-localhost lets").doesNotContain("generated password", TRIAL);
+        }
+    }
+
+    @Test
+    void programWithProducersGeneratesAPasswordAndWarnsOfTheTrialDatabase(CapturedOutput log) {
+        try (var program = RunningReceiver.start(
+                OnH2.Database.newDatabase(),
+                "--receiver.producers[0].name=github",
+                "--receiver.producers[0].webhook=github",
+                "--receiver.producers[0].secrets=7c1e5b0d94a3f2688e41d7b6")) {
+            Receiver stranger = program.client();
+            assertThat(stranger.get("/receipts").status()).isEqualTo(401);
+            assertThat(stranger.get("/console/login").text()).contains(TRIAL);
+            assertThat(log).contains(TRIAL, "Only the sample contract", ":" + program.port() + "/webhooks/github");
+
+            Response preview = stranger.as(generatedLogin(log))
+                    .post(
+                            "/replays",
+                            Map.of("Content-Type", "application/json"),
+                            "{\"rejections\": {}, \"preview\": true}");
+            assertThat(preview.status()).isEqualTo(200);
+        }
+    }
+
+    /** Without {@code application.yaml}, which belongs to the program. */
+    private static ConfigurableApplicationContext startApplication(String... settings) {
+        return new SpringApplicationBuilder(Application.class)
+                .properties("spring.config.name=none", "server.port=0")
+                .properties("logging.level.root=warn", "logging.level.dev.eventreceipts=info")
+                .properties("spring.datasource.url=" + OnH2.Database.newDatabase())
+                .properties(settings)
+                .run();
+    }
+
+    private static Receiver client(ConfigurableApplicationContext application) {
+        int port = application.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
+        return new Receiver(port).below("/event-receipts");
+    }
+
+    private static String generatedLogin(CapturedOutput log) {
+        Matcher line =
+                Pattern.compile("as (\\S+) with the generated password (\\S+)").matcher(log);
+        assertThat(line.find()).isTrue();
+        return "Basic " + HttpHeaders.encodeBasicAuth(line.group(1), line.group(2), null);
+    }
+}
