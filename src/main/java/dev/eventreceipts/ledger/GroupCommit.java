@@ -79,14 +79,16 @@ final class GroupCommit implements AutoCloseable {
     /**
      * @param writers how many groups may be written at the same time
      * @param write completes each delivery of a group
+     * @param watch gets each thread before it starts
      */
-    GroupCommit(int writers, Consumer<List<Pending>> write) {
+    GroupCommit(int writers, Consumer<List<Pending>> write, Consumer<Thread> watch) {
         this.write = write;
         this.writers = IntStream.rangeClosed(1, writers)
                 .mapToObj(number -> new Thread(this::writeGroups, "ledger-writer-" + number))
                 .toList();
         Stream.concat(this.writers.stream(), Stream.of(timeouts)).forEach(thread -> {
             thread.setDaemon(true);
+            watch.accept(thread);
             thread.start();
         });
     }

@@ -3,6 +3,7 @@ package dev.eventreceipts.ledger;
 import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.cloudevent.ReadResult;
 import dev.eventreceipts.cloudevent.Violation;
+import dev.eventreceipts.host.VitalThreads;
 import dev.eventreceipts.ledger.GroupCommit.Pending;
 import dev.eventreceipts.traffic.TrafficCounter;
 import dev.eventreceipts.web.ProblemType;
@@ -60,13 +61,14 @@ public class Ledger implements AutoCloseable {
             RejectionStore rejections,
             TrafficCounter traffic,
             DatabaseClock clock,
-            ApplicationEventPublisher events) {
+            ApplicationEventPublisher events,
+            VitalThreads threads) {
         this.database = database;
         this.rejections = rejections;
         this.traffic = traffic;
         this.clock = clock;
         this.events = events;
-        this.groups = new GroupCommit(database.writers(), this::write);
+        this.groups = new GroupCommit(database.writers(), this::write, threads::watch);
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.eventreceipts.standalone;
 import dev.eventreceipts.autoconfigure.EventReceipts;
 import dev.eventreceipts.autoconfigure.Settings;
 import dev.eventreceipts.host.HostProperties;
+import dev.eventreceipts.host.VitalThreads;
 import dev.eventreceipts.security.ProducerAuthentication;
 import dev.eventreceipts.security.SecurityProperties;
 import io.micrometer.observation.ObservationPredicate;
@@ -16,6 +17,7 @@ import org.springframework.beans.PropertyMatches;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.boot.tomcat.TomcatConnectorCustomizer;
@@ -23,6 +25,7 @@ import org.springframework.boot.web.server.ConfigurableWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.boot.web.servlet.FilterRegistration;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 import org.springframework.http.server.observation.ServerRequestObservationContext;
@@ -112,6 +115,14 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
     @Bean
     TomcatConnectorCustomizer continueWhenBodyIsRead() {
         return connector -> connector.setProperty("continueResponseTiming", "onRead");
+    }
+
+    /** Tomcat does not replace the threads that accept and poll connections, and tells them only by their names. */
+    @Bean
+    ApplicationListener<ApplicationReadyEvent> watchTomcat(ObjectProvider<EventReceipts> receiver) {
+        return ready -> Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().matches("https?-.*-(Acceptor|Poller)"))
+                .forEach(receiver.getObject().context().getBean(VitalThreads.class)::watch);
     }
 
     /** Deliveries have metrics of their own. */

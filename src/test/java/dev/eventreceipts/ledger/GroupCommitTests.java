@@ -22,10 +22,13 @@ class GroupCommitTests {
     @Test
     void anotherWriterTakesOverEachTimeThatOneIsHeldUp() throws Exception {
         BlockingQueue<CompletableFuture<?>> locks = new LinkedBlockingQueue<>();
-        try (GroupCommit groups = new GroupCommit(2, group -> {
-            Optional.ofNullable(locks.poll()).ifPresent(CompletableFuture::join);
-            group.forEach(pending -> pending.complete(List.of()));
-        })) {
+        try (GroupCommit groups = new GroupCommit(
+                2,
+                group -> {
+                    Optional.ofNullable(locks.poll()).ifPresent(CompletableFuture::join);
+                    group.forEach(pending -> pending.complete(List.of()));
+                },
+                thread -> {})) {
             for (int round = 0; round < 4; round++) {
                 CompletableFuture<Void> lock = new CompletableFuture<>();
                 locks.add(lock);
@@ -46,10 +49,13 @@ class GroupCommitTests {
     void eachOfManyDeliveriesIsWrittenOnce() {
         Queue<GroupCommit.Pending> written = new ConcurrentLinkedQueue<>();
         try (SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor();
-                GroupCommit groups = new GroupCommit(4, group -> {
-                    written.addAll(group);
-                    group.forEach(pending -> pending.complete(List.of()));
-                })) {
+                GroupCommit groups = new GroupCommit(
+                        4,
+                        group -> {
+                            written.addAll(group);
+                            group.forEach(pending -> pending.complete(List.of()));
+                        },
+                        thread -> {})) {
             threads.setVirtualThreads(Runtime.version().feature() >= 21);
             Runnable sender =
                     () -> IntStream.range(0, 200).forEach(i -> groups.record(List.of(), Duration.ofMinutes(1)));
