@@ -3,6 +3,7 @@ package dev.eventreceipts.traffic;
 import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.Fingerprint;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -17,7 +18,7 @@ import tools.jackson.databind.JsonNode;
  * What similar receipts have in common.
  *
  * @param period the first day of the month, in UTC
- * @param source empty, like the type, for the rest beyond the limit of kinds
+ * @param source empty, like the type, for the rest: beyond the limit of kinds, or with long names
  * @param schemaVersion the contract's integer for the version of the data
  * @param shape see {@link #shapeOf}; 0 for the rest beyond the limit of shapes
  */
@@ -30,15 +31,33 @@ public record Kind(
         String consumer,
         long shape) {
 
+    /** Bytes of source and type together. All kinds of a month are in memory, so longer ones count as the rest. */
+    private static final int MAX_NAMES = 1_000;
+
+    /** What {@link #fromRow} reads. Version 1.0.0 stored names of any length, and these must not be loaded. */
+    static final String SELECT = """
+            period, schema_version, producer, consumer, shape,
+            case when %1$s then source else '' end as short_source, case when %1$s then type else '' end as short_type""".formatted("octet_length(source) + octet_length(type) <= " + MAX_NAMES);
+
     static Kind fromRow(ResultSet row, int number) throws SQLException {
-        return new Kind(
+        Kind kind = new Kind(
                 row.getObject("period", LocalDate.class),
-                row.getString("source"),
-                row.getString("type"),
+                row.getString("short_source"),
+                row.getString("short_type"),
                 row.getLong("schema_version"),
                 row.getString("producer"),
                 row.getString("consumer"),
                 row.getLong("shape"));
+        return kind.isRest() ? kind.toRest() : kind;
+    }
+
+    boolean hasLongNames() {
+        return (source + type).getBytes(StandardCharsets.UTF_8).length > MAX_NAMES;
+    }
+
+    /** The kind that counts all other events of its consumer and month. */
+    Kind toRest() {
+        return new Kind(period, "", "", 0, null, consumer, 0);
     }
 
     /** The key of its row. */

@@ -23,8 +23,6 @@ import org.springframework.stereotype.Component;
 @Component
 public record Traffic(JdbcClient jdbc, TrafficCounter counter) {
 
-    static final String COLUMNS = "period, source, type, schema_version, producer, consumer, shape";
-
     /**
      * Which receipts. What is null matches all.
      *
@@ -60,7 +58,7 @@ public record Traffic(JdbcClient jdbc, TrafficCounter counter) {
                                 and source = coalesce(?, source) and type = coalesce(?, type)
                                 and coalesce(cast(schema_version as varchar) = ?, true))
                             and (events > 0 or (select kind from event_receipts_receipt where kind >= t.id order by kind limit 1) = t.id)
-                        order by period desc, events desc, id""".formatted(COLUMNS))
+                        order by period desc, events desc, id""".formatted(Kind.SELECT))
                 .params(firstMonth, lastMonth)
                 .params(Arrays.asList(filter.consumer, filter.producer, filter.source, filter.type))
                 .param(filter.schemaVersion)

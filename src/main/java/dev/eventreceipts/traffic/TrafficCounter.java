@@ -127,7 +127,7 @@ public class TrafficCounter implements AutoCloseable {
     private synchronized List<Tally> findTallies(JdbcTemplate writer, List<Kind> kinds, Instant now) {
         LocalDate current = Kind.periodOf(now);
         if (!current.equals(period)) {
-            String select = "select " + Traffic.COLUMNS + " from event_receipts_traffic where period = ?";
+            String select = "select " + Kind.SELECT + " from event_receipts_traffic where period = ?";
             List<Kind> stored = writer.query(select, Kind::fromRow, current);
             known.clear();
             shapes.clear();
@@ -141,8 +141,8 @@ public class TrafficCounter implements AutoCloseable {
 
     private Kind withinLimits(Kind kind) {
         int others = shapes.getOrDefault(kind.withoutShape(), 0);
-        if (others == 0 && known.size() >= MAX_KINDS) {
-            return new Kind(kind.period(), "", "", 0, null, kind.consumer(), 0);
+        if (kind.hasLongNames() || (others == 0 && known.size() >= MAX_KINDS)) {
+            return kind.toRest();
         }
         return others < MAX_SHAPES && known.size() < MAX_KINDS / 2 ? kind : kind.withoutShape();
     }
@@ -165,8 +165,9 @@ public class TrafficCounter implements AutoCloseable {
         writer.queryForList("select id from event_receipts_traffic where id = any(?)", Long.class, ids)
                 .forEach(missing::remove);
         writer.batchUpdate(
-                "insert into event_receipts_traffic (id, first_at, last_at, " + Traffic.COLUMNS
-                        + ") values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)" + onConflict,
+                """
+                insert into event_receipts_traffic (id, first_at, last_at, period, source, type, schema_version, producer, consumer, shape)
+                values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)""" + onConflict,
                 missing.values().stream().map(TrafficCounter::columns).toList());
     }
 
