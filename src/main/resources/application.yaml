@@ -50,6 +50,7 @@ server:
     connection-timeout: 10s # between two reads of a request
     keep-alive-timeout: 60s
     max-connections: 1000 # each may need 70 KB for its headers: 5,000 that send one byte would fill 512 MB
+    max-http-form-post-size: 256KB # as for all other bodies of operators
     max-keep-alive-requests: -1
     use-relative-redirects: true # a proxy may know another scheme and host
     max-swallow-size: 96MB # so that the sender of a body that is too large gets to read the response

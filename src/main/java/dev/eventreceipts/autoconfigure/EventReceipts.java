@@ -4,6 +4,7 @@ import dev.eventreceipts.delivery.DeliveryController;
 import dev.eventreceipts.host.Host;
 import dev.eventreceipts.host.HostProperties;
 import dev.eventreceipts.security.ProducerAuthentication;
+import dev.eventreceipts.web.BodyLimit;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
@@ -77,8 +78,10 @@ public final class EventReceipts implements AutoCloseable {
         deliveries = context.getBean(DeliveryController.class);
         endpoints.setPublishEvents(false);
         endpoints.onApplicationEvent(new ContextRefreshedEvent(context));
-        security.setFilters(
-                List.of(new RequestContextFilter(), context.getBean("springSecurityFilterChain", Filter.class)));
+        security.setFilters(List.of(
+                new BodyLimit(),
+                new RequestContextFilter(),
+                context.getBean("springSecurityFilterChain", Filter.class)));
         String own = settings.get(HostProperties.class).path();
         String servletPath = application.getEnvironment().getProperty("spring.mvc.servlet.path", "");
         path = servletPath.replaceFirst("/$", "") + own;

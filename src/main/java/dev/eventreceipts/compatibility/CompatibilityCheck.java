@@ -48,8 +48,7 @@ public record CompatibilityCheck(
     private static final int MAX_TYPES = 1_000;
     private static final int MAX_REJECTIONS = 1_000;
 
-    /** Events may have a megabyte each. */
-    private static final int PAGE = 100;
+    private static final int PAGE = Paging.ROWS_IN_MEMORY;
 
     private static final Executor READER = new SimpleAsyncTaskExecutor("contract-check-");
 
@@ -100,7 +99,9 @@ public record CompatibilityCheck(
                 if (event.dataRemoved()) {
                     comparison.markIncomplete();
                 } else if (tried.add(event.contentHash())) {
-                    String href = Links.toEvent(event.source(), event.eventId());
+                    String href = event.summary().hasLongIdentity()
+                            ? receipt.href()
+                            : Links.toEvent(event.source(), event.eventId());
                     comparison.addAccepted(event.toCloudEvent(), href, sampler.weightOf(receipt));
                 }
             }

@@ -57,7 +57,7 @@ public record CompatibilityReport(
     }
 
     /**
-     * One of the events.
+     * One of the events. Long attributes are cut, and projections of more than 10,000 characters are left out.
      *
      * @param href where it can be found
      * @param now what is read of it now, a JSON object; absent if it is refused, or accepted by other consumers only
@@ -70,7 +70,18 @@ public record CompatibilityReport(
             String href,
             @JsonRawValue @Nullable String now,
             @JsonRawValue @Nullable String then,
-            @Nullable List<Violation> violations) {}
+            @Nullable List<Violation> violations) {
+
+        private static final int MAX_PROJECTION = 10_000;
+
+        private Sample abbreviated() {
+            return new Sample(event.abbreviated(), href, unlessLong(now), unlessLong(then), violations);
+        }
+
+        private static @Nullable String unlessLong(@Nullable String projection) {
+            return projection == null || projection.length() > MAX_PROJECTION ? null : projection;
+        }
+    }
 
     /** How many events there are, for which reasons the contract refuses them, and up to ten of them. */
     @JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.ANY)
@@ -89,7 +100,7 @@ public record CompatibilityReport(
                 reasons.merge(sample.violations.get(0).reason(), weight, Long::sum);
             }
             if (samples.size() < MAX_SAMPLES) {
-                samples.add(sample);
+                samples.add(sample.abbreviated());
             }
         }
 

@@ -42,6 +42,7 @@ import tools.jackson.databind.node.StringNode;
 public record ContractDraft(CloudEventReader reader, ContractFiles contracts, Receipts receipts, Traffic traffic) {
 
     private static final int MAX_FIELDS = 100;
+    private static final int MAX_POINTER = 500;
     private static final int MAX_CANDIDATES = 4;
 
     /**
@@ -77,8 +78,9 @@ public record ContractDraft(CloudEventReader reader, ContractFiles contracts, Re
         }
         List<String> types = samples.stream().map(CloudEvent::type).distinct().toList();
         StringBuilder yaml = new StringBuilder("# Choose the id now: it is a part of every receipt.\nid: ")
-                .append(quote(
-                        types.get(0).replaceFirst(".*\\.(?=[^.]+\\.[^.]+$)", "").replace('.', '-') + "@1"))
+                .append(quote(types.get(0)
+                                .replaceFirst("^.*\\.(?=[^.]+\\.[^.]+$)", "")
+                                .replace('.', '-') + "@1"))
                 .append("\ntypes: [")
                 .append(types.stream().map(ContractDraft::quote).collect(Collectors.joining(", ")))
                 .append("]\nresult-version: 1\naccepts:\n");
@@ -87,7 +89,9 @@ public record ContractDraft(CloudEventReader reader, ContractFiles contracts, Re
             yaml.append("  - ").append(version(event, ++number)).append('\n');
         }
         yaml.append(places.isEmpty() ? "reads: []\n" : "# Delete what the consumer does not need.\nreads:\n");
-        places.forEach((place, values) -> yaml.append(field(place, values, samples.size())));
+        places.entrySet().stream()
+                .limit(MAX_FIELDS)
+                .forEach(place -> yaml.append(field(place.getKey(), place.getValue(), samples.size())));
         return yaml.toString();
     }
 
@@ -261,7 +265,8 @@ public record ContractDraft(CloudEventReader reader, ContractFiles contracts, Re
     }
 
     /**
-     * The values in the data of an event, without its schema version. A list is one value.
+     * The values in the data of an event, without its schema version. A list is one value. Values with long pointers
+     * are left out.
      *
      * @param inLists whether the values in the first item of a list follow it
      */
@@ -273,9 +278,12 @@ public record ContractDraft(CloudEventReader reader, ContractFiles contracts, Re
     }
 
     private static void collect(JsonNode node, JsonPointer place, boolean inLists, Map<JsonPointer, JsonNode> values) {
+        if (place.length() > MAX_POINTER || values.size() >= MAX_FIELDS) {
+            return;
+        }
         if (node.isObject() && !node.isEmpty()) {
             node.forEachEntry((name, value) -> collect(value, place.appendProperty(name), inLists, values));
-        } else if (!place.matches() && values.size() < MAX_FIELDS) {
+        } else if (!place.matches()) {
             values.put(place, node);
             if (inLists && node.has(0)) {
                 collect(node.get(0), place.appendIndex(0), true, values);

@@ -128,6 +128,7 @@ record EventPages(
         List<List<@Nullable String>> found = Stream.concat(
                         accepted.stream().map(each -> each.event().summary()),
                         refused.stream().map(Rejection::event))
+                .map(event -> event.hasLongIdentity() ? new EventSummary(null, null, null, null) : event) // no link
                 .map(event -> Arrays.<@Nullable String>asList(event.source(), event.id()))
                 .distinct()
                 .toList();
@@ -161,6 +162,13 @@ record EventPages(
         model.addAttribute("payload", texts.pretty(event.data()))
                 .addAttribute("curl", texts.curl(CloudEventWriter.toDelivery(event.toCloudEvent(), event.producer())));
         return show(history, model);
+    }
+
+    /** The event of a receipt. Links lead here if its source or id is too long for an address. */
+    @GetMapping("/console/receipts/{id}")
+    String receipt(@PathVariable UUID id, Model model) {
+        Receipt receipt = receipts.findById(id).orElseThrow(() -> ProblemException.notFound("receipt"));
+        return event(receipt.event().source(), receipt.event().eventId(), model);
     }
 
     /** The event of a rejection, with the input that was refused. */

@@ -78,6 +78,7 @@ record IncidentPages(
 
     private static final Paging NEWEST = new Paging(10, null);
     private static final int MAX_PREVIEW = 1000;
+    private static final int SMALL_SAMPLE = 50_000;
     private static final int REPLAY_RATE = 500;
 
     /** What the rejections of an incident have in common. */
@@ -236,7 +237,9 @@ record IncidentPages(
     private void addEvents(
             Cause cause, List<Rejection> newest, Map<String, String> parameters, @Nullable String yaml, Model model) {
         model.addAttribute("newest", newest.get(0)).addAttribute("why", texts.firstViolation(newest.get(0)));
-        List<CloudEvent> samples = newest.stream()
+        // parsed events take many times their size, so only the newest may be large
+        var older = newest.stream().skip(1).filter(rejection -> rejection.length() <= SMALL_SAMPLE);
+        List<CloudEvent> samples = Stream.concat(Stream.of(newest.get(0)), older)
                 .map(rejection -> draft.read(rejection.delivery()))
                 .flatMap(result -> result.events().stream().map(ReadResult.Item::event))
                 .filter(event -> event.type().equals(cause.type))

@@ -19,6 +19,7 @@ record PayloadDiff(JsonPointer version) {
 
     private static final int MAX_LINES = 400;
     private static final int MAX_LENGTH = 200;
+    private static final int MAX_POINTER = 500;
     private static final Cell GAP = new Cell("", "gap", null);
 
     /** Identifies a line within a payload. */
@@ -81,26 +82,36 @@ record PayloadDiff(JsonPointer version) {
 
     private void print(
             JsonNode node, JsonPointer place, String indent, String name, String comma, Map<Key, String> lines) {
-        if (node.isMissingNode() || lines.size() > MAX_LINES) {
+        if (node.isMissingNode()) {
             return;
         }
         String type = node.getNodeType().name();
         if (!node.isContainer() || node.isEmpty()) {
-            String text = node.toString();
-            String shown = text.length() > MAX_LENGTH ? text.substring(0, MAX_LENGTH) + "…" : text;
-            lines.put(new Key(place, type), indent + name + shown + comma);
+            lines.put(new Key(place, type), indent + name + abbreviate(node.toString()) + comma);
+            return;
+        }
+        if (place.length() > MAX_POINTER) {
+            lines.put(new Key(place, type), indent + name + "…" + comma);
             return;
         }
         lines.put(new Key(place, type), indent + name + (node.isObject() ? "{" : "["));
         Iterator<String> names = node.propertyNames().iterator();
         int index = 0;
         for (JsonNode child : node) {
+            if (lines.size() > MAX_LINES) {
+                break;
+            }
             String member = node.isObject() ? names.next() : "";
             JsonPointer childPlace = node.isObject() ? place.appendProperty(member) : place.appendIndex(index);
-            String label = node.isObject() ? StringNode.valueOf(member) + ": " : "";
+            String label =
+                    node.isObject() ? abbreviate(StringNode.valueOf(member).toString()) + ": " : "";
             print(child, childPlace, indent + "  ", label, ++index < node.size() ? "," : "", lines);
         }
         lines.put(new Key(place, type + " end"), indent + (node.isObject() ? "}" : "]") + comma);
+    }
+
+    private static String abbreviate(String text) {
+        return text.length() > MAX_LENGTH ? text.substring(0, MAX_LENGTH) + "…" : text;
     }
 
     /** All lines of both. Those that only the newer payload has stand before the next one that both have. */

@@ -41,6 +41,12 @@ record Texts(JsonMapper json, Incidents incidents, Replays replays, HostDatabase
         return database.isForTrials() && !local.isOpen() ? HostDatabase.TRIAL_WARNING : null;
     }
 
+    /** Characters of a payload on a page. */
+    private static final int MAX_PAYLOAD = 100_000;
+
+    /** Bytes of a delivery in a command. Linux takes no argument of more than 128 KB. */
+    private static final int MAX_COMMAND = 32_000;
+
     /** Of a URL only the host and the last segment. */
     public String shorten(String source) {
         return source.replaceFirst("^https?://([^/]+)(/.*)?(/[^/]+)$", "$1/…$3");
@@ -103,10 +109,13 @@ record Texts(JsonMapper json, Incidents incidents, Replays replays, HostDatabase
         return ServletUriComponentsBuilder.fromCurrentContextPath().toUriString() + "/events";
     }
 
-    /** The command that sends a delivery again; null for a provider's webhook, which needs its signature. */
+    /**
+     * The command that sends a delivery again; null for a large one, and for a provider's webhook, which needs its
+     * signature.
+     */
     @Nullable
     String curl(Delivery delivery) {
-        if (incidents.isProvider(delivery.producer())) {
+        if (delivery.size() > MAX_COMMAND || incidents.isProvider(delivery.producer())) {
             return null;
         }
         StringBuilder command = new StringBuilder("curl -i ").append(address());
@@ -123,12 +132,17 @@ record Texts(JsonMapper json, Incidents incidents, Replays replays, HostDatabase
         return "'" + text.replace("'", "'\\''") + "'";
     }
 
-    /** JSON with line breaks, and other text as it is. */
+    /** JSON with line breaks, and other text as it is. A long payload is not indented, and a very long one is cut. */
     String pretty(byte @Nullable [] data) {
-        JsonNode value = data == null ? null : StrictJson.parse(data);
-        if (value == null) {
-            return data == null ? "" : new String(data, StandardCharsets.UTF_8);
+        if (data == null) {
+            return "";
         }
-        return json.writer().with(LINES).writeValueAsString(value);
+        String text = new String(data, StandardCharsets.UTF_8);
+        if (text.length() > MAX_PAYLOAD) {
+            return text.substring(0, MAX_PAYLOAD) + "\n… The rest is not shown. The REST API has all of it.";
+        }
+        JsonNode value = StrictJson.parse(data);
+        String indented = value == null ? text : json.writer().with(LINES).writeValueAsString(value);
+        return indented.length() > MAX_PAYLOAD ? text : indented;
     }
 }

@@ -40,7 +40,7 @@ public record ConsumerContract(
         for (int i = 0; i < types.size(); i++) {
             Checks.name("/types/" + i, types.get(i));
             Checks.require(
-                    !types.get(i).matches(".*\\*.+"),
+                    types.get(i).matches("[^*]*+\\*?"),
                     "/types/" + i,
                     "may have a * only at the end, as in com.github.*");
         }

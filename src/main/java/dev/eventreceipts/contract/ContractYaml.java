@@ -53,6 +53,9 @@ final class ContractYaml {
             "/accepts/adapt/values", List.of("from", "to"),
             "/reads", List.of("field", "type", "pointer", "values", "default", "since", "description"));
 
+    private static final int MAX_VALUES = 20_000;
+    private static final int MAX_POINTER = 500;
+
     private final String file;
     private final String yaml;
 
@@ -70,6 +73,8 @@ final class ContractYaml {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 JsonPointer pointer = parser.streamReadContext().pathAsPointer();
                 String place = place(parser.currentTokenLocation());
+                Checks.require(pointer.length() <= MAX_POINTER, place, "keys are too long or nested too deeply here");
+                Checks.require(places.size() <= MAX_VALUES, place, "a contract may have 20,000 values at most");
                 Checks.require(!parser.isCurrentAlias(), place, "aliases (*name) are not supported; repeat the value");
                 boolean isTilde = token == JsonToken.VALUE_STRING && "~".equals(parser.getString());
                 Checks.require(!isTilde, place, "~ is not null here; write null");

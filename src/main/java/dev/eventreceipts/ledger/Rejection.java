@@ -12,6 +12,7 @@ import dev.eventreceipts.cloudevent.Header;
 import dev.eventreceipts.cloudevent.StrictJson;
 import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Links;
+import dev.eventreceipts.web.Sized;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
@@ -47,7 +48,7 @@ import tools.jackson.databind.json.JsonMapper;
 @JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.ANY)
 @JsonIgnoreProperties({"source", "eventId", "type", "subject", "schemaVersion", "cause", "sourceHash"})
 @SuppressWarnings("UnusedVariable") // Jackson and queries read the fields
-public class Rejection {
+public class Rejection implements Sized {
 
     @Id
     private UUID id;
@@ -98,6 +99,10 @@ public class Rejection {
 
         @SuppressWarnings("NullAway.Init")
         protected Input() {}
+
+        long length() {
+            return (long) headers.length() + body.length;
+        }
 
         Delivery delivery() {
             return new Delivery(producer, List.of(JsonMapper.shared().readValue(headers, Header[].class)), body);
@@ -203,6 +208,12 @@ public class Rejection {
     @JsonProperty
     public String href() {
         return Links.to("/rejections/" + id);
+    }
+
+    @Override
+    public long length() {
+        return Sized.lengthOf(violations, source, eventId, subject)
+                + (Hibernate.isInitialized(input) ? input.length() : 0);
     }
 
     /** The input as received, for a replay. */

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.web.Links;
+import dev.eventreceipts.web.Sized;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
@@ -16,6 +17,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.hibernate.Hibernate;
 import org.hibernate.annotations.Immutable;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
@@ -29,7 +31,7 @@ import tools.jackson.databind.json.JsonMapper;
     "result", "changedAt", "dueAt", "consumer",
     "event", "receipt", "href"
 })
-public class OutboxMessage {
+public class OutboxMessage implements Sized {
 
     static final String STOPPED = "sent, no result: the receiver was stopped";
 
@@ -137,6 +139,11 @@ public class OutboxMessage {
     @JsonProperty("receipt")
     public String receiptHref() {
         return receipt.href();
+    }
+
+    @Override
+    public long length() {
+        return Hibernate.isInitialized(receipt) ? receipt.length() : 0;
     }
 
     Receipt receipt() {

@@ -45,6 +45,11 @@ public record EventTypes(Traffic traffic, Receipts receipts, ContractFiles contr
     private static final int MAX_SHAPES = 120;
     private static final int MAX_FIELDS = 500;
 
+    /**
+     * Characters of a field's pointer. Each repeats the names above it, so a small event can have megabytes of them.
+     */
+    private static final int MAX_PATH = 500;
+
     /** Events that are read of those whose shapes share a row. */
     private static final int MIXED_SAMPLE = 20;
 
@@ -116,6 +121,7 @@ public record EventTypes(Traffic traffic, Receipts receipts, ContractFiles contr
                 shape -> -shape.stream().mapToLong(Row::events).sum()));
         Map<String, DataField> fields = new TreeMap<>();
         long examined = 0;
+        boolean hasAllFields = true;
         for (List<Row> shape : shapes.subList(0, Math.min(shapes.size(), maxShapes))) {
             Row row = Collections.max(shape, Comparator.comparing(Row::last)); // retention takes its data last
             List<UUID> sample = row.kind().shape() == 0
@@ -131,33 +137,46 @@ public record EventTypes(Traffic traffic, Receipts receipts, ContractFiles contr
                     examined += weight;
                     Set<String> seen = new HashSet<>();
                     JsonNode data = receipt.event().toCloudEvent().json();
-                    walk(data, "", (path, value) -> add(fields, path, value, seen.add(path) ? weight : 0, row));
+                    hasAllFields &= walk(data, "", (path, value) -> {
+                        if (!path.isEmpty() && (fields.size() < MAX_FIELDS || fields.containsKey(path))) {
+                            add(fields, path, value, seen.add(path) ? weight : 0, row);
+                        }
+                    });
                 }
             }
         }
         boolean exact = examined == count(rows)
+                && hasAllFields
                 && fields.size() < MAX_FIELDS
                 && rows.stream().allMatch(row -> row.kind().shape() != 0);
         return new Version(version(rows.get(0)), count(rows), examined, exact, fields, compare(before, fields));
     }
 
-    private static void walk(JsonNode node, String path, BiConsumer<String, JsonNode> action) {
-        action.accept(path, node);
-        if (node.isArray()) {
-            node.forEach(item -> walk(item, path + "/*", action));
+    /** Passes each value with its pointer to the action. Returns false if it has left out some with long pointers. */
+    private static boolean walk(JsonNode node, String path, BiConsumer<String, JsonNode> action) {
+        if (path.length() > MAX_PATH) {
+            return false;
         }
-        node.forEachEntry((name, value) ->
-                walk(value, path + JsonPointer.empty().appendProperty(StringUtils.truncate(name)), action));
+        action.accept(path, node);
+        boolean isComplete = true;
+        if (node.isArray()) {
+            for (JsonNode item : node) {
+                isComplete &= walk(item, path + "/*", action);
+            }
+        }
+        for (Map.Entry<String, JsonNode> member : node.properties()) {
+            JsonPointer step = JsonPointer.empty().appendProperty(StringUtils.truncate(member.getKey()));
+            isComplete &= walk(member.getValue(), path + step, action);
+        }
+        return isComplete;
     }
 
     private void add(Map<String, DataField> fields, String path, JsonNode value, long events, Row row) {
-        if (!path.isEmpty() && (fields.size() < MAX_FIELDS || fields.containsKey(path))) {
-            var known = fields.computeIfAbsent(path, key -> new DataField(new TreeSet<>(), 0, "", readers(row, path)));
-            known.types.add(value.getNodeType().name().toLowerCase(Locale.ROOT));
-            boolean isExample = known.example.isEmpty() && value.isValueNode() && !value.isNull();
-            String example = isExample ? StringUtils.truncate(value.toString()) : known.example;
-            fields.put(path, new DataField(known.types, known.events + events, example, known.readBy));
-        }
+        var known = fields.computeIfAbsent(path, key -> new DataField(new TreeSet<>(), 0, "", readers(row, path)));
+        known.types.add(value.getNodeType().name().toLowerCase(Locale.ROOT));
+        boolean isExample = known.example.isEmpty() && value.isValueNode() && !value.isNull();
+        String example = isExample ? StringUtils.truncate(value.toString()) : known.example;
+        fields.put(path, new DataField(known.types, known.events + events, example, known.readBy));
     }
 
     private static Map<String, String> compare(Map<String, DataField> before, Map<String, DataField> now) {

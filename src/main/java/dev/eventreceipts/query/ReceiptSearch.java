@@ -11,6 +11,8 @@ import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.Position;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
@@ -35,6 +37,8 @@ public record ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, J
 
     /** A subject with more events is no help for a search. */
     private static final int MAX_EVENTS_OF_SUBJECT = 1_000;
+
+    private static final String HAS_SHORT_IDENTITY = "octet_length(source) + octet_length(event_id) <= 4000";
 
     /** Receipts that one statement reads where no index helps. */
     private static final int SLICE = 10_000;
@@ -63,14 +67,16 @@ public record ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, J
             return ledger.findReceiptIds(keys);
         }
         if (filter.subject() != null) {
-            // PostgreSQL has an index for the first condition, H2 for the second
-            List<UUID> events = jdbc.sql(
-                            "select source, event_id from event_receipts_event where left(subject, 200) = left(?, 200) and subject = ? limit ?")
+            // PostgreSQL has an index for the first condition, H2 for the second. Long identities are not loaded.
+            List<Optional<UUID>> events = jdbc.sql("""
+                            select case when %1$s then source end, case when %1$s then event_id end from event_receipts_event
+                            where left(subject, 200) = left(?, 200) and subject = ? limit ?""".formatted(HAS_SHORT_IDENTITY))
                     .params(filter.subject(), filter.subject(), MAX_EVENTS_OF_SUBJECT)
-                    .query((row, number) -> Ids.lowest(row.getString(1), row.getString(2)))
+                    .query(ReceiptSearch::readKey)
                     .list();
-            if (events.size() < MAX_EVENTS_OF_SUBJECT) {
-                return ledger.findReceiptIds(events);
+            if (events.size() < MAX_EVENTS_OF_SUBJECT && events.stream().allMatch(Optional::isPresent)) {
+                return ledger.findReceiptIds(
+                        events.stream().map(Optional::orElseThrow).toList());
             }
         }
 
@@ -79,6 +85,11 @@ public record ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, J
             return null;
         }
         return filter.subject() == null || rows.isEmpty() ? findNewest(rows, filter, paging) : null;
+    }
+
+    private static Optional<UUID> readKey(ResultSet row, int number) throws SQLException {
+        String source = row.getString(1);
+        return source == null ? Optional.empty() : Optional.of(Ids.lowest(source, row.getString(2)));
     }
 
     private @Nullable List<UUID> findNewest(List<Traffic.Row> rows, ReceiptFilter filter, Paging paging) {

@@ -66,9 +66,12 @@ public interface Usages extends Repository<Receipt, UUID> {
                 .toList();
     }
 
-    /** Counts in the index {@code rejection_by_cause}, and reads one row for each of the largest groups. */
+    /**
+     * Counts in the index {@code rejection_by_cause}, and reads one row for each of the largest groups. Cuts long
+     * sources.
+     */
     @Query("""
-            select new dev.eventreceipts.query.Usages$Usage(r.source, r.schemaVersion, r.reason, sum(c.inputs),
+            select new dev.eventreceipts.query.Usages$Usage(left(r.source, 1000), r.schemaVersion, r.reason, sum(c.inputs),
                 min(c.firstAt), max(c.lastAt))
             from (select a.cause as cause, a.sourceHash as sourceHash, count(*) as inputs,
                     min(a.firstSeenAt) as firstAt, max(a.lastSeenAt) as lastAt
@@ -77,6 +80,6 @@ public interface Usages extends Repository<Receipt, UUID> {
                 where s.firstSeenAt = c.firstAt and s.cause = c.cause and s.sourceHash = c.sourceHash
                 order by s.id limit 1)
             where r.consumer = :consumer and r.source = coalesce(:source, r.source)
-            group by r.source, r.schemaVersion, r.reason order by sum(c.inputs) desc""")
+            group by left(r.source, 1000), r.schemaVersion, r.reason order by sum(c.inputs) desc""")
     List<Usage> countRefused(String consumer, @Nullable String source, Limit limit);
 }

@@ -110,6 +110,7 @@ class ApiErrors extends ResponseEntityExceptionHandler {
                 ProblemType.FORBIDDEN.problem("Changes need the role act, and a page that is not out of date. Without"
                         + " credentials configured, only requests from this machine are answered.");
             case 404 -> ProblemType.NOT_FOUND.problem("There is nothing at this address.");
+            case 413 -> ProblemType.REQUEST_TOO_LARGE.problem(BodyLimit.DETAIL);
             case 415 -> ProblemType.UNSUPPORTED_CONTENT_TYPE.problem("Send the body as application/json.");
             default -> ProblemDetail.forStatus(status);
         };

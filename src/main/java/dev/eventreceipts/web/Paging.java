@@ -38,8 +38,11 @@ public record Paging(
     private static final Duration MAX_SEARCH = Duration.ofMillis(500);
     public static final int MAX_LIMIT = 200;
 
-    /** Rows may have a megabyte each. */
-    public static final int ROWS_IN_MEMORY = 50;
+    /** Rows that one statement loads. Each may be as large as an event. */
+    public static final int ROWS_IN_MEMORY = 25;
+
+    /** A page gets no further rows once it has so many characters. */
+    private static final long MAX_LENGTH = 1_000_000;
 
     public Paging {
         boolean isOutOfRange = limit != null && (limit < 1 || limit > MAX_LIMIT);
@@ -59,7 +62,7 @@ public record Paging(
     }
 
     /**
-     * Reads the page, newest rows first.
+     * Reads the page, newest rows first. If they are {@link Sized large}, a short page may have a next one.
      *
      * @param time the attribute to sort by
      * @param fetch the associations to load with each row
@@ -88,7 +91,7 @@ public record Paging(
                 return new Page<>(found, slice.next());
             }
             String next = new Position(end).toString();
-            if (found.size() == size() || System.nanoTime() - deadline > 0) {
+            if (found.size() == size() || isLarge(found) || System.nanoTime() - deadline > 0) {
                 return new Page<>(found, next);
             }
             Client.stopIfGone();
@@ -183,6 +186,26 @@ public record Paging(
     }
 
     private <T> Page<T> read(
+            JpaSpecificationExecutor<T> table, Specification<T> filter, Sort.Order order, String... fetch) {
+        List<T> rows = new ArrayList<>();
+        String next = cursor;
+        do {
+            var part = new Paging(Math.min(size() - rows.size(), ROWS_IN_MEMORY), next);
+            Page<T> loaded = part.readAtOnce(table, filter, order, fetch);
+            rows.addAll(loaded.items());
+            next = loaded.next();
+        } while (next != null && rows.size() < size() && !isLarge(rows));
+        return new Page<>(rows, next);
+    }
+
+    private static boolean isLarge(List<?> rows) {
+        long length = rows.stream()
+                .mapToLong(row -> row instanceof Sized sized ? sized.length() : 0)
+                .sum();
+        return length >= MAX_LENGTH;
+    }
+
+    private <T> Page<T> readAtOnce(
             JpaSpecificationExecutor<T> table, Specification<T> filter, Sort.Order order, String... fetch) {
         List<T> rows = rows(table, filter, order, size() + 1, fetch);
         if (rows.size() <= size()) {

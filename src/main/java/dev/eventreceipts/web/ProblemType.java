@@ -23,6 +23,7 @@ public enum ProblemType {
     IDENTITY_CONFLICT(409, "The source and id belong to another event"),
     REQUEST_TIMEOUT(408, "The request took too long to arrive"),
     EVENT_TOO_LARGE(413, "The event is too large"),
+    REQUEST_TOO_LARGE(413, "The request is too large"),
     UNSUPPORTED_CONTENT_TYPE(415, "The media type is not supported"),
     UNSUPPORTED_CONTENT_ENCODING(415, "The content encoding is not supported"),
     UNAUTHORIZED(401, "Valid credentials are required"),

@@ -1,5 +1,6 @@
 package dev.eventreceipts.web;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,8 @@ class WebConfiguration implements WebMvcConfigurer {
     @Override
     public void addInterceptors(InterceptorRegistry registry) {
         registry.addInterceptor(new StrictParameters());
+        registry.addInterceptor(new ConcurrencyLimit(Runtime.getRuntime().maxMemory(), Duration.ofSeconds(10)))
+                .excludePathPatterns("/webhooks/**", "/error");
     }
 
     /** Nothing is validated by annotations. The default would start Hibernate Validator, which only springdoc needs. */

@@ -2,6 +2,7 @@ package dev.eventreceipts.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -266,5 +267,13 @@ class ContractYamlTests {
 
         assertThat(read(text).reads()).isNotEmpty();
         assertThat(text).startsWith("# yaml-language-server: $schema=").containsPattern("[=/]contract.schema.json\n");
+    }
+
+    @Test
+    void numberOfValuesAndTheirDepthAreLimited() {
+        assertThatThrownBy(() -> new ContractYaml("", "types: [" + "a,".repeat(20_001) + "]"))
+                .hasMessageContaining("20,000 values at most");
+        assertThatThrownBy(() -> new ContractYaml("", "reads: [{ default: " + "{ name: ".repeat(101)))
+                .hasMessageContaining("nested too deeply");
     }
 }

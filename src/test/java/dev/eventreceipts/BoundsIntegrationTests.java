@@ -1,0 +1,250 @@
+package dev.eventreceipts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.host.VitalThreads;
+import dev.eventreceipts.traffic.Kind;
+import dev.eventreceipts.traffic.Traffic;
+import java.io.ByteArrayInputStream;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.web.server.LocalServerPort;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.test.context.TestPropertySource;
+import tools.jackson.databind.JsonNode;
+
+/** Whatever producers and operators send, what is loaded and shown stays small. On both databases. */
+class BoundsIntegrationTests {
+
+    @Nested
+    @OnH2
+    class OnH2Tests extends Bounds {}
+
+    @Nested
+    @OnPostgres
+    class OnPostgresTests extends Bounds {}
+
+    /** The setting gives these tests a receiver of their own: long sources change how all its searches work. */
+    @TestPropertySource(properties = "receiver.max-event-size=256KB")
+    @DirtiesContext
+    @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+    abstract static class Bounds {
+
+        private static final String LONG = "x".repeat(50_000);
+
+        @LocalServerPort
+        private int port;
+
+        @Autowired
+        private Traffic traffic;
+
+        private final String id = Receiver.newId();
+        private Receiver receiver;
+
+        @BeforeEach
+        void connect() {
+            receiver = new Receiver(port);
+        }
+
+        private static String event(String source, String id, String subject, String data) {
+            return """
+                    {"specversion":"1.0","source":"%s","id":"%s","type":"%s","subject":"%s","data":%s}""".formatted(source, id, Receiver.TYPE, subject, data);
+        }
+
+        private Response deliver(String source, String id, String subject, int version) {
+            return send("/events", event(source, id, subject, Receiver.data(version, "paid")));
+        }
+
+        private Response send(String path, String event) {
+            return receiver.post(path, Map.of("Content-Type", "application/cloudevents+json"), event);
+        }
+
+        /** 60 levels of long names, with many members at the bottom. */
+        private static String deepData(int version) {
+            String members = IntStream.range(0, 3_000)
+                    .mapToObj(n -> "\"" + n + "\":0")
+                    .collect(Collectors.joining(",", "{", "}"));
+            String level = "{\"" + "n".repeat(1_000) + "\":";
+            return Receiver.data(version, "paid")
+                    .replace("}", ",\"deep\":" + level.repeat(59) + members + "}".repeat(60));
+        }
+
+        private List<Kind> kinds() {
+            var all = new Traffic.Filter(null, null, null, null, null, null, null);
+            return traffic.count(all).stream().map(Traffic.Row::kind).toList();
+        }
+
+        @Test
+        void longSourcesShareOneRowOfTraffic(@Autowired JdbcTemplate jdbc) {
+            for (int i = 0; i < 3; i++) {
+                assertThat(deliver("urn:checkout:" + i + LONG, id, "order", 1).status())
+                        .isEqualTo(201);
+            }
+
+            assertThat(jdbc.queryForList("select id from event_receipts_traffic where length(source) > 10000"))
+                    .isEmpty();
+            assertThat(receiver.get("/receipts?id=" + id).body().path("items")).hasSize(3);
+        }
+
+        @Test
+        void longSourceThatVersion1HasCountedIsNotLoaded(@Autowired JdbcTemplate jdbc) {
+            jdbc.update("""
+                    insert into event_receipts_traffic (id, period, source, type, schema_version, consumer, shape, events, first_at, last_at)
+                    values (1, ?, ?, 'old', 1, 'old@1', 7, 1, current_timestamp, current_timestamp)""", Kind.periodOf(Instant.now()), "s".repeat(5_000));
+
+            assertThat(kinds())
+                    .filteredOn(kind -> kind.consumer().equals("old@1"))
+                    .containsExactly(new Kind(Kind.periodOf(Instant.now()), "", "", 0, null, "old@1", 0));
+        }
+
+        @ParameterizedTest
+        @CsvSource({"1, /receipts, /console/events", "3, /rejections, /console/rejections"})
+        void pageOfLargeRowsEndsEarlyAndNoRowIsLeftOut(int version, String list, String page) {
+            String source = "urn:checkout:" + id;
+            for (int i = 0; i < 30; i++) {
+                deliver(source, i + LONG, id, version);
+            }
+            String query = "?limit=200&subject=" + id;
+
+            Response first = receiver.get(list + query);
+            Response second = receiver.get(list + query + "&cursor=" + first.at("/next"));
+
+            assertThat(first.body().path("items")).hasSize(25);
+            assertThat(second.body().path("items")).hasSize(5);
+            assertThat(second.at("/items/4/event/id")).isEqualTo(0 + LONG);
+            assertThat(receiver.get(page + query).text()).hasSizeLessThan(50_000);
+            assertThat(receiver.get(page + query + "&export=jsonl").text().lines())
+                    .hasSize(30);
+        }
+
+        @Test
+        void eventWithALongIdOpensFromTheSearch() {
+            deliver(Receiver.SOURCE, LONG + LONG, id, 1);
+
+            Matcher link = Pattern.compile("/console/receipts/[\\w-]+")
+                    .matcher(receiver.get("/console/find?id=" + id).text());
+
+            assertThat(link.find()).isTrue();
+            assertThat(receiver.get(link.group()).text())
+                    .contains("accepted it")
+                    .hasSizeLessThan(20_000);
+        }
+
+        @Test
+        void usageCutsLongSourcesOfRefusedEvents() {
+            deliver("urn:checkout:" + LONG, id, "order", 4);
+
+            assertThat(receiver.get("/consumers/orders-projection@1/usage")
+                            .body()
+                            .path("items"))
+                    .filteredOn(
+                            usage -> usage.path("schemaVersion").asString("").equals("4"))
+                    .extracting(usage -> usage.path("source").stringValue().length())
+                    .containsExactly(1_000);
+        }
+
+        @Test
+        void reportOfACheckCutsLongAttributes() {
+            deliver("urn:checkout:" + id, LONG, LONG, 1);
+
+            Response report = receiver.post(
+                    "/contracts/check?source=urn:checkout:" + id,
+                    Map.of(),
+                    "{ id: new, types: ['*'], result-version: 1, accepts: [{ version: 9 }] }");
+
+            assertThat(report.at("/newlyRefused/count")).isEqualTo("1");
+            assertThat(report.text()).hasSizeLessThan(5_000);
+            assertThat(receiver.get(report.at("/newlyRefused/samples/0/href")).status())
+                    .isEqualTo(200);
+        }
+
+        @Test
+        void typeLeavesOutFieldsWithLongPointers() {
+            assertThat(receiver.structured(id, deepData(2)).status()).isEqualTo(201);
+
+            JsonNode versions =
+                    receiver.get("/types/versions?type=" + Receiver.TYPE).body().path("items");
+            JsonNode version = versions.get(versions.size() - 1);
+
+            assertThat(version.path("fields").propertyNames())
+                    .contains("/orderId", "/deep")
+                    .allMatch(pointer -> pointer.length() <= 500);
+            assertThat(version.path("exact").booleanValue()).isFalse();
+        }
+
+        @Test
+        void pagesAndDraftOfADeepRefusedEventStaySmall() {
+            String data = deepData(5);
+            String rejection = receiver.structured(id, data).at("/rejection");
+            String incident = "/console/incident?reason=schema-version-not-accepted&consumer=orders-projection@1"
+                    + "&schemaVersion=5&type=" + Receiver.TYPE;
+
+            assertThat(receiver.get("/console" + rejection).text()).hasSizeBetween(data.length(), 2 * data.length());
+            assertThat(receiver.get(incident).text()).contains("Newest refused").hasSizeLessThan(30_000);
+            assertThat(send("/contracts/draft", event(Receiver.SOURCE, id, "order", data))
+                            .text())
+                    .contains("orderId")
+                    .hasSizeLessThan(1_000);
+        }
+
+        @ParameterizedTest
+        @ValueSource(strings = {"/contracts/check", "/contracts/draft", "/replays"})
+        void largeBodyOfAnOperatorIsRefusedWithOrWithoutALength(String path) {
+            byte[] body = ("{\"reason\":\"" + LONG.repeat(6) + "\"}").getBytes(StandardCharsets.UTF_8);
+            for (var publisher : List.of(
+                    BodyPublishers.ofByteArray(body),
+                    BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body)))) {
+                Response response = receiver.send(receiver.request(path)
+                        .header("Content-Type", "application/json")
+                        .POST(publisher)
+                        .build());
+
+                assertThat(response.status()).isEqualTo(413);
+                assertThat(response.reason()).isEqualTo("request-too-large");
+            }
+        }
+
+        /** Comes last, because a receiver does not recover. */
+        @Test
+        @Order(Integer.MAX_VALUE)
+        void livenessFailsWhenAThreadHasDied(@Autowired VitalThreads threads) {
+            List<String> watched = Thread.getAllStackTraces().keySet().stream()
+                    .filter(thread -> !(thread.getUncaughtExceptionHandler() instanceof ThreadGroup))
+                    .map(Thread::getName)
+                    .toList();
+            assertThat(watched)
+                    .contains("ledger-writer-1", "ledger-timeouts")
+                    .anyMatch(name -> name.endsWith("-Acceptor"))
+                    .anyMatch(name -> name.endsWith("-Poller"));
+            assertThat(receiver.get("/actuator/health/liveness").status()).isEqualTo(200);
+
+            Thread dying = new Thread(() -> {
+                throw new OutOfMemoryError("in a test");
+            });
+            threads.watch(dying);
+            dying.start();
+
+            await().until(() -> receiver.get("/actuator/health/liveness").status() == 503);
+        }
+    }
+}
