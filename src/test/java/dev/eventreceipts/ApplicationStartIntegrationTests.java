@@ -83,6 +83,8 @@ class ApplicationStartIntegrationTests {
                 "--receiver.producers[0].secrets=7c1e5b0d94a3f2688e41d7b6")) {
             Receiver stranger = program.client();
             assertThat(stranger.get("/receipts").status()).isEqualTo(401);
+            assertThat(stranger.post("/webhooks/github/", Map.of(), "{}").at("/detail"))
+                    .startsWith("Webhook of github");
             assertThat(stranger.get("/console/login").text()).contains(TRIAL);
             assertThat(log).contains(TRIAL, "Only the sample contract", ":" + program.port() + "/webhooks/github");
 

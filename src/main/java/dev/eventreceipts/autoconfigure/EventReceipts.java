@@ -188,7 +188,11 @@ public final class EventReceipts implements AutoCloseable {
         context.close();
     }
 
-    /** Makes {@code receiver.path} a part of the context path, which all mappings, links and redirects respect. */
+    /**
+     * Makes {@code receiver.path} a part of the context path, which all mappings, links and redirects respect. Drops a
+     * trailing slash, for security and mappings alike: providers follow no redirect, and some never send a webhook
+     * again.
+     */
     private static final class BelowPath extends HttpServletRequestWrapper {
 
         private final String contextPath;
@@ -211,7 +215,8 @@ public final class EventReceipts implements AutoCloseable {
         @Override
         public String getRequestURI() {
             String uri = getDispatcherType() == DispatcherType.ERROR ? contextPath + "/error" : super.getRequestURI();
-            return uri.equals(contextPath) ? uri + "/" : uri;
+            String withoutSlash = uri.endsWith("/") ? uri.substring(0, uri.length() - 1) : uri;
+            return withoutSlash.equals(contextPath) ? contextPath + "/" : withoutSlash;
         }
     }
 }

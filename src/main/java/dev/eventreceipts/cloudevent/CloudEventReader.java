@@ -45,7 +45,7 @@ public final class CloudEventReader {
         String contentType = contentTypes.isEmpty() ? null : contentTypes.get(0).replace('\t', ' ');
         boolean binary = contentType == null || !isEventFormat(contentType);
         for (String encoding : delivery.headers("Content-Encoding")) {
-            if (!encoding.isEmpty() && !encoding.equalsIgnoreCase("identity")) {
+            if (!encoding.matches("(?i)(?:identity\\b|[ \\t,])*+")) { // a list (RFC 9110 section 5.6.1)
                 EventSummary event = binary ? readHeaders(delivery, contentType).summary() : UNREADABLE;
                 return new Invalid(
                         "unsupported-content-encoding", "The body must be sent without a content encoding.", event);

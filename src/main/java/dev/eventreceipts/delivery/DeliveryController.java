@@ -10,10 +10,8 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,7 +50,11 @@ public record DeliveryController(
             response.setHeader(HttpHeaders.LOCATION, location);
         }
         int status = result.status();
-        if (prefersNoBody(request) && (status == 200 || status == 201)) {
+        Preferences preferences = Preferences.from(request);
+        if (preferences.wantsNoBody() && (status == 200 || status == 201)) {
+            if (preferences.wantsMinimalResponse()) {
+                response.setHeader("Preference-Applied", "return=minimal");
+            }
             // a 200 without a body is no success for senders (CloudEvents webhooks 1.0.2 section 2.2), a 204 is
             response.setStatus(location == null ? 204 : 201);
             return;
@@ -82,7 +84,7 @@ public record DeliveryController(
         if (origin != null && producer != null) {
             response.header("WebHook-Allowed-Origin", origin);
             response.header("WebHook-Allowed-Rate", producer.rate() == null ? "*" : String.valueOf(producer.rate()));
-            if (callback != null && "https".equals(callback.getScheme())) {
+            if (callback != null && "https".equalsIgnoreCase(callback.getScheme())) {
                 String address = callback.toASCIIString();
                 log.info("{} asks for permission to deliver; open {} to give it", producer.name(), address);
             }
@@ -102,17 +104,5 @@ public record DeliveryController(
             }
         }
         return headers;
-    }
-
-    /**
-     * Whether the sender wants a success without a body (RFC 7240 section 4.2). Knative's brokers send {@code Prefer:
-     * reply} and take a body that is no event for a failure (knative/eventing#6394).
-     */
-    private static boolean prefersNoBody(HttpServletRequest request) {
-        String preferences = request.getHeader("Prefer");
-        return preferences != null
-                && Arrays.stream(preferences.toLowerCase(Locale.ROOT).split("[,;]"))
-                        .map(String::strip)
-                        .anyMatch(preference -> preference.equals("reply") || preference.equals("return=minimal"));
     }
 }

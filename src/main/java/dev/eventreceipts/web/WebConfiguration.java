@@ -1,9 +1,11 @@
 package dev.eventreceipts.web;
 
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.format.FormatterRegistry;
 import org.springframework.http.MediaType;
@@ -15,6 +17,11 @@ import org.springframework.web.context.request.NativeWebRequest;
 import org.springframework.web.servlet.config.annotation.ContentNegotiationConfigurer;
 import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JacksonModule;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.module.SimpleModule;
 
 @Configuration(proxyBeanMethods = false)
 class WebConfiguration implements WebMvcConfigurer {
@@ -35,6 +42,21 @@ class WebConfiguration implements WebMvcConfigurer {
     @Override
     public void addFormatters(FormatterRegistry registry) {
         registry.addConverter(String.class, Instant.class, WebConfiguration::instant);
+    }
+
+    /** Times in JSON bodies follow the same rules as those in parameters. */
+    @Bean
+    JacksonModule strictTimes() {
+        return new SimpleModule("strict-times").addDeserializer(Instant.class, new ValueDeserializer<>() {
+            @Override
+            public Instant deserialize(JsonParser parser, DeserializationContext context) {
+                try {
+                    return instant(parser.getString());
+                } catch (IllegalArgumentException | DateTimeException e) {
+                    throw context.weirdStringException(parser.getString(), Instant.class, e.getMessage());
+                }
+            }
+        });
     }
 
     /** Spring's own converter also takes milliseconds: {@code 2026} would be a moment in 1970. */
@@ -67,6 +89,7 @@ class WebConfiguration implements WebMvcConfigurer {
         } catch (HttpMediaTypeNotAcceptableException e) {
             // not a list of media types
         }
+        types.removeIf(type -> type.getQualityValue() == 0); // means "not this one" (RFC 9110 section 12.4.2)
         types.add(MediaType.ALL);
         return types;
     }

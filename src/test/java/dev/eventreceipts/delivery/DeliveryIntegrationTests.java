@@ -124,6 +124,7 @@ class DeliveryIntegrationTests {
             headers.put("Prefer", "return=minimal, wait=5");
             Response duplicate = receiver.post("/events", headers, Receiver.data(1, "paid"));
             assertThat(duplicate.status()).isEqualTo(204);
+            assertThat(duplicate.headers()).containsEntry("Preference-Applied", "return=minimal");
 
             Response refused = receiver.post("/events", headers, Receiver.data(3, "paid"));
             assertThat(refused.line()).isEqualTo("422 contract-update-required schema-version-not-accepted");
@@ -134,6 +135,29 @@ class DeliveryIntegrationTests {
                     "[" + event(Receiver.newId(), 1) + "," + event(Receiver.newId(), 3) + "]");
             assertThat(partlyRefused.status()).isEqualTo(207);
             assertThat(partlyRefused.at("/items/1/reason")).isEqualTo("schema-version-not-accepted");
+        }
+
+        @Test
+        void contentEncodingMayBeAListOfIdentities() {
+            Map<String, String> headers = Receiver.headers(Receiver.newId());
+            headers.put("Content-Encoding", "identity, , Identity");
+            assertThat(receiver.post("/events", headers, Receiver.data(1, "paid"))
+                            .status())
+                    .isEqualTo(201);
+            headers.put("Content-Encoding", "identity, gzip");
+            assertThat(receiver.post("/events", headers, Receiver.data(1, "paid"))
+                            .status())
+                    .isEqualTo(415);
+        }
+
+        @Test
+        void mediaTypeWithQualityZeroIsNotChosen() {
+            String id = Receiver.newId();
+            receiver.binary(id, Receiver.data(1, "paid"));
+            Response history = receiver.send(receiver.request("/events?source=" + Receiver.SOURCE + "&id=" + id)
+                    .header("Accept", "application/cloudevents+json;q=0")
+                    .build());
+            assertThat(history.at("/event/id")).isEqualTo(id);
         }
 
         @Test

@@ -285,6 +285,24 @@ class SecurityIntegrationTests {
         }
 
         @Test
+        void trailingSlashChangesNeitherTheAnswerNorWhoMayAsk() {
+            Map<String, String> headers = Receiver.headers(Receiver.newId());
+            headers.put("ce-source", "urn:checkout:shop:1");
+            String data = Receiver.data(1, "paid");
+            Receiver stranger = running.client();
+
+            assertThat(stranger.post("/events/", headers, data).status()).isEqualTo(401);
+            assertThat(stranger.as("Bearer shop-token")
+                            .post("/events/", headers, data)
+                            .status())
+                    .isEqualTo(201);
+            assertThat(stranger.get("/events/?source=a&id=b").status()).isEqualTo(401);
+            assertThat(stranger.get("/receipts/").status()).isEqualTo(401);
+            assertThat(stranger.get("/console/").status()).isEqualTo(302);
+            assertThat(stranger.get("/console/login/").status()).isEqualTo(200);
+        }
+
+        @Test
         void probesNeedNoCredentials() {
             assertThat(stranger.get("/actuator/health/liveness").text()).isEqualTo("{\"status\":\"UP\"}");
             assertThat(stranger.get("/actuator/health/readiness").text()).isEqualTo("{\"status\":\"UP\"}");
