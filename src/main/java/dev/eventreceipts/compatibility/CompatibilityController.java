@@ -4,6 +4,7 @@ import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.Header;
 import dev.eventreceipts.cloudevent.ReadResult;
+import dev.eventreceipts.cloudevent.StrictJson;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractFiles;
 import dev.eventreceipts.security.Operators;
@@ -15,14 +16,18 @@ import io.swagger.v3.oas.annotations.parameters.RequestBody;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.springframework.http.ETag;
+import org.springframework.http.HttpHeaders;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
+import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -42,8 +47,7 @@ record CompatibilityController(
             CompatibilityCheck.Filter filter,
             @RequestParam(name = "fail-on-breaking", defaultValue = "false") boolean failOnBreaking)
             throws IOException {
-        CompatibilityReport report =
-                check.check(editor.parse(new String(body.readAllBytes(), StandardCharsets.UTF_8)), filter);
+        CompatibilityReport report = check.check(editor.parse(readContract(body)), filter);
         if (failOnBreaking && report.verdict() == CompatibilityReport.Result.BREAKING) {
             ProblemException problem = new ProblemException(ProblemType.BREAKING_CONTRACT, report.summary());
             problem.getBody().setProperty("report", report);
@@ -85,14 +89,39 @@ record CompatibilityController(
      * Puts a contract in force. The body is the text of a contract file.
      *
      * @param reason for the audit log
+     * @param ifMatch the {@code ETag} of {@code GET /consumers/{id}}; the status is 412 if the contract has changed
+     *     since
+     * @param ifNoneMatch {@code *} to add a consumer; the status is 412 if it exists
      */
     @PutMapping("/consumers/{id}")
     @RequestBody(required = true, content = @Content(mediaType = "application/yaml", schema = @Schema(type = "string")))
-    ConsumerContract applyContract(@PathVariable String id, InputStream body, @RequestParam String reason)
+    ConsumerContract applyContract(
+            @PathVariable String id,
+            InputStream body,
+            @RequestParam String reason,
+            @RequestHeader(name = HttpHeaders.IF_MATCH, required = false) @Nullable String ifMatch,
+            @RequestHeader(name = HttpHeaders.IF_NONE_MATCH, required = false) @Nullable String ifNoneMatch)
             throws IOException {
-        String yaml = new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        String yaml = readContract(body);
         ProblemType.INVALID_CONTRACT.throwIf(
                 !editor.parse(yaml).id().equals(id), "The id must be the one in the address.");
-        return editor.apply(yaml, Operators.actingAs(null), reason);
+        Predicate<Optional<String>> preconditions = revision -> (ifMatch == null || matches(ifMatch, revision, true))
+                && (ifNoneMatch == null || !matches(ifNoneMatch, revision, false));
+        return editor.apply(yaml, preconditions, Operators.actingAs(null), reason);
+    }
+
+    private static String readContract(InputStream body) throws IOException {
+        String yaml = StrictJson.decodeUtf8(body.readAllBytes());
+        if (yaml == null) {
+            throw new ProblemException(ProblemType.INVALID_CONTRACT, "Send the contract in UTF-8.");
+        }
+        return yaml;
+    }
+
+    /** Whether a list of entity tags names a revision (RFC 9110 section 13.1). */
+    private static boolean matches(String tags, Optional<String> revision, boolean strong) {
+        return revision.isPresent()
+                && ETag.parse(tags).stream()
+                        .anyMatch(tag -> tag.isWildcard() || tag.compare(ETag.create(revision.get()), strong));
     }
 }

@@ -6,12 +6,15 @@ import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractFiles;
 import dev.eventreceipts.contract.InvalidContractException;
 import dev.eventreceipts.host.Host;
+import dev.eventreceipts.web.OperatorTexts;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.data.domain.Limit;
@@ -20,6 +23,9 @@ import org.springframework.stereotype.Component;
 /** Reads contracts that operators write, and puts them in force. */
 @Component
 public record ContractEditor(ContractFiles contracts, AuditLog audit, Properties properties, Host host) {
+
+    /** The id becomes the name of a file, and a key in the audit log. */
+    private static final int MAX_ID_LENGTH = 200;
 
     /**
      * Who may change contracts.
@@ -39,36 +45,70 @@ public record ContractEditor(ContractFiles contracts, AuditLog audit, Properties
     /** @throws ProblemException with 400 if the text is not a contract */
     public ConsumerContract parse(String yaml) {
         try {
-            return contracts.parse(yaml);
+            ConsumerContract contract = contracts.parse(yaml);
+            OperatorTexts.checkAllTexts("The contract", contract);
+            return contract;
         } catch (InvalidContractException e) {
             throw invalid(e);
         }
     }
 
     /**
-     * Writes the file of a contract, which is then in force.
+     * The condition for a change in a form: the consumer is new, or its contract is still the one that the form showed.
      *
-     * @param reason for the audit log
-     * @throws ProblemException with 400 if the contract is invalid, and 403 if this receiver does not write contract
-     *     files, or cannot
+     * @param shown see {@link ContractFiles#revision}
      */
-    public synchronized ConsumerContract apply(String yaml, String operator, String reason) {
+    public static Predicate<Optional<String>> unchangedSince(String shown) {
+        return revision -> revision.map(shown::equals).orElse(true);
+    }
+
+    /**
+     * Writes the file of a contract, which is then in force. A file cannot be part of a transaction, so the audit entry
+     * is committed first: there is no change without one. If the change fails after that, a second entry says so.
+     *
+     * @param mayReplace takes the {@link ContractFiles#revision} of the consumer's contract; empty if it has none
+     * @param reason for the audit log
+     * @throws ProblemException with 400 if the contract is invalid, 412 if {@code mayReplace} is false, and 403 if this
+     *     receiver does not write contract files, or cannot
+     */
+    public synchronized ConsumerContract apply(
+            String yaml, Predicate<Optional<String>> mayReplace, String operator, String reason) {
         ProblemType.FORBIDDEN.throwIf(
                 !isEditable(), "This receiver does not write contract files (receiver.contracts-editable).");
+        contracts.reloadNow(); // a person or another receiver may just have written the file
         ConsumerContract contract = parse(yaml);
         if (findApplied(yaml).isPresent()) { // saving it again would replace the previous version
             return contract;
         }
+        Optional<String> revision = contracts.current().find(contract.id()).map(contracts::revision);
+        ProblemType.INVALID_CONTRACT.throwIf(
+                revision.isEmpty() && contract.id().length() > MAX_ID_LENGTH,
+                "id must have at most " + MAX_ID_LENGTH + " characters.");
+        ProblemType.CONTRACT_CHANGED.throwIf(
+                !mayReplace.test(revision),
+                "Nothing was changed, because the contract of " + contract.id() + " is not the one that you have read."
+                        + " Read the contract in force, and make your change in it.");
+        save(contract, yaml, operator, reason);
+        return contract;
+    }
+
+    private void save(ConsumerContract contract, String yaml, String operator, String reason) {
+        String target = "/consumers/" + contract.id();
+        AtomicBoolean isAudited = new AtomicBoolean();
         try {
-            contracts.save(contract, yaml);
+            contracts.save(contract, yaml, () -> {
+                audit.add(operator, "apply-contract", target, reason, "in force");
+                isAudited.set(true);
+            });
         } catch (InvalidContractException e) {
             throw invalid(e);
         } catch (IOException e) {
+            if (isAudited.get()) {
+                audit.add(operator, "apply-contract", target, reason, "not in force: the file could not be written");
+            }
             throw new ProblemException(
                     ProblemType.FORBIDDEN, "This receiver cannot write the contract file: " + e.getMessage());
         }
-        audit.add(operator, "apply-contract", "/consumers/" + contract.id(), reason, "in force");
-        return contract;
     }
 
     /** Who applied the contract last, if this text is in force. */

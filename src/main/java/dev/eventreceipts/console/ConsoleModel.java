@@ -2,14 +2,15 @@ package dev.eventreceipts.console;
 
 import dev.eventreceipts.contract.ContractFiles;
 import dev.eventreceipts.security.Operators;
+import dev.eventreceipts.web.OperatorTexts;
 import dev.eventreceipts.web.ProblemException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import java.beans.PropertyEditorSupport;
 import java.util.Collections;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.TypeMismatchException;
-import org.springframework.beans.propertyeditors.StringTrimmerEditor;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.annotation.Order;
@@ -19,6 +20,7 @@ import org.springframework.http.HttpStatus;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.transaction.TransactionException;
 import org.springframework.ui.Model;
+import org.springframework.util.StringUtils;
 import org.springframework.util.function.ThrowingSupplier;
 import org.springframework.web.ErrorResponse;
 import org.springframework.web.bind.WebDataBinder;
@@ -26,6 +28,7 @@ import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.InitBinder;
 import org.springframework.web.bind.annotation.ModelAttribute;
+import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.ModelAndView;
 import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
@@ -44,6 +47,14 @@ record ConsoleModel(ContractFiles contracts, ApplicationContext beans, JsonMappe
     @Override
     public void addInterceptors(InterceptorRegistry registry) {
         registry.addInterceptor(this).addPathPatterns("/console/**");
+    }
+
+    @Override
+    public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
+        if (handler instanceof HandlerMethod) {
+            OperatorTexts.checkParameters(request);
+        }
+        return true;
     }
 
     @Override
@@ -86,10 +97,15 @@ record ConsoleModel(ContractFiles contracts, ApplicationContext beans, JsonMappe
                 .addAttribute("contractProblem", contracts.problem().orElse(null));
     }
 
-    /** Fields that nobody has filled in are no filters. */
+    /** Fields that nobody has filled in are no filters. Nothing is trimmed: ids and types may end in a space. */
     @InitBinder
     void readForms(WebDataBinder binder) {
-        binder.registerCustomEditor(String.class, new StringTrimmerEditor(true));
+        binder.registerCustomEditor(String.class, new PropertyEditorSupport() {
+            @Override
+            public void setAsText(@Nullable String text) {
+                setValue(StringUtils.hasLength(text) ? text : null);
+            }
+        });
     }
 
     @ExceptionHandler

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.Limit;
+import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -74,6 +75,7 @@ record ConsumerPages(
         model.addAttribute("contract", contract)
                 .addAttribute("fields", fields)
                 .addAttribute("text", contracts.text(contract))
+                .addAttribute("revision", contracts.revision(contract))
                 .addAttribute("editable", editor.isEditable())
                 .addAttribute("incidents", incidents.findOpen(Limit.of(MAX_INCIDENTS)));
         if (usage) {
@@ -101,14 +103,18 @@ record ConsumerPages(
             @RequestParam String id,
             @RequestParam String yaml,
             @RequestParam String why,
+            @RequestParam String basedOn,
             Model model,
             RedirectAttributes next) {
         try {
-            ConsumerContract applied = editor.apply(yaml, Operators.actingAs(null), why);
+            ConsumerContract applied =
+                    editor.apply(yaml, ContractEditor.unchangedSince(basedOn), Operators.actingAs(null), why);
             next.addAttribute("id", applied.id());
             return "redirect:/console/consumer";
         } catch (ProblemException e) {
             model.addAttribute("mistake", e.getBody().getDetail()).addAttribute("yaml", yaml);
+            // After a conflict, the page shows the contract in force, and the operator may replace that.
+            model.addAttribute("isConflict", e.getStatusCode() == HttpStatus.PRECONDITION_FAILED);
             return contract(id, false, model);
         }
     }

@@ -45,7 +45,6 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.context.request.WebRequest;
-import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 import org.springframework.web.servlet.support.ServletUriComponentsBuilder;
 
 /** Lists of accepted and refused events, one event with its history, and what an operator can do about a refusal. */
@@ -115,7 +114,7 @@ record EventPages(
 
     /** Leads to the event with this id, subject or receipt, or lists them if there are several. */
     @GetMapping("/console/find")
-    String find(@RequestParam("id") String text, Model model, RedirectAttributes parameters) {
+    String find(@RequestParam("id") String text, Model model) {
         var byId = search.find(new ReceiptFilter(null, null, null, text, null, null, null, null, null), FOUND);
         var bySubject = search.find(new ReceiptFilter(null, null, null, null, null, text, null, null, null), FOUND);
         var refusedById = FOUND.newestFirst(rejections, Conditions.equal("eventId", text), "firstSeenAt");
@@ -128,14 +127,16 @@ record EventPages(
         List<List<@Nullable String>> found = Stream.concat(
                         accepted.stream().map(each -> each.event().summary()),
                         refused.stream().map(Rejection::event))
-                .map(event -> event.hasLongIdentity() ? new EventSummary(null, null, null, null) : event) // no link
                 .map(event -> Arrays.<@Nullable String>asList(event.source(), event.id()))
                 .distinct()
                 .toList();
         if (found.size() == 1 && !found.get(0).contains(null) && bySubject.next() == null) {
-            List<@Nullable String> event = found.get(0);
-            parameters.addAttribute("source", event.get(0)).addAttribute("id", event.get(1));
-            return "redirect:/console/event";
+            return accepted.isEmpty()
+                    ? "redirect:/console/rejections/" + refused.get(0).id()
+                    : "redirect:/console/receipts/" + accepted.get(0).id();
+        }
+        if (found.isEmpty() && !text.isBlank() && !text.equals(text.strip())) { // pasted with spaces around it
+            return find(text.strip(), model);
         }
         model.addAttribute("text", text)
                 .addAttribute("accepted", byEvent(accepted))
@@ -150,6 +151,13 @@ record EventPages(
         return new ArrayList<>(rows.values());
     }
 
+    /** The event of a receipt. Links use this address, because a source and an id may be too long for one. */
+    @GetMapping("/console/receipts/{id}")
+    String receipt(@PathVariable UUID id, Model model) {
+        Receipt receipt = receipts.findById(id).orElseThrow(() -> ProblemException.notFound("receipt"));
+        return event(receipt.event().source(), receipt.event().eventId(), model);
+    }
+
     @GetMapping("/console/event")
     String event(@RequestParam String source, @RequestParam String id, Model model) {
         History history = histories.find(source, id);
@@ -162,13 +170,6 @@ record EventPages(
         model.addAttribute("payload", texts.pretty(event.data()))
                 .addAttribute("curl", texts.curl(CloudEventWriter.toDelivery(event.toCloudEvent(), event.producer())));
         return show(history, model);
-    }
-
-    /** The event of a receipt. Links lead here if its source or id is too long for an address. */
-    @GetMapping("/console/receipts/{id}")
-    String receipt(@PathVariable UUID id, Model model) {
-        Receipt receipt = receipts.findById(id).orElseThrow(() -> ProblemException.notFound("receipt"));
-        return event(receipt.event().source(), receipt.event().eventId(), model);
     }
 
     /** The event of a rejection, with the input that was refused. */

@@ -128,16 +128,22 @@ record IncidentPages(
 
     /** @param anyway whether to apply a contract that accepts none of the refused events */
     @PostMapping("/apply")
-    String apply(Cause cause, @RequestParam String yaml, @RequestParam String why, boolean anyway, Model model) {
+    String apply(
+            Cause cause,
+            @RequestParam String yaml,
+            @RequestParam String why,
+            @RequestParam String basedOn,
+            boolean anyway,
+            Model model) {
         try {
             AuditEntry applied = editor.findApplied(yaml).orElse(null);
             if (applied == null && (anyway || acceptsAny(editor.parse(yaml), cause))) {
-                editor.apply(yaml, Operators.actingAs(null), why);
+                editor.apply(yaml, ContractEditor.unchangedSince(basedOn), Operators.actingAs(null), why);
                 return "redirect:" + cause.address("");
             }
             model.addAttribute("applied", applied).addAttribute("doubtful", applied == null ? yaml : null);
         } catch (ProblemException e) {
-            model.addAttribute("mistake", e.getBody().getDetail());
+            model.addAttribute("notApplied", e.getBody().getDetail());
         }
         return show(cause, Map.of(), yaml, model.addAttribute("typedReason", why));
     }
@@ -182,11 +188,12 @@ record IncidentPages(
      * page was shown.
      */
     @PostMapping("/undo")
-    String undo(Cause cause, @RequestParam int shown) {
+    String undo(Cause cause, @RequestParam String shown) {
         contract(cause)
-                .filter(contract -> contracts.text(contract).hashCode() == shown)
+                .filter(contract -> contracts.revision(contract).equals(shown))
                 .flatMap(contracts::previousText)
-                .ifPresent(yaml -> editor.apply(yaml, Operators.actingAs(null), "undo the last change"));
+                .ifPresent(yaml -> editor.apply(
+                        yaml, ContractEditor.unchangedSince(shown), Operators.actingAs(null), "undo the last change"));
         return "redirect:" + cause.address("");
     }
 
@@ -201,6 +208,7 @@ record IncidentPages(
                 .addAttribute("byProducer", incident.fixedBy().equals("producer"))
                 .addAttribute("editable", editor.isEditable())
                 .addAttribute("origin", contracts.origin())
+                .addAttribute("shown", contract(cause).map(contracts::revision).orElse("none"))
                 .addAttribute("isOpen", open.isPresent())
                 .addAttribute("isFixed", false);
         replays.findTop50ByOrderByCreatedAtDesc().stream()
@@ -252,7 +260,6 @@ record IncidentPages(
                 boolean mayUndo =
                         editor.isEditable() && contracts.previousText(contract).isPresent();
                 model.addAttribute("now", preview(contract, cause)).addAttribute("mayUndo", mayUndo);
-                model.addAttribute("shown", contracts.text(contract).hashCode());
             }
             return;
         }

@@ -17,7 +17,10 @@ import dev.eventreceipts.web.Links;
 import java.nio.charset.StandardCharsets;
 import java.text.NumberFormat;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import org.springframework.web.servlet.support.ServletUriComponentsBuilder;
@@ -32,6 +35,15 @@ import tools.jackson.databind.json.JsonMapper;
 @Component
 record Texts(JsonMapper json, Incidents incidents, Replays replays, HostDatabase database, LocalAccess local) {
 
+    /** By default, Tomcat and nginx take 8 KB for the address and the headers. */
+    private static final int MAX_QUERY_LENGTH = 4_000;
+
+    /** Characters of a payload on a page. */
+    private static final int MAX_PAYLOAD = 100_000;
+
+    /** Bytes of a delivery in a command. Linux takes no argument of more than 128 KB. */
+    private static final int MAX_COMMAND = 32_000;
+
     private static final DefaultPrettyPrinter LINES = new DefaultPrettyPrinter(
                     Separators.createDefaultInstance().withObjectNameValueSpacing(Separators.Spacing.AFTER))
             .withArrayIndenter(DefaultIndenter.SYSTEM_LINEFEED_INSTANCE);
@@ -41,11 +53,11 @@ record Texts(JsonMapper json, Incidents incidents, Replays replays, HostDatabase
         return database.isForTrials() && !local.isOpen() ? HostDatabase.TRIAL_WARNING : null;
     }
 
-    /** Characters of a payload on a page. */
-    private static final int MAX_PAYLOAD = 100_000;
-
-    /** Bytes of a delivery in a command. Linux takes no argument of more than 128 KB. */
-    private static final int MAX_COMMAND = 32_000;
+    /** Whether these values, which may be null, are short enough for the query of a link. */
+    public static boolean fitInLink(@Nullable String... values) {
+        String all = Stream.of(values).filter(Objects::nonNull).collect(Collectors.joining());
+        return UriUtils.encode(all, StandardCharsets.UTF_8).length() <= MAX_QUERY_LENGTH;
+    }
 
     /** Of a URL only the host and the last segment. */
     public String shorten(String source) {

@@ -1,5 +1,6 @@
 package dev.eventreceipts.contract;
 
+import dev.eventreceipts.cloudevent.Fingerprint;
 import dev.eventreceipts.host.Host;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -153,6 +154,11 @@ public class ContractFiles implements MeterBinder {
                 .orElseGet(contract::toYaml);
     }
 
+    /** A hash that changes with a contract and with its text, so that an editor notices the changes of others. */
+    public String revision(ConsumerContract contract) {
+        return Fingerprint.sha256((contract.toYaml() + text(contract)).getBytes(StandardCharsets.UTF_8));
+    }
+
     /** The text that {@link #save} has replaced; empty if there is none. */
     public Optional<String> previousText(ConsumerContract contract) {
         return file(contract.id(), checked).flatMap(file -> text(previous(file)));
@@ -180,9 +186,10 @@ public class ContractFiles implements MeterBinder {
      * Writes the file of a contract and puts it in force. The version before is kept beside it, as
      * {@code <file>.previous}. The sample contract becomes a file, too.
      *
+     * @param beforeChange runs when only the last step is left; if it throws, the contracts stay as they are
      * @throws InvalidContractException if the files would be invalid; nothing is changed then
      */
-    public synchronized void save(ConsumerContract contract, String yaml) throws IOException {
+    public synchronized void save(ConsumerContract contract, String yaml, Runnable beforeChange) throws IOException {
         Map<Path, Optional<String>> texts = readFiles();
         Path sample = directory.resolve("orders-projection.yaml");
         String sampleText = SAMPLE.getContentAsString(StandardCharsets.UTF_8);
@@ -200,12 +207,22 @@ public class ContractFiles implements MeterBinder {
         if (isSample) {
             Files.writeString(sample, sampleText);
         }
-        if (Files.exists(file)) {
-            Files.copy(file, previous(file), StandardCopyOption.REPLACE_EXISTING);
-        }
         Path written = Files.writeString(file.resolveSibling("." + file.getFileName() + ".new"), yaml);
-        Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
-        reload();
+        try {
+            beforeChange.run();
+            if (Files.exists(file)) {
+                Files.copy(file, previous(file), StandardCopyOption.REPLACE_EXISTING);
+            }
+            Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(written);
+        }
+        reloadNow();
+    }
+
+    /** Puts changed files in force without waiting for the next two reads. */
+    public synchronized void reloadNow() {
+        seen = readFiles();
         reload();
     }
 

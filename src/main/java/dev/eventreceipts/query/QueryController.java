@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.Limit;
+import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestParam;
@@ -153,16 +154,21 @@ record QueryController(
                 new Page<>(contracts.current().all(), null), contracts.problem().orElse(null));
     }
 
-    /** A contract in force. */
+    /** A contract in force. Its {@code ETag} is for {@code If-Match} in a change. */
     @GetMapping("/consumers/{id}")
-    ConsumerContract getConsumer(@PathVariable String id) {
+    ResponseEntity<ConsumerContract> getConsumer(@PathVariable String id) {
+        ConsumerContract contract = findContract(id);
+        return ResponseEntity.ok().eTag(contracts.revision(contract)).body(contract);
+    }
+
+    private ConsumerContract findContract(String id) {
         return contracts.current().find(id).orElseThrow(() -> ProblemException.notFound("consumer"));
     }
 
     /** Who sends what to a consumer, by source and schema version. */
     @GetMapping("/consumers/{id}/usage")
     Page<Usages.Usage> listUsage(@PathVariable String id, @RequestParam(required = false) @Nullable String source) {
-        return new Page<>(usages.find(traffic, ledger, getConsumer(id).id(), source), null);
+        return new Page<>(usages.find(traffic, ledger, findContract(id).id(), source), null);
     }
 
     /** @param problem why the contract files on disk are not in force; absent if they are */

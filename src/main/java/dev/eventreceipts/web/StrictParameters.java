@@ -4,7 +4,6 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.springframework.core.MethodParameter;
@@ -31,7 +30,7 @@ class StrictParameters implements HandlerInterceptor {
             // curl calls every body a form, and Tomcat would read it as parameters (Servlet 6.1 section 3.1.1)
             request.getInputStream();
             Set<String> known = parameters(method);
-            values(request).forEach((name, values) -> check(name, values, known));
+            OperatorTexts.checkParameters(request).forEach((name, values) -> check(name, values, known));
         }
         return true;
     }
@@ -51,21 +50,11 @@ class StrictParameters implements HandlerInterceptor {
         return names;
     }
 
-    private static Map<String, String[]> values(HttpServletRequest request) {
-        try {
-            return request.getParameterMap();
-        } catch (IllegalStateException e) { // Servlet 6.1 section 3.1
-            throw new ProblemException(
-                    ProblemType.INVALID_PARAMETER,
-                    "The query is not percent-encoded UTF-8, or has too many parameters.");
-        }
-    }
-
     private static void check(String name, String[] values, Set<String> known) {
         ProblemType.INVALID_PARAMETER.throwIf(known.isEmpty(), "This address takes no parameters.");
         ProblemType.INVALID_PARAMETER.throwIf(
                 !known.contains(name), "Unknown parameter; allowed are " + String.join(", ", known) + ".");
-        boolean hasOneValue = values.length == 1 && !values[0].isEmpty() && values[0].indexOf('\0') < 0;
+        boolean hasOneValue = values.length == 1 && !values[0].isEmpty();
         ProblemType.INVALID_PARAMETER.throwIf(!hasOneValue, name + " must be given once, with a value.");
     }
 }

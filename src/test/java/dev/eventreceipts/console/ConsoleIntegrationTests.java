@@ -421,12 +421,15 @@ class ConsoleIntegrationTests {
         try (RunningReceiver secured = RunningReceiver.start(
                         OnH2.Database.newDatabase(), "--spring.config.additional-location=classpath:secured.yaml");
                 WebClient browser = browser()) {
-            HtmlPage login = browser.getPage("http://127.0.0.1:" + secured.port() + "/console/rejections?type=a");
+            String wanted = "/console/rejections?type=a%2B%7Bb%7D%25%26%C3%BC;/..";
+            HtmlPage login = browser.getPage("http://127.0.0.1:" + secured.port() + wanted);
+            assertThat(signIn(login, "b\0b", "x".repeat(1_000)).asNormalizedText())
+                    .contains("Wrong name or password");
             HtmlPage wrong = signIn(login, "bob", "wrong");
             assertThat(wrong.asNormalizedText()).contains("Wrong name or password");
 
             HtmlPage list = signIn(wrong, "bob", "bob-password");
-            assertThat(list.getUrl().getFile()).isEqualTo("/console/rejections?type=a");
+            assertThat(list.getUrl().getFile()).isEqualTo(wanted);
             assertThat(list.asNormalizedText()).contains("Signed in as bob", "the database for trials");
             for (String error : List.of("/console/nothing", "/console/consumer?id=nobody")) {
                 HtmlPage page = browser.getPage(list.getFullyQualifiedUrl(error));

@@ -95,7 +95,7 @@ class ContractFilesTests {
         String yaml = ORDERS.replace("orders@1", "orders-projection"); // needs the name of the sample's file
 
         assertThatExceptionOfType(InvalidContractException.class)
-                .isThrownBy(() -> files.save(files.parse(yaml), yaml))
+                .isThrownBy(() -> files.save(files.parse(yaml), yaml, () -> {}))
                 .withMessageContaining("is the file of another consumer");
 
         assertThat(Path.of("contracts")).doesNotExist();

@@ -76,7 +76,7 @@ document.addEventListener('formdata', event => {
 
 // If a request finds the session expired, this tab keeps the page's fields and brings them back after the login.
 const isLogin = document.body.classList.contains('login');
-const fields = () => [...document.querySelectorAll('main :is(input, textarea, select):not([type=hidden])')];
+const fields = () => [...document.querySelectorAll('main :is(input, textarea, select):not([type=hidden]), main [name=basedOn]')];
 const isChoice = field => field.type === 'radio' || field.type === 'checkbox';
 const keyOf = field => [field.form.getAttribute('action'), field.name, isChoice(field) && field.value].join();
 const propertyOf = field => isChoice(field) ? 'checked' : 'value';

@@ -1,0 +1,404 @@
+package dev.eventreceipts.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.eventreceipts.PostgresServer;
+import dev.eventreceipts.Receiver;
+import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.WebServer;
+import dev.eventreceipts.contract.ContractDirectory;
+import java.io.IOException;
+import java.net.URL;
+import java.net.http.HttpRequest;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import org.htmlunit.Page;
+import org.htmlunit.WebClient;
+import org.htmlunit.html.DomAttr;
+import org.htmlunit.html.HtmlElement;
+import org.htmlunit.html.HtmlInput;
+import org.htmlunit.html.HtmlPage;
+import org.htmlunit.html.HtmlTextArea;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.springframework.jdbc.core.JdbcTemplate;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Unusual texts, failing audit entries and concurrent edits, through the API and the console. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class OperatorIntegrationTests {
+
+    private static final String CONTRACT = """
+            id: %s
+            types: [%s]
+            result-version: 1
+            accepts: [{ version: 1 }]
+            """;
+
+    private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
+
+    private static final List<String> NAMES = List.of(
+            "..",
+            "no",
+            " spaces around ",
+            "a/../b;c=d,e\\f",
+            "100% %2F+{x}?y=1&z#top",
+            "__${7+7}__ [[1]] |'\"<b>$1",
+            "größe-注文-😀",
+            "x".repeat(249) + "😀" + "ü".repeat(9_000));
+
+    private final ContractDirectory contracts = new ContractDirectory();
+    private RunningReceiver running;
+    private Receiver receiver;
+    private WebServer target;
+    private final WebClient browser = new WebClient();
+
+    @BeforeAll
+    void start() throws IOException {
+        contracts.write("parcels", CONTRACT.formatted("parcels@1", "\"parcel.*\"") + "deliver-to: parcels");
+        for (int i = 0; i < NAMES.size(); i++) {
+            String name = NAMES.get(i);
+            String id = name.length() > 200 ? "ü".repeat(200) : name;
+            contracts.write("named-" + i, CONTRACT.formatted(quote(id), quote(name)) + "deliver-to: parcels");
+        }
+        target = new WebServer(WebServer.answer(422));
+        running = RunningReceiver.start(
+                PostgresServer.newDatabase(),
+                "--receiver.targets[0].name=parcels",
+                "--receiver.targets[0].url=" + target.url(),
+                "--receiver.targets[0].idempotent=true",
+                "--receiver.contracts=" + contracts.path(),
+                "--receiver.contracts-editable=true",
+                "--server.max-http-request-header-size=8KB"); // as in an application, and behind nginx
+        receiver = running.client();
+        browser.getOptions().setJavaScriptEnabled(false);
+        browser.getOptions().setCssEnabled(false);
+        browser.getOptions().setThrowExceptionOnFailingStatusCode(false);
+        browser.getOptions().setPrintContentOnFailingStatusCode(false);
+    }
+
+    @AfterAll
+    void stop() {
+        browser.close();
+        running.close();
+        target.close();
+    }
+
+    @Test
+    void textsThatCannotBeStoredAreRefusedWith400() {
+        String rejection = newRejection();
+        String message = newRefusedMessage();
+        String replay = newPausedReplay();
+        for (String text : List.of("a\0b", "a\uD800b", "x".repeat(70_000))) {
+            List<String> requests = List.of(
+                    rejection + "/dismiss {\"reason\": %s}",
+                    rejection + "/replay {\"reason\": %s}",
+                    rejection + "/replay {\"operator\": %s}",
+                    replay + "/cancel {\"reason\": %s}",
+                    message + "/dismiss {\"reason\": %s}",
+                    "/outbox/dismiss?state=refused {\"reason\": %s}",
+                    "/replays {\"rejections\": {}, \"reason\": %s}",
+                    "/replays {\"rejections\": {\"subject\": %s}}",
+                    "/replays {\"events\": {\"consumer\": \"parcels@1\", \"type\": %s}}");
+            for (String request : requests) {
+                String[] parts = request.split(" ", 2);
+                Response response = receiver.post(parts[0], JSON, parts[1].formatted(quote(text)));
+                assertThat(response.line()).as(request).isEqualTo("400  invalid-parameter");
+            }
+            for (String yaml : List.of(
+                    CONTRACT.formatted(quote(text), "a"),
+                    CONTRACT.formatted("a", "a") + quote(text) + ": 1",
+                    CONTRACT.formatted("a", "a") + "deliver-to: " + quote(text),
+                    CONTRACT.formatted("a", "a") + "reads: [{ field: a, type: string, default: " + quote(text)
+                            + " }]")) {
+                assertThat(put("a", yaml).status()).isEqualTo(400);
+                assertThat(receiver.post("/contracts/check", Map.of(), yaml).status())
+                        .isEqualTo(400);
+            }
+        }
+        String longId = "x".repeat(3_000);
+        assertThat(put(longId, CONTRACT.formatted(longId, "a")).line()).isEqualTo("400  invalid-contract");
+        for (String reason : List.of("a%00b", "%ED%A0%80", "+", "x".repeat(2_001))) {
+            assertThat(put("a?reason=" + reason, CONTRACT.formatted("a", "a")).status())
+                    .isEqualTo(400);
+        }
+        byte[] latin1 = CONTRACT.formatted("größe", "a").getBytes(StandardCharsets.ISO_8859_1);
+        assertThat(receiver.post("/contracts/check", Map.of(), latin1).at("/detail"))
+                .contains("UTF-8");
+        assertThat(receiver.get("/consumers/a").status()).isEqualTo(404);
+    }
+
+    @Test
+    void timesInFiltersNeverCauseAServerError() {
+        for (String filter : List.of("\"rejections\": {%s}", "\"events\": {\"consumer\": \"parcels@1\", %s}")) {
+            for (String name : List.of("\"from\": ", "\"to\": ")) {
+                String body = "{" + filter + ", \"preview\": true}";
+                for (String time : List.of("\"+999999999-01-01T00:00:00Z\"", "1e15", "[]", "{}")) {
+                    Response response = receiver.post("/replays", JSON, body.formatted(name + time));
+                    assertThat(response.status()).as(time).isEqualTo(400);
+                }
+                for (String time : List.of("\"0000-01-01T00:00:00Z\"", "\"9999-12-31T23:59:59-18:00\"", "null")) {
+                    Response response = receiver.post("/replays", JSON, body.formatted(name + time));
+                    assertThat(response.status()).as(time).isEqualTo(200);
+                }
+            }
+        }
+    }
+
+    @Test
+    void consoleRefusesTextsThatCannotBeStoredWith400() throws IOException {
+        for (String page : List.of(
+                "find?id=",
+                "events?subject=",
+                "rejections?type=",
+                "outbox?result=",
+                "types?type=",
+                "event?source=a&id=")) {
+            assertThat(receiver.get("/console/" + page + "a%00b").status())
+                    .as(page)
+                    .isEqualTo(400);
+            assertThat(receiver.get("/console/" + page + "%FF").status())
+                    .as(page)
+                    .isEqualTo(400);
+        }
+        String rejection = newRejection();
+        for (String reason : List.of("a\0b", " ", "x".repeat(2_001))) {
+            HtmlPage page = open("/console" + rejection);
+            page.<HtmlInput>getElementByName("reason").setValue(reason);
+            assertThat(click(page, "Dismiss").getWebResponse().getStatusCode()).isEqualTo(400);
+        }
+    }
+
+    @Test
+    void noActionTakesEffectWithoutItsAuditEntry() {
+        String rejection = newRejection();
+        String message = newRefusedMessage();
+        String replay = newPausedReplay();
+        String yaml = CONTRACT.formatted("audited", "a");
+        put("audited", yaml);
+        List<String> subjects = List.of(rejection, message, replay, "/consumers/audited");
+        List<String> before =
+                subjects.stream().map(path -> receiver.get(path).text()).toList();
+        running.bean(JdbcTemplate.class)
+                .execute("alter table event_receipts_audit_entry add check (reason <> 'refused')");
+
+        for (String action : List.of(
+                rejection + "/dismiss",
+                rejection + "/replay",
+                message + "/confirm",
+                "/outbox/dismiss?state=refused",
+                replay + "/cancel")) {
+            assertThat(receiver.post(action, JSON, "{\"reason\": \"refused\"}").status())
+                    .as(action)
+                    .isEqualTo(500);
+        }
+        assertThat(receiver.post("/replays", JSON, "{\"rejections\": {}, \"reason\": \"refused\"}")
+                        .status())
+                .isEqualTo(500);
+        assertThat(put("audited?reason=refused", yaml.replace("[a]", "[b]")).status())
+                .isEqualTo(500);
+
+        assertThat(subjects.stream().map(path -> receiver.get(path).text())).isEqualTo(before);
+        assertThat(receiver.get("/replays").at("/items/0/href")).isEqualTo(replay);
+        assertThat(Path.of(contracts.path(), "audited.yaml")).hasContent(yaml);
+    }
+
+    @Test
+    void auditLogSaysThatAContractFileCouldNotBeWritten() throws IOException {
+        put("stuck", CONTRACT.formatted("stuck", "a"));
+        Files.createDirectories(Path.of(contracts.path(), "stuck.yaml.previous", "in-the-way"));
+
+        assertThat(put("stuck", CONTRACT.formatted("stuck", "b")).status()).isEqualTo(403);
+
+        assertThat(receiver.get("/audit?target=/consumers/stuck").at("/items/0/outcome"))
+                .startsWith("not in force");
+    }
+
+    @Test
+    void changeOfAContractThatHasChangedMeanwhileIsRefusedWith412() {
+        String yaml = CONTRACT.formatted("shared", "a");
+        assertThat(put("shared", yaml, "If-Match", "*").status()).isEqualTo(412);
+        assertThat(put("shared", yaml, "If-None-Match", "*").status()).isEqualTo(200);
+        assertThat(put("shared", yaml + "# bob", "If-None-Match", "*").status()).isEqualTo(412);
+        String read = receiver.get("/consumers/shared").headers().getOrDefault("ETag", "");
+
+        assertThat(put("shared", yaml + "# ada", "If-Match", "W/" + read).status())
+                .isEqualTo(412);
+        assertThat(put("shared", yaml + "# ada", "If-Match", "\"other\", " + read)
+                        .status())
+                .isEqualTo(200);
+        assertThat(put("shared", yaml + "# bob", "If-Match", read).line()).isEqualTo("412  contract-changed");
+
+        String readAgain = receiver.get("/consumers/shared").headers().getOrDefault("ETag", "");
+        contracts.write("shared", yaml + "# by hand");
+        assertThat(put("shared", yaml + "# bob", "If-Match", readAgain).status())
+                .isEqualTo(412);
+    }
+
+    @Test
+    void consumerPageKeepsTheTextAndShowsTheChangeOfAnotherOperator() throws IOException {
+        String yaml = CONTRACT.formatted("edited", "a");
+        put("edited", yaml);
+        HtmlPage page = open("/console/consumer?id=edited");
+        put("edited", yaml + "# ada");
+
+        page.<HtmlTextArea>getElementByName("yaml").setText(yaml + "# bob");
+        HtmlPage conflict = apply(click(page, "Check it on real events"));
+
+        assertThat(conflict.asNormalizedText()).contains("Nothing was changed", "# ada", "# bob");
+        assertThat(Path.of(contracts.path(), "edited.yaml")).content().contains("# ada");
+        apply(conflict);
+        assertThat(Path.of(contracts.path(), "edited.yaml")).content().contains("# bob");
+    }
+
+    @Test
+    void incidentPageDoesNotOverwriteTheChangeOfAnotherOperator() throws IOException {
+        String yaml = CONTRACT.formatted("rooms", "room.booked");
+        put("rooms", yaml);
+        deliver(Receiver.SOURCE, Receiver.newId(), "room.booked", "2");
+        HtmlPage page = open("/console/consumer?id=rooms")
+                .getAnchorByText("See what changed")
+                .click();
+        put("rooms", yaml.replace("room.booked", "room.booked, room.left"));
+
+        HtmlPage conflict = apply(click(page, "Check"));
+
+        assertThat(conflict.asNormalizedText()).contains("Nothing was changed");
+        assertThat(Path.of(contracts.path(), "rooms.yaml")).content().doesNotContain("version: 2");
+        apply(conflict.getAnchorByText("Start again from the contract in force").click());
+        assertThat(Path.of(contracts.path(), "rooms.yaml")).content().contains("room.left", "version: 2");
+    }
+
+    @Test
+    void everyLinkOpensWhateverThingsAreCalled() throws IOException {
+        for (String name : NAMES) {
+            String source = "urn:checkout:../;+?#" + Receiver.encode(name);
+            assertThat(deliver(source, name, name, "1").status()).isEqualTo(201);
+            deliver(source, name + "2", name, "2");
+            deliver(source, name + "3", name, quote(name));
+            deliver(source, name + "4", "unknown" + name, "1");
+            String filter = "{\"rejections\": {\"id\": %s}}".formatted(quote(name + "4"));
+            assertThat(receiver.post("/replays", JSON, filter).status()).isEqualTo(202);
+        }
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> receiver.get("/outbox?state=pending")
+                        .body()
+                        .path("items")
+                        .isEmpty());
+
+        assertThat(findBrokenLinks()).isEmpty();
+
+        for (String name : NAMES.subList(0, NAMES.size() - 1)) {
+            HtmlPage list = open("/console/events?type=" + Receiver.encode(name));
+            HtmlPage event = list.<HtmlElement>getFirstByXPath("//a[@class = 'row'][bdi]")
+                    .click();
+            assertThat(event.querySelector("h1").getTextContent()).isEqualTo(name);
+            HtmlPage found = open("/console/find?id=" + Receiver.encode(name));
+            assertThat(found.asXml()).doesNotContain("Nothing found");
+        }
+    }
+
+    /** Follows every link, and every address that htmx loads. Checks the proposed contract of each incident. */
+    private List<String> findBrokenLinks() throws IOException {
+        List<String> broken = new ArrayList<>();
+        Set<String> seen = new HashSet<>();
+        Queue<URL> links = new ArrayDeque<>(List.of(open("/console").getUrl()));
+        while (!links.isEmpty()) {
+            URL address = links.remove();
+            Page page = browser.getPage(address);
+            if (page.getWebResponse().getStatusCode() == 200 && page instanceof HtmlPage html) {
+                for (DomAttr link : html.<DomAttr>getByXPath("//main//@href | //nav//@href | //@hx-get")) {
+                    URL next = html.getFullyQualifiedUrl(link.getValue());
+                    // of the links that export a list or remove one of its filters, one of each kind is enough
+                    String kind =
+                            link.getValue().startsWith("?") ? next.getFile().replaceAll("=[^&]*", "") : next.getFile();
+                    if (seen.add(kind)) {
+                        links.add(next);
+                    }
+                }
+                if (html.getElementById("check") != null) {
+                    page = click(html, "Check");
+                }
+            }
+            if (page.getWebResponse().getStatusCode() != 200) {
+                broken.add("%s %.200s"
+                        .formatted(
+                                page.getWebResponse().getStatusCode(),
+                                page.getUrl().getFile()));
+            }
+        }
+        return broken;
+    }
+
+    private Response deliver(String source, String id, String type, String schemaVersion) {
+        String event = """
+                    {"specversion": "1.0", "source": %s, "id": %s, "type": %s, "subject": %2$s,
+                     "data": {"schemaVersion": %s}}""";
+        return receiver.post(
+                "/events",
+                Map.of("Content-Type", "application/cloudevents+json"),
+                event.formatted(quote(source), quote(id), quote(type), schemaVersion));
+    }
+
+    private HtmlPage open(String path) throws IOException {
+        return browser.getPage("http://127.0.0.1:" + running.port() + path);
+    }
+
+    private HtmlPage apply(HtmlPage page) throws IOException {
+        page.<HtmlInput>getElementByName("why").setValue("a test");
+        return click(page, "Apply contract");
+    }
+
+    private String newRejection() {
+        return deliver(Receiver.SOURCE, Receiver.newId(), "parcel.sent", "2").at("/rejection");
+    }
+
+    private String newRefusedMessage() {
+        String receipt =
+                deliver(Receiver.SOURCE, Receiver.newId(), "parcel.sent", "1").at("/receipts/0/id");
+        await().until(() -> receiver.get("/outbox/" + receipt).state().equals("refused"));
+        return "/outbox/" + receipt;
+    }
+
+    /** At one input a second, it does not end before it is paused. */
+    private String newPausedReplay() {
+        for (int i = 0; i < 30; i++) {
+            deliver(Receiver.SOURCE, Receiver.newId(), "parcel.lost", "2");
+        }
+        String replay = receiver.post("/replays", JSON, "{\"rejections\": {\"type\": \"parcel.lost\"}, \"rate\": 1}")
+                .at("/href");
+        assertThat(receiver.post(replay + "/pause", JSON, "{}").status()).isEqualTo(200);
+        return replay;
+    }
+
+    /** @param address below {@code /consumers/}; gets a reason if it has no query */
+    private Response put(String address, String yaml, String... header) {
+        HttpRequest.Builder request = receiver.request(
+                        "/consumers/" + address + (address.contains("?") ? "" : "?reason=test"))
+                .PUT(HttpRequest.BodyPublishers.ofString(yaml));
+        return receiver.send((header.length == 0 ? request : request.headers(header)).build());
+    }
+
+    private static HtmlPage click(HtmlPage page, String button) throws IOException {
+        return page.<HtmlElement>getFirstByXPath("//button[normalize-space() = '" + button + "']")
+                .click();
+    }
+
+    /** A string of JSON and YAML. A lone surrogate is escaped, since UTF-8 cannot carry it. */
+    private static String quote(String text) {
+        return JsonMapper.shared().writeValueAsString(text).replace("a\uD800", "a\\uD800");
+    }
+}
