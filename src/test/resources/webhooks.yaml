@@ -1,15 +1,18 @@
 # For WebhookIntegrationTests. The token is shop-token, the password ada-password.
 receiver:
-  rejections.max-size-per-producer: 100KB
+  rejections.max-size-per-producer: 300KB
   producers:
-    - { name: stripe, webhook: stripe, secrets: [whsec_old, whsec_new] }
-    - { name: stripe-test, webhook: stripe, secrets: [whsec_test] }
-    - { name: slack, webhook: slack, secrets: [secret] }
-    - { name: square, webhook: square, secrets: [secret], url: "https://hooks.example/webhooks/square" }
-    - { name: adyen, webhook: adyen, secrets: ["ABCDEF"] }
+    - { name: stripe, webhook: stripe, secrets: [whsec_old-secret, "whsec_new-secret\n"] }
+    - { name: stripe-test, webhook: stripe, secrets: [whsec_test-secret] }
+    - { name: slack, webhook: slack, secrets: [made-up-secret] }
+    - { name: square, webhook: square, secrets: [made-up-secret], url: "https://hooks.example/webhooks/square" }
+    - { name: adyen, webhook: adyen, secrets: ["ABCDEF0123456789"] }
     - { name: standard, webhook: standard, secrets: [whsec_3kCyXr9iHTSZ0vAKnaBw1hQsRLD6mOfE] }
-    - { name: whatsapp, webhook: whatsapp, secrets: [secret], verify-token: chosen }
-    - { name: zoom, webhook: zoom, secrets: [secret] }
+    - { name: whatsapp, webhook: whatsapp, secrets: [made-up-secret], verify-token: chosen }
+    - { name: zoom, webhook: zoom, secrets: [made-up-secret] }
+    - { name: github, webhook: github, secrets: "k,with-a-comma" }
+    - { name: shopify, webhook: shopify, secrets: [made-up-secret] }
+    - { name: notion, webhook: notion, secrets: [made-up-secret] }
     - name: acme
       webhook:
         source: https://acme.example

@@ -60,6 +60,11 @@ class SettingsTests {
             `receiver.producers: [{ name: a, webhook: square, secrets: [a] }]` | 1:30: receiver.producers[0].url is missing
             `receiver.producers: [{ name: a, webhook: adyen, secrets: [xy] }]` | 1:59: receiver.producers[0].secrets must have the form {hex}
             `receiver.producers: [{ name: a, webhook: slack, secrets: ["${UNSET}"] }]` | 1:59: receiver.producers[0].secrets has a placeholder
+            `receiver.producers: [{ name: a, webhook: slack, secrets: [4821937e5520918344] }]` | 1:59: receiver.producers[0].secrets[0] was not read as a text: put the secret in quotes
+            `receiver.producers: [{ name: a, webhook: slack, secrets: 012345670123 }]` | 1:58: receiver.producers[0].secrets was not read as a text
+            `receiver.producers: [{ name: a, webhook: slack, secrets: [k,8HqZ3vLm0w] }]` | 1:59: receiver.producers[0].secrets is easy to guess
+            `receiver.producers: [{ name: a, webhook: meta, verify-token: "${UNSET:}" }]` | 1:62: receiver.producers[0].verify-token has a placeholder
+            `receiver.targets: [{ name: a, url: "http://a", idempotent: true, signing-key: "whsec_${UNSET}" }]` | 1:79: receiver.targets[0].signing-key must be whsec_ and at least 24 bytes
             `receiver:\\n  boundary: orders`           | 2:13: receiver.boundary must be a group of keys
             `receiver:\\n  boundary:\\n    name: A b`  | 3:11: receiver.boundary.name must consist of lower-case letters, digits and hyphens
             `receiver:\\n  max-event-size: big`        | 2:19: receiver.max-event-size must be a size, such as 256KB

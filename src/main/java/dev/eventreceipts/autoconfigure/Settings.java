@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,9 @@ public final class Settings {
             JsonPointer.class, "a JSON Pointer, such as /schemaVersion",
             List.class, "a list");
 
+    private static final Pattern SECRET =
+            Pattern.compile("receiver\\..*\\.(secrets|tokens|verify-?token|signing-?keys?)(\\[\\d+])?");
+
     private final Environment environment;
     private final Set<ConfigurationPropertyName> known = new TreeSet<>();
     private final Map<Class<?>, Object> values = new HashMap<>();
@@ -74,6 +78,7 @@ public final class Settings {
         }
         prefixes.forEach(this::addKeys);
         keys().filter(key -> key.getElement(0, Form.DASHED).equals("receiver")).forEach(this::requireKnown);
+        sources().forEach(this::requireSecretsAsText);
         explainingFailures(() -> prefixes.forEach(
                 (type, prefix) -> values.put(type, Binder.get(environment).bindOrCreate(prefix, type))));
     }
@@ -130,6 +135,16 @@ public final class Settings {
                     + (allowed.isEmpty()
                             ? parent + " has no keys below it; a text that begins with { needs quotes"
                             : "Allowed below " + parent + ": " + allowed));
+        }
+    }
+
+    /** YAML reads some secrets as numbers: {@code 0123456701} would become 21913025, and {@code 1e999} Infinity. */
+    private void requireSecretsAsText(IterableConfigurationPropertySource source) {
+        for (ConfigurationPropertyName key : source) {
+            var property = SECRET.matcher(key.toString()).matches() ? source.getConfigurationProperty(key) : null;
+            if (property != null && !(property.getValue() instanceof CharSequence)) {
+                throw mistake(key + " was not read as a text: put the secret in quotes");
+            }
         }
     }
 

@@ -58,22 +58,29 @@ record WebhookController(
         if (request.getMethod().equals("HEAD")) { // some providers check that the address exists
             return ResponseEntity.ok().build();
         }
-        return bodies.read(request, body -> {
-            var received = new WebhookRequest(request::getHeader, request.getQueryString(), producer.url(), body);
-            byte[] answer = webhook.answerVerification(
-                    request.getMethod(), received, producer.secrets(), producer.verifyToken(), clock.instant());
-            if (answer != null) {
-                Webhook.Verification verification = Objects.requireNonNull(webhook.verification());
-                return ResponseEntity.status(verification.status())
-                        .contentType(verification.isJson() ? MediaType.APPLICATION_JSON : MediaType.TEXT_PLAIN)
-                        .header("X-Content-Type-Options", "nosniff") // it may repeat a stranger's text
-                        .body(answer);
-            }
-            authentication.authenticate(producer, request, received);
-            ProblemType.NOT_FOUND.throwIf(!request.getMethod().equals("POST"), "Send webhooks with POST.");
-            List<Delivery> events = webhook.toDeliveries(name, received, Collections.list(request.getHeaderNames()));
-            authentication.countEvents(name, events.size());
-            return DeliveryResponses.respondToWebhook(deliveries.keepAll(events, TIMEOUT));
-        });
+        return bodies.read(request, body -> receive(producer, webhook, request, body));
+    }
+
+    private ResponseEntity<Object> receive(
+            Producer producer, Webhook webhook, HttpServletRequest request, byte[] body) {
+        var received = new WebhookRequest(request::getHeader, request.getQueryString(), producer.url(), body);
+        byte[] answer = webhook.answerVerification(
+                request.getMethod(), received, producer.secrets(), producer.verifyToken(), clock.instant());
+        if (answer != null) {
+            Webhook.Verification verification = Objects.requireNonNull(webhook.verification());
+            return ResponseEntity.status(verification.status())
+                    .contentType(verification.isJson() ? MediaType.APPLICATION_JSON : MediaType.TEXT_PLAIN)
+                    .header("X-Content-Type-Options", "nosniff") // it may repeat a stranger's text
+                    .body(answer);
+        }
+        authentication.authenticate(producer, request, received);
+        ProblemType.NOT_FOUND.throwIf(!request.getMethod().equals("POST"), "Send webhooks with POST.");
+        ProblemType.MALFORMED_EVENT.throwIf(
+                webhook.isVerification("POST", received),
+                "This verification request has a wrong token, or lacks a value that its answer needs.");
+        List<Delivery> events =
+                webhook.toDeliveries(producer.name(), received, Collections.list(request.getHeaderNames()));
+        authentication.countEvents(producer.name(), events.size());
+        return DeliveryResponses.respondToWebhook(deliveries.keepAll(events, TIMEOUT));
     }
 }

@@ -99,8 +99,9 @@ record TargetProperties(@DefaultValue List<Target> targets) implements TargetNam
             boolean needsUrl = signingKey != null || send != Body.EVENT;
             Assert.isTrue(url != null || !needsUrl, "url is missing: signing-key and send are for URLs only");
             if (signingKey != null) {
+                signingKey = signingKey.strip();
                 Assert.isTrue(signingKey.startsWith("whsec_"), "signing-key must begin with whsec_");
-                StandardWebhooks.requireKey(signingKey);
+                StandardWebhooks.requireKey("signing-key", signingKey);
             }
         }
 

@@ -2,6 +2,7 @@ package dev.eventreceipts.security;
 
 import dev.eventreceipts.cloudevent.Fingerprint;
 import dev.eventreceipts.host.Dependency;
+import dev.eventreceipts.webhook.Secrets;
 import dev.eventreceipts.webhook.StandardWebhooks;
 import dev.eventreceipts.webhook.Webhook;
 import java.util.HashSet;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.convert.Delimiter;
 import org.springframework.util.Assert;
 
 /**
@@ -88,7 +90,7 @@ public record SecurityProperties(
      * @param origins the names under which it asks for permission to deliver ({@code WebHook-Request-Origin})
      * @param jwt the identity tokens that count as its tokens
      * @param webhook the name of a known provider or a description, if it sends no CloudEvents
-     * @param secrets the valid secrets or public keys of its webhooks
+     * @param secrets the valid secrets or public keys of its webhooks; a comma is a part of a secret
      * @param url the address that the provider was given, if it signs that
      * @param verifyToken what Meta sends in its verification request
      */
@@ -101,16 +103,25 @@ public record SecurityProperties(
             @DefaultValue List<String> origins,
             @Nullable Jwt jwt,
             @Nullable Webhook webhook,
-            @DefaultValue List<String> secrets,
+            @DefaultValue @Delimiter(Delimiter.NONE) List<String> secrets,
             @Nullable String url,
             @Nullable String verifyToken) {
 
-        /** What the documented command makes of a shell variable that is not set. */
-        private static final String SHA_256_OF_NOTHING = Fingerprint.sha256(new byte[0]);
+        /** What printf and echo make of a shell variable that is not set. */
+        private static final Set<String> SHA_256_OF_NOTHING =
+                Set.of(Fingerprint.sha256(new byte[0]), Fingerprint.sha256(new byte[] {'\n'}));
 
         public Producer {
-            tokens =
-                    tokens.stream().map(token -> token.toLowerCase(Locale.ROOT)).toList();
+            // a secret that comes from a file often ends in a newline
+            tokens = tokens.stream()
+                    .map(token -> token.strip().toLowerCase(Locale.ROOT))
+                    .toList();
+            signingKeys = signingKeys.stream().map(String::strip).toList();
+            secrets = secrets.stream().map(String::strip).toList();
+            if (verifyToken != null) {
+                verifyToken = verifyToken.strip();
+                Secrets.requireReal("verify-token", verifyToken);
+            }
             requireName(name);
             if (webhook == null) {
                 Assert.isTrue(secrets.isEmpty() && url == null, "webhook is missing: secrets and url belong to one");
@@ -125,10 +136,10 @@ public record SecurityProperties(
             Assert.isTrue(!sources.isEmpty(), "sources must have at least one entry");
             Assert.isTrue(
                     tokens.stream().allMatch(token -> token.matches("[0-9a-f]{64}"))
-                            && !tokens.contains(SHA_256_OF_NOTHING),
+                            && tokens.stream().noneMatch(SHA_256_OF_NOTHING::contains),
                     "tokens must be SHA-256 hashes (64 hexadecimal digits), not the tokens themselves."
                             + " To make one: printf %s \"$token\" | sha256sum");
-            signingKeys.forEach(StandardWebhooks::requireKey);
+            signingKeys.forEach(key -> StandardWebhooks.requireKey("signing-keys", key));
             Assert.isTrue(rate == null || rate > 0, "rate must be positive");
         }
 
@@ -182,6 +193,7 @@ public record SecurityProperties(
             @DefaultValue("look") Role role) {
 
         public Operator {
+            password = password.strip();
             requireName(name);
             Assert.isTrue(
                     password.matches("\\$2[aby]\\$(0[4-9]|1[0-6])\\$[./A-Za-z0-9]{53}"),

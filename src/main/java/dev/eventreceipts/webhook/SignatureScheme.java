@@ -11,12 +11,15 @@ import java.security.Signature;
 import java.security.spec.X509EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -35,7 +38,10 @@ import org.springframework.util.Assert;
  * @param value the signature's form: text around {@code {hex}} or {@code {base64}}; for the secret itself,
  *     {@code {secret}} or, in Base64, {@code {basic}}
  * @param content a template for what is signed
- * @param timestamp a template for the time of signing, which must be within five minutes
+ * @param freeText the one placeholder of {@code content} whose value may contain the text between the placeholders
+ * @param outsideEvents whether a signature in the body stands beside the {@code events}, and not in each of them
+ * @param timestamp a template for the time of signing
+ * @param tolerance how old a signature may be
  * @param algorithm Java's name for it, such as {@code HmacSHA1}, {@code Ed25519} or {@code SHA256withECDSA}
  * @param key the form of a secret: {@code {text}}, {@code {hex}} or {@code {base64}}, perhaps after a prefix
  */
@@ -44,14 +50,18 @@ public record SignatureScheme(
         @DefaultValue("") String from,
         @DefaultValue("{hex}") String value,
         @DefaultValue("{body}") String content,
+        @DefaultValue("{body}") String freeText,
+        boolean outsideEvents,
         @Nullable String timestamp,
+        @DefaultValue("5m") Duration tolerance,
         @DefaultValue("HmacSHA256") String algorithm,
         @DefaultValue("") String key) {
 
-    private static final Duration TOLERANCE = Duration.ofMinutes(5);
-    private static final Failure EXPIRED = new Failure(
-            "expired-signature",
-            "The signature is older than 5 minutes, or from the future: check the sender's clock.");
+    /** How far the sender's clock may be ahead. */
+    private static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
+
+    private static final Failure EXPIRED =
+            new Failure("expired-signature", "The signature is too old, or from the future: check the sender's clock.");
 
     /** Each signature costs a pass over the whole body. */
     private static final int MAX_SIGNATURES = 10;
@@ -86,13 +96,37 @@ public record SignatureScheme(
         Assert.isTrue(
                 algorithm.matches("HmacSHA(1|256|384|512)|Ed25519|SHA(1|256|384|512)with(RSA|ECDSA)"),
                 "algorithm must be one such as HmacSHA256, HmacSHA1, Ed25519, SHA256withECDSA or SHA256withRSA");
+        Assert.isTrue(
+                algorithm.startsWith("Hmac") || value.matches(".*\\{(hex|base64)}.*"),
+                "value must have {hex} or {base64} with this algorithm: a public key is no secret");
+        Assert.isTrue(
+                freeText.equals("{body}") || content.contains(freeText), "free-text must be a placeholder of content");
+        Assert.isTrue(tolerance.toSeconds() > 0, "tolerance must be at least 1s");
+    }
+
+    /** Whether it verifies with the provider's public key, which everybody knows. */
+    boolean usesPublicKey() {
+        return !algorithm.startsWith("Hmac");
+    }
+
+    /** Whether requests have the secret itself, and nothing is signed. */
+    boolean sendsSecret() {
+        return value.contains("{secret}") || value.contains("{basic}");
+    }
+
+    /** Whether each event of a request has its own signature, as at Adyen. */
+    boolean signsEachEvent() {
+        return from.matches(".*[{|]/.*") && !outsideEvents;
     }
 
     /** The key that a secret stands for; null if it has another form. */
     @Nullable
     Key parseKey(String secret) {
         String prefix = key.substring(0, key.indexOf('{'));
-        if (!secret.startsWith(prefix)) {
+        boolean isPublic = secret.startsWith("whpk_") || secret.startsWith("-----BEGIN");
+        if (!secret.startsWith(prefix)
+                || (isPublic && !usesPublicKey())
+                || (value.contains("{basic}") && !secret.contains(":"))) {
             return null;
         }
         try {
@@ -100,7 +134,7 @@ public record SignatureScheme(
             byte[] bytes = key.endsWith("{text}")
                     ? text.getBytes(UTF_8)
                     : decode(key, text.replaceAll("-----[A-Z ]+-----|\\s", ""));
-            if (algorithm.startsWith("Hmac")) {
+            if (!usesPublicKey()) {
                 return new SecretKeySpec(bytes, algorithm);
             }
             HexFormat hex = HexFormat.of();
@@ -121,7 +155,7 @@ public record SignatureScheme(
     /** Null if the request is fresh, and signed with one of the keys. */
     @Nullable
     Failure check(WebhookRequest request, List<Key> keys, Instant now) {
-        boolean isSecret = value.contains("{secret}") || value.contains("{basic}");
+        boolean isSecret = sendsSecret();
         String given = request.text(from);
         byte[] signed = isSecret ? new byte[0] : request.bytes(content, UnaryOperator.identity());
         String proof = isSecret ? "the secret" : algorithm + " of " + content;
@@ -136,22 +170,45 @@ public record SignatureScheme(
                         : signatures(given).anyMatch(signature -> hasSigned(each, signature, signed)))) {
             return new Failure("wrong-signature", "No configured secret matches. " + expected);
         }
-        return timestamp == null || isFresh(request.time(timestamp), now) ? null : EXPIRED;
+        String ambiguous = isSecret ? null : SignedText.findAmbiguous(this, request);
+        if (ambiguous != null) {
+            String detail = "The signed text %s could be read in another way. %s must be one value without separators,"
+                    + " unless the description names it as timestamp or free-text.";
+            return new Failure("wrong-signature", detail.formatted(content, ambiguous));
+        }
+        return timestamp == null || isFresh(request, now) ? null : EXPIRED;
     }
 
-    private static boolean isFresh(@Nullable String time, Instant now) {
+    private boolean isFresh(WebhookRequest request, Instant now) {
         try {
-            return time != null
-                    && Duration.between(Instant.parse(time), now).abs().compareTo(TOLERANCE) <= 0;
-        } catch (DateTimeParseException e) { // RFC 3339 allows more digits than Java
+            Instant signedAt = signedAt(request);
+            return !signedAt.isBefore(now.minus(tolerance)) && !signedAt.isAfter(now.plus(CLOCK_SKEW));
+        } catch (DateTimeParseException e) {
             return false;
         }
+    }
+
+    /** Reads what an event's time may be, and also an HTTP date (Metronome) and UTC without a zone (Orb). */
+    private Instant signedAt(WebhookRequest request) {
+        String text = String.valueOf(request.text(timestamp));
+        return text.endsWith(" GMT")
+                ? DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from)
+                : Instant.parse(Objects.requireNonNullElse(request.time(timestamp), text + "Z"));
     }
 
     private boolean isSecret(Key secret, String given) {
         String expected = value.replace("{basic}", Base64.getEncoder().encodeToString(secret.getEncoded()))
                 .replace("{secret}", new String(secret.getEncoded(), UTF_8));
-        return MessageDigest.isEqual(given.getBytes(UTF_8), expected.getBytes(UTF_8));
+        return MessageDigest.isEqual(
+                normalize(given).getBytes(UTF_8), normalize(expected).getBytes(UTF_8));
+    }
+
+    /** An authentication scheme may be in any case, and several spaces may follow it (RFC 9110 section 11). */
+    private String normalize(String credentials) {
+        String[] schemeAndRest = credentials.split(" +", 2);
+        return "Authorization".equalsIgnoreCase(header) && schemeAndRest.length == 2
+                ? schemeAndRest[0].toLowerCase(Locale.ROOT) + " " + schemeAndRest[1]
+                : credentials;
     }
 
     /** A header has several while the provider changes its secret. */

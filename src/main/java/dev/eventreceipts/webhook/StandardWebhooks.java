@@ -15,12 +15,18 @@ public final class StandardWebhooks {
 
     private StandardWebhooks() {}
 
-    /** @throws IllegalArgumentException if the text is not a key; the message does not quote it */
-    public static void requireKey(String text) {
+    /**
+     * Checks a configured key.
+     *
+     * @param key the name of the setting
+     * @throws IllegalArgumentException if the text is not a key; the message does not quote it
+     */
+    public static void requireKey(String key, String text) {
         Assert.isTrue(
                 text.matches("wh(sec|pk)_[^=]{32,}=*") && DESCRIPTION.isKey(text),
-                "signing-keys must be whsec_ and at least 24 bytes in Base64, or whpk_ and an"
+                key + " must be whsec_ and at least 24 bytes in Base64, or whpk_ and an"
                         + " Ed25519 public key. To make one: echo whsec_$(openssl rand -base64 32)");
+        Secrets.requireHardToGuess(key, text);
     }
 
     /**

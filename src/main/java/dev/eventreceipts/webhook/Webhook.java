@@ -21,6 +21,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.YamlPropertiesFactoryBean;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -56,8 +57,8 @@ public record Webhook(
         @Nullable Verification verification) {
 
     /** Headers that may have the id or the type, and hardly a secret. */
-    private static final Pattern LIKELY_ATTRIBUTE =
-            Pattern.compile("(?i)(?!.*(auth|token|secret|sign|session|content)).*(-id|uuid|delivery|event|topic|type)");
+    private static final Pattern LIKELY_ATTRIBUTE = Pattern.compile(
+            "(?i)(?!.*(auth|token|secret|sign|session|content|key|pass|cookie|cred))[\\w-]*(-id|uuid|delivery|event|topic|type)");
 
     private static final MapConfigurationPropertySource PROVIDERS = readProviders();
 
@@ -108,26 +109,39 @@ public record Webhook(
         return Stream.concat(Stream.ofNullable(signature), Stream.ofNullable(otherSignature));
     }
 
-    /** @throws IllegalArgumentException if no request could be verified with these settings; quotes no secret */
+    /** @throws IllegalArgumentException if these settings would verify no request, or anybody's; quotes no secret */
     public void checkSettings(List<String> secrets, @Nullable String url) {
         Assert.isTrue(
                 signature != null || secrets.isEmpty(), "webhook.signature is missing: say how the secrets are used");
         Assert.isTrue(signature == null || !secrets.isEmpty(), "secrets is missing: list what the provider signs with");
+        secrets.forEach(secret -> Secrets.requireReal("secrets", secret));
         Assert.isTrue(
-                secrets.stream().noneMatch(secret -> secret.matches("\\s*|\\$\\{.*}|<.*>|.*…")),
-                "secrets has a placeholder or a variable that is not set: write the real secret");
-        List<String> forms =
-                schemes().map(each -> each.key() + " for " + each.algorithm()).toList();
+                secrets.stream().noneMatch(secret -> secret.matches("whsec_.*,\\s*whsec_.*")),
+                "secrets has several in one value: write a list, or secrets[0] and secrets[1]");
+        List<String> forms = schemes()
+                .map(each ->
+                        each.value().contains("{basic}") ? "user:password" : each.key() + " for " + each.algorithm())
+                .toList();
         Assert.isTrue(
                 secrets.stream().allMatch(this::isKey), "secrets must have the form " + String.join(" or ", forms));
         Assert.isTrue(
                 url != null || schemes().noneMatch(scheme -> scheme.content().contains("{url}")),
                 "url is missing: this provider signs the address, so write it exactly as the provider has it");
+        boolean hasUser = schemes().anyMatch(scheme -> scheme.value().contains("{basic}"));
+        for (String secret : secrets) {
+            Secrets.requireHardToGuess("secrets", hasUser ? secret.substring(secret.indexOf(':') + 1) : secret);
+        }
     }
 
     /** Whether a secret has the form that one of the schemes needs. */
     public boolean isKey(String secret) {
         return schemes().anyMatch(scheme -> scheme.parseKey(secret) != null);
+    }
+
+    /** Null if the secret is not for this scheme. What is a public key for one scheme is no secret for the other. */
+    private @Nullable Key parseKey(SignatureScheme scheme, String secret) {
+        boolean isPublic = schemes().anyMatch(each -> each.usesPublicKey() && each.parseKey(secret) != null);
+        return isPublic && !scheme.usesPublicKey() ? null : scheme.parseKey(secret);
     }
 
     /**
@@ -139,12 +153,12 @@ public record Webhook(
         List<Failure> failures = new ArrayList<>();
         for (SignatureScheme scheme : schemes().toList()) {
             List<Key> keys = secrets.stream()
-                    .flatMap(secret -> Stream.ofNullable(scheme.parseKey(secret)))
+                    .flatMap(secret -> Stream.ofNullable(parseKey(scheme, secret)))
                     .toList();
             if (!keys.isEmpty()) {
-                // a signature in the body belongs to one event, as at Adyen
-                JsonNode signed = scheme.from().contains("{/") ? eventsIn(request) : MissingNode.getInstance();
-                Failure failure = (signed.has(0) ? split(request) : Stream.of(request))
+                // the same split as for recording; an empty list has no signature, and must not pass
+                boolean eachEvent = scheme.signsEachEvent() && !isEmptyList(eventsIn(request));
+                Failure failure = (eachEvent ? split(request) : Stream.of(request))
                         .flatMap(part -> Stream.ofNullable(scheme.check(part, keys, now)))
                         .findFirst()
                         .orElse(null);
@@ -155,6 +169,10 @@ public record Webhook(
             }
         }
         return Failure.closest(failures);
+    }
+
+    private static boolean isEmptyList(JsonNode node) {
+        return node.isArray() && node.isEmpty();
     }
 
     private JsonNode eventsIn(WebhookRequest request) {
@@ -169,24 +187,47 @@ public record Webhook(
     }
 
     /**
-     * One delivery for each event of a request. It has only the headers that attributes come from, so no secret. If id
-     * or type is missing, the description may name the wrong header: then likely ones are kept for a replay.
+     * One delivery for each event of a request. It has only the headers that attributes come from, and nothing with
+     * which a reader could send other events. If id or type is missing, the description may name the wrong header: then
+     * likely ones are kept for a replay.
      */
     public List<Delivery> toDeliveries(String producer, WebhookRequest request, Collection<String> headerNames) {
-        String templates = id + type + time + subject + schemaVersion;
-        String likely = headerNames.stream()
-                .filter(LIKELY_ATTRIBUTE.asMatchPredicate())
-                .collect(Collectors.joining("|", "{", "}"));
-        return split(request)
-                .map(event ->
-                        event.toDelivery(producer, event.text(id + type) == null ? templates + likely : templates))
+        List<String> named = WebhookRequest.headerNames(id + type + time + subject + schemaVersion)
                 .toList();
+        List<String> likely =
+                headerNames.stream().filter(this::isLikelyAttribute).toList();
+        String credentials = schemes()
+                .filter(scheme -> scheme.sendsSecret() || scheme.outsideEvents())
+                .map(SignatureScheme::from)
+                .collect(Collectors.joining());
+        boolean signsFields = schemes().anyMatch(scheme -> scheme.content().contains("{fields}"));
+        return split(signsFields ? request.withSignedFields() : request)
+                .map(event -> event.withoutMembers(credentials))
+                .map(event -> event.toDelivery(
+                        producer,
+                        event.text(id + type) == null
+                                ? Stream.concat(named.stream(), likely.stream())
+                                : named.stream()))
+                .toList();
+    }
+
+    private boolean isLikelyAttribute(String header) {
+        return LIKELY_ATTRIBUTE.matcher(header).matches()
+                && schemes()
+                        .flatMap(scheme -> WebhookRequest.headerNames(scheme.from()))
+                        .noneMatch(header::equalsIgnoreCase);
     }
 
     /** The attributes of a delivery's event. An unreadable time or subject is left out: no provider corrects it. */
     public Map<String, Object> attributes(String source, Delivery delivery) {
-        WebhookRequest request = new WebhookRequest(
-                name -> CollectionUtils.firstElement(delivery.headers(name)), null, null, delivery.body());
+        return attributes(
+                source,
+                new WebhookRequest(
+                        name -> CollectionUtils.firstElement(delivery.headers(name)), null, null, delivery.body()));
+    }
+
+    /** The attributes that a request has; those without a value are left out. */
+    public Map<String, Object> attributes(String source, WebhookRequest request) {
         Map<String, Object> attributes = new HashMap<>(Map.of("specversion", "1.0", "source", source));
         attributes.computeIfAbsent("id", name -> request.text(id));
         attributes.computeIfAbsent("type", name -> request.text(type));
@@ -233,6 +274,11 @@ public record Webhook(
         }
     }
 
+    /** Whether a request checks the address. It is never recorded, even if it is signed: it may hold a secret. */
+    public boolean isVerification(String method, WebhookRequest request) {
+        return verification != null && verification.method.equals(method) && request.text(verification.when) != null;
+    }
+
     /** The body of the answer to a verification request; null if this is none, or lacks its credentials. */
     public byte @Nullable [] answerVerification(
             String method, WebhookRequest request, List<String> secrets, @Nullable String verifyToken, Instant now) {
@@ -244,9 +290,8 @@ public record Webhook(
                 .findFirst()
                 .orElse(null);
         byte[] given = Objects.toString(request.text(verification.secret), "").getBytes(UTF_8);
-        // where verification requests have no signature, a POST with one is an event
-        if ((method.equals("POST") && verification.signed != (signer != null))
-                || request.text(verification.when) == null
+        if ((verification.signed && signer == null)
+                || !isVerification(method, request)
                 || (verification.secret != null
                         && (verifyToken == null ? secrets.stream() : Stream.of(verifyToken))
                                 .noneMatch(secret -> MessageDigest.isEqual(given, secret.getBytes(UTF_8))))) {
@@ -254,8 +299,8 @@ public record Webhook(
         }
         String answer = verification.answer;
         String content = request.text(verification.content);
-        Key key = signer == null || signature == null ? null : signature.parseKey(signer);
-        if (content != null && key != null) {
+        Key key = signer == null || signature == null ? null : parseKey(signature, signer);
+        if (content != null && key instanceof SecretKey) {
             answer = answer.replace(
                     "{hex}", HexFormat.of().formatHex(SignatureScheme.hmac(key, content.getBytes(UTF_8))));
         }

@@ -10,6 +10,7 @@ import dev.eventreceipts.cloudevent.Header;
 import dev.eventreceipts.cloudevent.StrictJson;
 import java.net.URLDecoder;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.MultiValueMap;
 import org.springframework.util.StringUtils;
+import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.MissingNode;
@@ -33,10 +35,21 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public final class WebhookRequest {
 
-    private static final Pattern PLACEHOLDER = Pattern.compile("\\{([^{}\"]+?)(?:(!?=)([^{}\"]*))?}");
+    static final Pattern PLACEHOLDER = Pattern.compile("\\{([^{}\"]+?)(?:(!?=)([^{}\"]*))?}");
 
     /** An optional part, or the text up to the next one. */
     private static final Pattern SECTION = Pattern.compile("\\[([^\\[\\]]*)]|\\[?[^\\[]*");
+
+    /** A body is a form if it begins with a name and an equals sign, which JSON never does. */
+    private static final Pattern FORM = Pattern.compile("[\\w.%+*~&\\[\\]-]++=");
+
+    private static final Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");
+
+    /** Stands for bytes that are not UTF-8. No attribute may contain it, so two such ids never become one. */
+    private static final String INVALID_TEXT = "\uD800";
+
+    /** Stands for a text with a lone surrogate. UTF-8 never contains this byte. */
+    private static final String INVALID_BYTES = "\u00FF";
 
     private final Function<String, @Nullable String> headers;
     private final @Nullable String query;
@@ -45,6 +58,8 @@ public final class WebhookRequest {
 
     /** Null until needed: most signatures are checked without parsing. */
     private @Nullable JsonNode json;
+
+    private boolean isBodyKnown = true;
 
     /** The body as it came, or the JSON that a form becomes in {@link #json()}. */
     private byte[] data;
@@ -63,19 +78,58 @@ public final class WebhookRequest {
         this.data = body;
     }
 
+    /** A request whose body was not read. Placeholders that depend on the body have no value. */
+    public static WebhookRequest withoutBody(Function<String, @Nullable String> headers) {
+        var request = new WebhookRequest(headers, null, null, new byte[0]);
+        request.isBodyKnown = false;
+        return request;
+    }
+
     /** The same request with one of its events as the body. */
     WebhookRequest withBody(JsonNode event) {
-        var part = new WebhookRequest(headers, query, url, event.toString().getBytes(UTF_8));
+        // UTF-8 has no bytes for a lone surrogate, so it stays an escape sequence
+        String text = LONE_SURROGATE
+                .matcher(event.toString())
+                .replaceAll(found -> Matcher.quoteReplacement(
+                        "\\u%04X".formatted((int) found.group().charAt(0))));
+        var part = new WebhookRequest(headers, query, url, text.getBytes(UTF_8));
         part.json = event;
         return part;
     }
 
-    /** The body as JSON; a missing node if it is neither JSON nor a form. */
+    /** The same request with the JSON of what {@code {fields}} covers: each field, and a repeated value once. */
+    WebhookRequest withSignedFields() {
+        MultiValueMap<String, String> fields = fields(new String(body, ISO_8859_1));
+        fields.replaceAll((name, values) -> values.stream().distinct().toList());
+        return new WebhookRequest(headers, query, url, toJson(fields));
+    }
+
+    /** The same request without the members of the body that a template reads. */
+    WebhookRequest withoutMembers(String template) {
+        List<JsonPointer> members = names(template)
+                .filter(name -> name.startsWith("/") && !json().at(name).isMissingNode())
+                .map(JsonPointer::compile)
+                .toList();
+        if (members.isEmpty()) {
+            return this;
+        }
+        JsonNode rest = json().deepCopy();
+        for (JsonPointer member : members) {
+            if (rest.at(member.head()) instanceof ObjectNode parent) {
+                parent.remove(member.last().getMatchingProperty());
+            }
+        }
+        return withBody(rest);
+    }
+
+    /**
+     * The body as JSON; a missing node if it is neither JSON nor a form. The body alone decides which it is: no
+     * provider signs the {@code Content-Type}.
+     */
     JsonNode json() {
         if (json == null) {
             JsonNode parsed = StrictJson.parse(body);
-            String contentType = headers.apply("Content-Type");
-            if (parsed == null && StringUtils.startsWithIgnoreCase(contentType, "application/x-www-form-urlencoded")) {
+            if (parsed == null && FORM.matcher(new String(body, ISO_8859_1)).lookingAt()) {
                 data = formAsJson();
                 parsed = StrictJson.parse(data);
             }
@@ -86,26 +140,33 @@ public final class WebhookRequest {
 
     /** Slack and GitHub put their JSON into the only field of a form. */
     private byte[] formAsJson() {
+        MultiValueMap<String, String> fields = fields(new String(body, ISO_8859_1));
+        List<String> values = fields.values().stream().flatMap(List::stream).toList();
+        byte[] only = (values.size() == 1 ? values.get(0) : "").getBytes(ISO_8859_1);
+        JsonNode inner = StrictJson.parse(only);
+        return inner != null && inner.isContainer() ? only : toJson(fields);
+    }
+
+    private static byte[] toJson(MultiValueMap<String, String> fields) {
         ObjectNode form = JsonNodeFactory.instance.objectNode();
-        fields(new String(body, UTF_8)).forEach((name, values) -> {
+        fields.forEach((name, values) -> {
             if (values.size() == 1) {
                 form.put(name, values.get(0));
             } else {
                 values.forEach(form.putArray(name)::add);
             }
         });
-        byte[] only = (form.size() == 1 ? form.iterator().next().asString("") : "").getBytes(UTF_8);
-        JsonNode inner = StrictJson.parse(only);
-        return inner != null && inner.isContainer() ? only : form.toString().getBytes(UTF_8);
+        return form.toString().getBytes(ISO_8859_1);
     }
 
     /** The fields of a form or a query, sorted by name. A percent sign that encodes nothing stands for itself. */
-    private static MultiValueMap<String, String> fields(@Nullable String encoded) {
+    private static MultiValueMap<String, String> fields(String encoded) {
         MultiValueMap<String, String> fields = MultiValueMap.fromMultiValue(new TreeMap<>());
-        String escaped = Objects.toString(encoded, "").replaceAll("%(?!\\p{XDigit}{2})", "%25");
+        String escaped = encoded.replaceAll("%(?!\\p{XDigit}{2})", "%25");
         for (String field : StringUtils.tokenizeToStringArray(escaped, "&", false, true)) {
             String[] parts = field.split("=", 2);
-            fields.add(URLDecoder.decode(parts[0], UTF_8), parts.length == 1 ? "" : URLDecoder.decode(parts[1], UTF_8));
+            String value = parts.length == 1 ? "" : parts[1];
+            fields.add(URLDecoder.decode(parts[0], ISO_8859_1), URLDecoder.decode(value, ISO_8859_1));
         }
         return fields;
     }
@@ -114,7 +175,7 @@ public final class WebhookRequest {
     @Nullable
     String text(@Nullable String template) {
         byte[] bytes = template == null ? null : bytes(template, UnaryOperator.identity());
-        return bytes == null ? null : new String(bytes, UTF_8);
+        return bytes == null ? null : Objects.requireNonNullElse(StrictJson.decodeUtf8(bytes), INVALID_TEXT);
     }
 
     /** Like {@link #text}, with seconds or milliseconds since 1970 as in RFC 3339; null also if it is no time. */
@@ -178,17 +239,17 @@ public final class WebhookRequest {
             return utf8(json().at(name).asString(""));
         }
         if (name.startsWith("?")) {
-            return utf8(fields(query).getFirst(name.substring(1)));
+            return Objects.toString(fields(utf8(query)).getFirst(utf8(name.substring(1))), "");
         }
         return switch (name) {
             case "body" -> new String(body, ISO_8859_1);
-            case "hash" -> Fingerprint.sha256(body);
+            case "hash" -> isBodyKnown ? Fingerprint.sha256(body) : "";
             case "url" -> utf8(url);
             case "fields" ->
-                utf8(fields(new String(body, UTF_8)).entrySet().stream()
+                fields(new String(body, ISO_8859_1)).entrySet().stream()
                         .flatMap(field ->
                                 field.getValue().stream().distinct().sorted().map(field.getKey()::concat))
-                        .collect(Collectors.joining()));
+                        .collect(Collectors.joining());
             default -> name.startsWith("'") ? utf8(name.replace("'", "")) : header(name.split(":", 2));
         };
     }
@@ -207,7 +268,10 @@ public final class WebhookRequest {
     }
 
     private static String utf8(@Nullable String text) {
-        return text == null ? "" : new String(text.getBytes(UTF_8), ISO_8859_1);
+        if (text == null) {
+            return "";
+        }
+        return LONE_SURROGATE.matcher(text).find() ? INVALID_BYTES : new String(text.getBytes(UTF_8), ISO_8859_1);
     }
 
     /** The first required placeholder of a template that has no value, in words; null if all have one. */
@@ -221,16 +285,27 @@ public final class WebhookRequest {
                 .orElse(null);
     }
 
-    /** A delivery of the body as JSON, with the headers that a template reads. */
-    Delivery toDelivery(String producer, String template) {
+    /** A delivery of the body as JSON, with those of the named headers that the request has. */
+    Delivery toDelivery(String producer, Stream<String> headerNames) {
         json();
         Stream<Header> contentType = Stream.of(new Header("Content-Type", "application/json"));
-        Stream<Header> read = placeholders(template)
-                .flatMap(names -> Stream.of(names.split("\\|")))
-                .map(name -> name.split(":")[0])
+        Stream<Header> kept = headerNames
                 .distinct()
+                .filter(name -> !name.equalsIgnoreCase("Content-Type"))
                 .flatMap(name -> Stream.ofNullable(headers.apply(name)).map(value -> new Header(name, value)));
-        return new Delivery(producer, Stream.concat(contentType, read).toList(), data);
+        return new Delivery(producer, Stream.concat(contentType, kept).toList(), data);
+    }
+
+    /** The names of the headers that a template reads. */
+    static Stream<String> headerNames(String template) {
+        return names(template)
+                .filter(name -> !name.matches("[/?'].*|body|hash|url|fields"))
+                .map(name -> name.split(":")[0]);
+    }
+
+    /** All that a template reads, with each alternative of a placeholder. */
+    static Stream<String> names(String template) {
+        return placeholders(template).flatMap(names -> Stream.of(names.split("\\|")));
     }
 
     private static Stream<String> placeholders(String template) {

@@ -1,5 +1,6 @@
 # The known providers, in the form that users write below "webhook:". src/docs/webhooks.md explains it.
 # To add one, describe it here, add a request to src/test/resources/webhooks.jsonl, and a row to src/docs/webhooks.md.
+# A tolerance covers the provider's retries, unless we know that it signs each of them anew.
 
 standard:
   signature: &standard
@@ -24,6 +25,7 @@ adyen:
       [{/NotificationRequestItem/merchantAccountCode}]:[{/NotificationRequestItem/merchantReference}]:\
       [{/NotificationRequestItem/amount/value}]:[{/NotificationRequestItem/amount/currency}]:\
       {/NotificationRequestItem/eventCode}:{/NotificationRequestItem/success}"
+    free-text: "{/NotificationRequestItem/merchantReference}"
   events: /notificationItems
   id: "{/NotificationRequestItem/pspReference|hash}:{/NotificationRequestItem/eventCode}:{/NotificationRequestItem/success}"
   type: "{/NotificationRequestItem/eventCode}"
@@ -102,7 +104,7 @@ calendly:
   subject: "{/payload/uri}"
 
 cashfree:
-  signature: { header: x-webhook-signature, value: "{base64}", content: "{x-webhook-timestamp}{body}" }
+  signature: { header: x-webhook-signature, value: "{base64}", content: "{x-webhook-timestamp}{body}", timestamp: "{x-webhook-timestamp}", tolerance: 4d }
   type: "{/type|/event_type}"
   time: "{/event_time}"
   subject: "{/data/order/order_id}"
@@ -137,7 +139,7 @@ clerk:
   subject: "{/data/id}"
 
 close:
-  signature: { header: Close-Sig-Hash, content: "{Close-Sig-Timestamp}{body}", key: "{hex}" }
+  signature: { header: Close-Sig-Hash, content: "{Close-Sig-Timestamp}{body}", timestamp: "{Close-Sig-Timestamp}", tolerance: 4d, key: "{hex}" }
   id: "{/event/id}[-{/event/date_updated}]"
   type: "{/event/object_type}.{/event/action}"
   subject: "{/event/object_id}"
@@ -164,13 +166,13 @@ commercelayer:
 
 composio:
   signature: { <<: *standard, key: "{text}" }
-  id: "{webhook-id}"
+  id: "{webhook-id|svix-id}"
   type: "{/type|/trigger_name}"
   time: "{/timestamp}"
   subject: "{/metadata/trigger_id}"
 
 customerio:
-  signature: { header: X-CIO-Signature, content: "v0:{X-CIO-Timestamp}:{body}" }
+  signature: { header: X-CIO-Signature, content: "v0:{X-CIO-Timestamp}:{body}", timestamp: "{X-CIO-Timestamp}", tolerance: 8d }
   id: "{/event_id}"
   type: "{/object_type}.{/metric}"
   time: "{/timestamp}"
@@ -184,7 +186,7 @@ deepgram:
 
 discord:
   # For webhook events, not for interactions.
-  signature: { header: X-Signature-Ed25519, content: "{X-Signature-Timestamp}{body}", algorithm: Ed25519, key: "{hex}" }
+  signature: { header: X-Signature-Ed25519, content: "{X-Signature-Timestamp}{body}", timestamp: "{X-Signature-Timestamp}", tolerance: 15m, algorithm: Ed25519, key: "{hex}" }
   type: "{/event/type}"
   schema-version: "{/version}"
   verification: { when: "{/type=0}", answer: "", status: 204 }
@@ -213,7 +215,7 @@ easypost:
   subject: "{/result/id}"
 
 elevenlabs:
-  signature: { header: ElevenLabs-Signature, value: "v0={hex}", content: "{ElevenLabs-Signature:t}.{body}" }
+  signature: { header: ElevenLabs-Signature, value: "v0={hex}", content: "{ElevenLabs-Signature:t}.{body}", timestamp: "{ElevenLabs-Signature:t}", tolerance: 30m }
   type: "{/type}"
   time: "{/event_timestamp}"
   subject: "{/data/conversation_id}"
@@ -241,7 +243,7 @@ github:
 gitlab:
   signature: *standard
   other-signature: { header: X-Gitlab-Token, value: "{secret}" }
-  id: "{webhook-id|Idempotency-Key|hash}"
+  id: "{webhook-id|svix-id|Idempotency-Key|hash}"
   type: "{X-Gitlab-Event}"
   subject: "{/project/path_with_namespace}"
 
@@ -253,7 +255,7 @@ gocardless:
   time: "{/created_at}"
 
 gr4vy:
-  signature: { header: X-Gr4vy-Webhook-Signatures, content: "{X-Gr4vy-Webhook-Timestamp}.{body}" }
+  signature: { header: X-Gr4vy-Webhook-Signatures, content: "{X-Gr4vy-Webhook-Timestamp}.{body}", timestamp: "{X-Gr4vy-Webhook-Timestamp}" }
   id: "{/id}"
   type: "{/name}"
   time: "{/created_at}"
@@ -296,7 +298,7 @@ increase:
 
 infisical:
   # Project webhooks of the type General. They have no id, and their timestamp is that of sending: a retry may be a new event.
-  signature: { header: x-infisical-signature }
+  signature: { header: x-infisical-signature, timestamp: "{/timestamp}" }
   type: "{/event}"
   time: "{/timestamp}"
   subject: "{/project/projectId|/project/workspaceId}"
@@ -332,7 +334,7 @@ kontent-ai:
   subject: "{/data/system/id}"
 
 langfuse:
-  signature: { header: x-langfuse-signature, value: "v1={hex}", content: "{x-langfuse-signature:t}.{body}" }
+  signature: { header: x-langfuse-signature, value: "v1={hex}", content: "{x-langfuse-signature:t}.{body}", timestamp: "{x-langfuse-signature:t}" }
   id: "{/id}"
   type: "{/type}[.{/action}]"
   time: "{/timestamp}"
@@ -402,7 +404,7 @@ mailersend:
 
 mailgun:
   # Mailgun signs a token, not the event: whoever reads the signature in one request can send others. The receiver does not store it.
-  signature: { from: "{/signature/signature}", content: "{/signature/timestamp}{/signature/token}" }
+  signature: { from: "{/signature/signature}", content: "{/signature/timestamp}{/signature/token}", outside-events: true, timestamp: "{/signature/timestamp}", tolerance: 9h }
   events: /event-data
   id: "{/id}"
   type: "{/event}"
@@ -426,8 +428,7 @@ meta:
   verification: { method: GET, secret: "{?hub.verify_token}", answer: "{?hub.challenge}" }
 
 metronome:
-  # A signature's age is not checked: its time is an HTTP date.
-  signature: { header: Metronome-Webhook-Signature, content: "{X-Metronome-Date|Date}\n{body}" }
+  signature: { header: Metronome-Webhook-Signature, content: "{X-Metronome-Date|Date}\n{body}", timestamp: "{X-Metronome-Date|Date}" }
   id: "{/id}"
   type: "{/type}"
   time: "{/timestamp|/properties/timestamp}"
@@ -488,8 +489,7 @@ openai:
   subject: "{/data/id}"
 
 orb:
-  # A signature's age is not checked: its time has no zone.
-  signature: { header: X-Orb-Signature, value: "v1={hex}", content: "v1:{X-Orb-Timestamp}:{body}" }
+  signature: { header: X-Orb-Signature, value: "v1={hex}", content: "v1:{X-Orb-Timestamp}:{body}", timestamp: "{X-Orb-Timestamp}" }
   id: "{/id}"
   type: "{/type}"
   time: "{/created_at}"
@@ -539,7 +539,7 @@ planetscale:
 polar:
   signature: { <<: *standard, key: "{text}" }
   other-signature: *standard
-  id: "{webhook-id}"
+  id: "{webhook-id|svix-id}"
   type: "{/type}"
   time: "{/timestamp}"
   subject: "{/data/id}"
@@ -612,14 +612,14 @@ revolut:
   subject: "{/data/id|/order_id}"
 
 sanity:
-  signature: { header: sanity-webhook-signature, value: "v1={base64}", content: "{sanity-webhook-signature:t}.{body}" }
+  signature: { header: sanity-webhook-signature, value: "v1={base64}", content: "{sanity-webhook-signature:t}.{body}", timestamp: "{sanity-webhook-signature:t}", tolerance: 35m }
   id: "{idempotency-key}"
   type: "{sanity-operation}"
   time: "{sanity-transaction-time}"
   subject: "{sanity-document-id}"
 
 sendgrid:
-  signature: { header: X-Twilio-Email-Event-Webhook-Signature, value: "{base64}", content: "{X-Twilio-Email-Event-Webhook-Timestamp}{body}", algorithm: SHA256withECDSA, key: "{base64}" }
+  signature: { header: X-Twilio-Email-Event-Webhook-Signature, value: "{base64}", content: "{X-Twilio-Email-Event-Webhook-Timestamp}{body}", timestamp: "{X-Twilio-Email-Event-Webhook-Timestamp}", tolerance: 25h, algorithm: SHA256withECDSA, key: "{base64}" }
   id: "{/sg_event_id|hash}"
   events: /
   type: "{/event}"
@@ -723,7 +723,7 @@ twilio:
   subject: "{/MessageSid|/CallSid}"
 
 twitch:
-  signature: { header: Twitch-Eventsub-Message-Signature, value: "sha256={hex}", content: "{Twitch-Eventsub-Message-Id}{Twitch-Eventsub-Message-Timestamp}{body}" }
+  signature: { header: Twitch-Eventsub-Message-Signature, value: "sha256={hex}", content: "{Twitch-Eventsub-Message-Id}{Twitch-Eventsub-Message-Timestamp}{body}", timestamp: "{Twitch-Eventsub-Message-Timestamp}", tolerance: 10m }
   id: "{Twitch-Eventsub-Message-Id}"
   type: "{/subscription/type}"
   time: "{Twitch-Eventsub-Message-Timestamp}"
@@ -775,7 +775,7 @@ whatsapp:
 whop:
   # Webhooks of API version v1; the older v2 and v5 are signed differently.
   signature: { <<: *standard, key: "{text}" }
-  id: "{webhook-id}"
+  id: "{webhook-id|svix-id}"
   type: "{/type}"
   time: "{/timestamp}"
   subject: "{/data/id}"

@@ -194,7 +194,7 @@ class SecurityIntegrationTests {
             assertNothingIsKept(id);
             assertThat(ada.get("/incidents").body().findValuesAsString("title"))
                     .contains(
-                            "Not authenticated: The signature is older than 5 minutes, or from the future: check the sender's clock.");
+                            "Not authenticated: The signature is too old, or from the future: check the sender's clock.");
         }
 
         /** They are in headers there, which nobody has signed. */

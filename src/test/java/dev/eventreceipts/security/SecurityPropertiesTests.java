@@ -1,16 +1,22 @@
 package dev.eventreceipts.security;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.eventreceipts.autoconfigure.Settings;
 import dev.eventreceipts.security.SecurityProperties.Operator;
 import dev.eventreceipts.security.SecurityProperties.Producer;
 import dev.eventreceipts.security.SecurityProperties.Role;
 import dev.eventreceipts.security.SecurityProperties.Topic;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 class SecurityPropertiesTests {
 
@@ -59,6 +65,33 @@ class SecurityPropertiesTests {
         assertThatThrownBy(() -> producer("shop", token))
                 .hasMessageStartingWith("tokens must be SHA-256 hashes")
                 .hasMessageEndingWith("printf %s \"$token\" | sha256sum");
+    }
+
+    @Test
+    void variablesKeepTheirCommasAndLoseTheirNewlines() {
+        String key = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLwSw";
+        var environment = new StandardEnvironment();
+        Map<String, Object> variables = Map.of(
+                "RECEIVER_PRODUCERS_0_NAME", "meta",
+                "RECEIVER_PRODUCERS_0_WEBHOOK", "meta",
+                "RECEIVER_PRODUCERS_0_SECRETS", "k,8HqZ3vLm0w\n",
+                "RECEIVER_PRODUCERS_0_VERIFYTOKEN", "chosen\r\n",
+                "RECEIVER_PRODUCERS_1_NAME", "shop",
+                "RECEIVER_PRODUCERS_1_SOURCES", "urn:shop:",
+                "RECEIVER_PRODUCERS_1_TOKENS_0", TOKEN + "\n",
+                "RECEIVER_PRODUCERS_1_SIGNINGKEYS_0", key + "\n");
+        environment
+                .getPropertySources()
+                .addFirst(new SystemEnvironmentPropertySource("test-systemEnvironment", variables));
+        ConfigurationPropertySources.attach(environment);
+
+        List<Producer> producers =
+                new Settings(environment).get(SecurityProperties.class).producers();
+
+        assertThat(producers.get(0).secrets()).containsExactly("k,8HqZ3vLm0w");
+        assertThat(producers.get(0).verifyToken()).isEqualTo("chosen");
+        assertThat(producers.get(1).tokens()).containsExactly(TOKEN);
+        assertThat(producers.get(1).signingKeys()).containsExactly(key);
     }
 
     @Test

@@ -86,10 +86,12 @@ class KnownProvidersTests {
         Webhook webhook = Webhook.valueOf(sample.provider);
         SignatureScheme scheme =
                 webhook.signature().parseKey(sample.secret) == null ? webhook.otherSignature() : webhook.signature();
-        webhook.checkSettings(List.of(sample.secret), sample.url);
+        if (sample.events != null) { // the other samples are from documentation, with secrets such as "secret"
+            webhook.checkSettings(List.of(sample.secret), sample.url);
+        }
 
         assertThat(sample.check(sample.body, sample.secret, 0)).isEqualTo("valid");
-        assertThat(sample.check(sample.body, sample.secret, 3600))
+        assertThat(sample.check(sample.body, sample.secret, scheme.tolerance().toSeconds() + 2))
                 .isEqualTo(scheme.timestamp() == null ? "valid" : "expired-signature");
         if (scheme.value().matches(".*(hex|base64).*")) {
             assertThat(sample.check(sample.body.replace('0', '1') + " ", sample.secret, 0))
@@ -98,6 +100,16 @@ class KnownProvidersTests {
         if (scheme.algorithm().startsWith("Hmac")) {
             assertThat(sample.check(sample.body, sample.secret.replaceFirst("^(whsec_)?", "$0abcd"), 0))
                     .isEqualTo("wrong-signature");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("webhooks")
+    void signedTimeIsChecked(Sample sample) {
+        SignatureScheme scheme = Webhook.valueOf(sample.provider).signature();
+        if (scheme.content().matches("(?is).*(timestamp|date|:ts?)}.*")) {
+            assertThat(scheme.timestamp()).isNotNull();
+            assertThat(scheme.content()).contains(scheme.timestamp());
         }
     }
 

@@ -49,6 +49,15 @@ class StandardWebhooksTests {
     }
 
     @Test
+    void beginningOfAnOldBodyCannotMoveIntoTheId() throws Exception {
+        String rest = "p=%7B%22type%22%3A%22payment.succeeded%22%7D&\"}";
+        String signature = new Webhook(SECRET).sign("msg_1", 1_699_996_400, "{\"name\":\".1700000000." + rest);
+
+        assertThat(hasSigned(SECRET, signature, "msg_1.1699996400.{\"name\":\"", rest.getBytes(UTF_8)))
+                .isFalse();
+    }
+
+    @Test
     void acceptsWhatThePrivateHalfOfAnEd25519KeySigns() throws GeneralSecurityException {
         KeyPair pair = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
         byte[] encoded = pair.getPublic().getEncoded();
@@ -81,7 +90,7 @@ class StandardWebhooksTests {
                 "whpk_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLwSw"
             })
     void refusesWhatIsNoKeyWithoutQuotingIt(String text) {
-        assertThatThrownBy(() -> StandardWebhooks.requireKey(text))
+        assertThatThrownBy(() -> StandardWebhooks.requireKey("signing-keys", text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("To make one: echo whsec_$(openssl rand -base64 32)")
                 .hasNoCause();

@@ -38,6 +38,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -137,10 +138,11 @@ class WebhookIntegrationTests {
     void stripesRetryIsADuplicateWithAnotherBodyAndSecret() throws Exception {
         String body = subscription("2025-02-24.acacia", "{\"current_period_end\":1}");
 
-        assertThat(stripe("stripe", "whsec_old", body).line()).isEqualTo(RECORDED);
-        assertThat(stripe("stripe", "whsec_new", body.replace(":2,", ":1,")).line())
+        assertThat(stripe("stripe", "whsec_old-secret", body).line()).isEqualTo(RECORDED);
+        assertThat(stripe("stripe", "whsec_new-secret", body.replace(":2,", ":1,"))
+                        .line())
                 .isEqualTo(DUPLICATE);
-        assertThat(stripe("stripe-test", "whsec_test", body).line())
+        assertThat(stripe("stripe-test", "whsec_test-secret", body).line())
                 .as("another account")
                 .isEqualTo(RECORDED);
     }
@@ -149,7 +151,7 @@ class WebhookIntegrationTests {
     void wrongSignatureNamesTheSchemeAndTheMissingHeader() throws Exception {
         String scheme = " Expected: HmacSHA256 of {Stripe-Signature:t}.{body} as v1={hex} in Stripe-Signature.";
 
-        assertThat(stripe("stripe", "whsec_test", "{}").at("/detail"))
+        assertThat(stripe("stripe", "whsec_test-secret", "{}").at("/detail"))
                 .isEqualTo("Webhook of stripe: No configured secret matches." + scheme);
         assertThat(post("/webhooks/stripe", "{}").at("/detail"))
                 .isEqualTo("Webhook of stripe: The header Stripe-Signature is missing." + scheme);
@@ -164,7 +166,7 @@ class WebhookIntegrationTests {
     void newApiVersionIsKeptShownAndReplayed() throws Exception {
         Response refused = stripe(
                 "stripe",
-                "whsec_new",
+                "whsec_new-secret",
                 subscription("2025-03-31.basil", "{\"items\":{\"data\":[{\"current_period_end\":7}]}}"));
         assertThat(refused.line()).isEqualTo("200 contract-update-required schema-version-not-accepted");
         assertThat(ada.get("/incidents").text())
@@ -199,7 +201,7 @@ class WebhookIntegrationTests {
                 "X-Slack-Request-Timestamp",
                 "" + now,
                 "X-Slack-Signature",
-                new SlackSignature.Generator("secret").generate("" + now, body));
+                new SlackSignature.Generator("made-up-secret").generate("" + now, body));
     }
 
     @Test
@@ -235,9 +237,10 @@ class WebhookIntegrationTests {
         String body = "{\"event_id\":\"1\",\"type\":\"payment.updated\"}";
         String signature = Base64.getEncoder()
                 .encodeToString(SignatureScheme.hmac(
-                        new SecretKeySpec("secret".getBytes(UTF_8), "HmacSHA256"), (url + body).getBytes(UTF_8)));
+                        new SecretKeySpec("made-up-secret".getBytes(UTF_8), "HmacSHA256"),
+                        (url + body).getBytes(UTF_8)));
 
-        assertThat(WebhooksHelper.verifySignature(body, signature, "secret", url))
+        assertThat(WebhooksHelper.verifySignature(body, signature, "made-up-secret", url))
                 .isTrue();
         assertThat(post("/webhooks/square", body, "x-square-hmacsha256-signature", signature)
                         .line())
@@ -257,16 +260,65 @@ class WebhookIntegrationTests {
 
     @Test
     void eachItemOfAdyenIsAnEventWithItsOwnSignature() throws Exception {
-        String body = "{\"notificationItems\":[" + adyenItem("A", "ABCDEF") + ",%s]}";
+        String body = "{\"notificationItems\":[" + adyenItem("A", "ABCDEF0123456789") + ",%s]}";
 
         assertThat(post("/webhooks/adyen", body.formatted(adyenItem("B", "123456")))
                         .status())
                 .isEqualTo(401);
         assertThat(post("/webhooks/adyen", "{\"notificationItems\":[]}").status())
                 .isEqualTo(401);
-        Response both = post("/webhooks/adyen", body.formatted(adyenItem("B", "ABCDEF")));
+        Response both = post("/webhooks/adyen", body.formatted(adyenItem("B", "ABCDEF0123456789")));
         assertThat(both.line()).isEqualTo(RECORDED);
         assertThat(both.at("/items/1/event/id")).isEqualTo("B:AUTHORISATION:true");
+    }
+
+    @Test
+    void adyensSignedItemDoesNotVouchForAnotherOne() throws Exception {
+        String signed = adyenItem(id, "ABCDEF0123456789");
+        String forged =
+                "{\"NotificationRequestItem\":{\"pspReference\":\"F\",\"eventCode\":\"AUTHORISATION\",\"success\":\"true\"}}";
+
+        assertThat(post("/webhooks/adyen", "{\"notificationItems\":" + forged + "," + signed.substring(1))
+                        .status())
+                .isEqualTo(401);
+    }
+
+    private static String hexSignature(String secret, String body) {
+        var key = new SecretKeySpec(secret.getBytes(UTF_8), "HmacSHA256");
+        return "sha256=" + HexFormat.of().formatHex(SignatureScheme.hmac(key, body.getBytes(UTF_8)));
+    }
+
+    private Response github(String secret, String body) {
+        return post(
+                "/webhooks/github",
+                body,
+                "X-GitHub-Delivery",
+                id,
+                "X-GitHub-Event",
+                "push",
+                "X-Hub-Signature-256",
+                hexSignature(secret, body));
+    }
+
+    @Test
+    void commaIsAPartOfASecret() {
+        assertThat(github("k,with-a-comma", "{}").status()).isEqualTo(200);
+        assertThat(github("k", "{}").status()).isEqualTo(401);
+        assertThat(github("with-a-comma", "{}").status()).isEqualTo(401);
+    }
+
+    @Test
+    void signedVerificationRequestIsAnsweredAndNotKept() {
+        String body = "{\"verification_token\":\"made-up-secret\"}";
+
+        assertThat(post("/webhooks/notion", body, "X-Notion-Signature", hexSignature("made-up-secret", body))
+                        .text())
+                .isEqualTo("ok");
+        assertThat(ada.get("/rejections?producer=notion").body().path("items")).isEmpty();
+        assertThat(slack("application/json", "{\"type\":\"url_verification\",\"token\":\"hidden\"}")
+                        .line())
+                .as("without its challenge")
+                .isEqualTo("400  malformed-event");
     }
 
     @Test
@@ -331,7 +383,7 @@ class WebhookIntegrationTests {
     void proposedContractReadsNothingThatChangesInARetry() throws Exception {
         stripe(
                 "stripe",
-                "whsec_new",
+                "whsec_new-secret",
                 subscription("2025-02-24.acacia", "{\"total\":1}").replace("customer.subscription", "invoice"));
 
         assertThat(running.bean(ContractDraft.class).create(refusedEvents()))
@@ -352,7 +404,8 @@ class WebhookIntegrationTests {
 
     @Test
     void refusedWebhookWithoutSpaceMustBeSentAgain() {
-        assertThat(acme("9", FORM, "event=paid&note=" + "x".repeat(150_000)).line())
+        // as JSON, each quotation mark takes two bytes
+        assertThat(acme("9", FORM, "event=paid&note=" + "\"".repeat(200_000)).line())
                 .isEqualTo("503  overloaded");
     }
 
@@ -435,8 +488,11 @@ class WebhookIntegrationTests {
     }
 
     private static String sign(JWTClaimsSet.Builder claims, RSAKey key) throws Exception {
-        SignedJWT token = new SignedJWT(
-                new JWSHeader.Builder(JWSAlgorithm.RS256).keyID(key.getKeyID()).build(), claims.build());
+        return sign(claims, key, new JWSHeader.Builder(JWSAlgorithm.RS256));
+    }
+
+    private static String sign(JWTClaimsSet.Builder claims, RSAKey key, JWSHeader.Builder header) throws Exception {
+        SignedJWT token = new SignedJWT(header.keyID(key.getKeyID()).build(), claims.build());
         token.sign(new RSASSASigner(key));
         return token.serialize();
     }

@@ -1,0 +1,55 @@
+package dev.eventreceipts.webhook;
+
+import java.util.regex.Pattern;
+import org.springframework.util.Assert;
+
+/** Refuses configured secrets that a stranger could guess. Messages begin with the key, and never quote the secret. */
+public final class Secrets {
+
+    private static final int MIN_LENGTH = 8;
+
+    /** A variable that nobody has replaced, or what documentation shows instead of a secret. */
+    private static final Pattern PLACEHOLDER = Pattern.compile(
+            String.join(
+                    "|",
+                    ".*(\\$\\{.*}|\\$\\(\\w+\\)|\\{\\{.*}}|<[\\w -]+>|…|\\.\\.\\.).*",
+                    "(\\w+[_:])?(\\$[A-Z_][A-Z0-9_]*|%[A-Z_][A-Z0-9_]*%|<.*>)",
+                    "([a-z-]+_)*", // nothing, or only a prefix such as sk_live_
+                    "(whsec_)?(?i:change.?me|password|undefined|your[-_ ].*)"),
+            Pattern.DOTALL);
+
+    /** What Java makes of a number with an exponent, if a placeholder takes it from YAML. */
+    private static final Pattern NUMBER = Pattern.compile("-?(Infinity|\\d\\.\\d+E-?\\d+)");
+
+    private Secrets() {}
+
+    /**
+     * Checks that a secret is what somebody has chosen.
+     *
+     * @param key the name of the setting
+     * @throws IllegalArgumentException if it is empty, a placeholder, a number of YAML, or in quotes
+     */
+    public static void requireReal(String key, String secret) {
+        Assert.isTrue(
+                !PLACEHOLDER.matcher(secret).matches(),
+                key + " has a placeholder or a variable that is not set: write the real secret");
+        Assert.isTrue(!NUMBER.matcher(secret).matches(), key + " was read as a number: put the secret in quotes");
+        Assert.isTrue(
+                !secret.matches("\".*\"|'.*'"),
+                key + " begins and ends with a quotation mark: only YAML takes quotes around a value");
+    }
+
+    /**
+     * Checks that a secret is long enough, without a prefix that everybody knows.
+     *
+     * @param key the name of the setting
+     * @throws IllegalArgumentException if it is too short, or one repeated character
+     */
+    static void requireHardToGuess(String key, String secret) {
+        String chosen = secret.replaceFirst("^wh(sec|pk)_", "").replaceFirst("={1,2}$", "");
+        Assert.isTrue(
+                chosen.length() >= MIN_LENGTH && chosen.chars().distinct().count() > 1,
+                key + " is easy to guess: a secret or password needs at least " + MIN_LENGTH
+                        + " random characters. To make one: openssl rand -hex 32");
+    }
+}

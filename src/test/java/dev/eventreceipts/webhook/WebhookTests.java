@@ -1,0 +1,166 @@
+package dev.eventreceipts.webhook;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import dev.eventreceipts.cloudevent.AttributeSyntax;
+import dev.eventreceipts.cloudevent.Delivery;
+import dev.eventreceipts.cloudevent.Header;
+import dev.eventreceipts.cloudevent.StrictJson;
+import java.security.GeneralSecurityException;
+import java.security.KeyPairGenerator;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import javax.crypto.spec.SecretKeySpec;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+
+/** Which secrets a description takes, and what it keeps of a request. */
+class WebhookTests {
+
+    private static Webhook describe(Map<String, String> keys) {
+        return new Binder(new MapConfigurationPropertySource(keys)).bindOrCreate("", Webhook.class);
+    }
+
+    private static WebhookRequest request(Map<String, String> headers, String body) {
+        return new WebhookRequest(headers::get, null, null, body.getBytes(UTF_8));
+    }
+
+    private static List<Delivery> deliveries(Webhook webhook, Map<String, String> headers, String body) {
+        return webhook.toDeliveries("producer", request(headers, body), headers.keySet());
+    }
+
+    private static boolean acceptsHmacWith(Webhook webhook, String key, List<String> secrets) {
+        byte[] hmac = SignatureScheme.hmac(new SecretKeySpec(key.getBytes(UTF_8), "HmacSHA256"), "{}".getBytes(UTF_8));
+        WebhookRequest request = request(Map.of("X-Hmac", HexFormat.of().formatHex(hmac)), "{}");
+        return webhook.check(request, secrets, Instant.now()) == null;
+    }
+
+    @Test
+    void publicKeyIsNoSecretForTheOtherSignature() throws GeneralSecurityException {
+        Webhook webhook = describe(Map.of(
+                "signature.header", "X-Ed25519", "signature.algorithm", "Ed25519", "other-signature.header", "X-Hmac"));
+        String publicKey = Base64.getEncoder()
+                .encodeToString(KeyPairGenerator.getInstance("Ed25519")
+                        .generateKeyPair()
+                        .getPublic()
+                        .getEncoded());
+        List<String> secrets = List.of(publicKey, "made-up-secret");
+
+        assertThat(acceptsHmacWith(webhook, publicKey, secrets)).isFalse();
+        assertThat(acceptsHmacWith(webhook, "made-up-secret", secrets)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            stripe    | whsec_${UNSET}                    | has a placeholder
+            stripe    | whsec_$STRIPE_SECRET              | has a placeholder
+            stripe    | $(STRIPE_SECRET)                  | has a placeholder
+            stripe    | whsec_                            | has a placeholder
+            stripe    | whsec_...                         | has a placeholder
+            stripe    | whsec_<your secret>               | has a placeholder
+            paddle    | pdl_ntfset_                       | has a placeholder
+            github    | changeme                          | has a placeholder
+            chargebee | shop:${UNSET}                     | has a placeholder
+            stripe    | whsec_abc                         | is easy to guess
+            standard  | whsec_AAAAAAAAAAAAAAAAAAAAAAAA    | is easy to guess
+            chargebee | :                                 | is easy to guess
+            chargebee | administrator:                    | is easy to guess
+            okta      | administrator:                    | is easy to guess
+            chargebee | made-up-password                  | must have the form user:password
+            gitlab    | whpk_xnxvS9UtIxtkMv               | must have the form
+            github    | -----BEGIN PUBLIC KEY-----MCowBQ  | must have the form
+            github    | Infinity                          | was read as a number
+            github    | 4.821937E61                       | was read as a number
+            github    | "made-up-secret"                  | begins and ends with a quotation mark
+            stripe    | whsec_old-secret,whsec_new-secret | has several in one value
+            """)
+    void secretThatAnybodyCanGuessOrThatCannotWorkIsRefused(String provider, String secret, String message) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Webhook.valueOf(provider).checkSettings(List.of(secret), null))
+                .withMessageStartingWith("secrets " + message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            supabase  | made-up-secret   | bearer made-up-secret          | true
+            supabase  | made-up-secret   | BEARER   made-up-secret        | true
+            supabase  | made-up-secret   | Bearer MADE-UP-SECRET          | false
+            chargebee | made-up:password | basic  bWFkZS11cDpwYXNzd29yZA== | true
+            okta      | made-up-secret   | MADE-UP-SECRET                 | false
+            """)
+    void authenticationSchemeMayBeInAnyCase(String provider, String secret, String header, boolean isAccepted) {
+        WebhookRequest request = request(Map.of("Authorization", header), "{}");
+
+        assertThat(Webhook.valueOf(provider).check(request, List.of(secret), Instant.now()) == null)
+                .isEqualTo(isAccepted);
+    }
+
+    @Test
+    void senderCannotChooseWhichHeadersAreKept() {
+        Webhook webhook = describe(Map.of("signature.header", "X-Hook-Id", "signature.value", "{secret}"));
+        Map<String, String> headers = Map.of(
+                "X-Api-Key|Cookie|x-id", "a",
+                "X-Api-Key", "hidden",
+                "Cookie", "hidden",
+                "X-Api-Key-Id", "hidden",
+                "X-Hook-Id", "hidden",
+                "X-Delivery", "1");
+
+        assertThat(deliveries(webhook, headers, "{}").get(0).headers())
+                .extracting(Header::name)
+                .containsExactly("Content-Type", "X-Delivery");
+    }
+
+    @Test
+    void credentialsInTheBodyAreNotKept() {
+        Webhook withToken = describe(Map.of("signature.from", "{/token}", "signature.value", "{secret}"));
+        String withoutEvent = "{\"signature\":{\"token\":\"a\",\"signature\":\"hidden\"}}";
+
+        assertThat(deliveries(withToken, Map.of(), "token=hidden&type=paid")
+                        .get(0)
+                        .body())
+                .asString(UTF_8)
+                .isEqualTo("{\"type\":\"paid\"}");
+        assertThat(deliveries(Webhook.valueOf("mailgun"), Map.of(), withoutEvent)
+                        .get(0)
+                        .body())
+                .asString(UTF_8)
+                .doesNotContain("hidden");
+    }
+
+    @Test
+    void loneSurrogatesStayInTheDataAndMakeAnIdInvalid() {
+        Webhook webhook = describe(Map.of("events", "/", "id", "{/id}"));
+        List<Delivery> events =
+                deliveries(webhook, Map.of(), "[{\"id\":\"a\\ud800\"},{\"id\":\"a\\udc00\"},{\"id\":\"a?😀\"}]");
+
+        assertThat(events)
+                .map(event -> StrictJson.parse(event.body()).path("id").stringValue())
+                .containsExactly("a\uD800", "a\uDC00", "a?😀");
+        assertThat(events)
+                .map(event -> AttributeSyntax.isNonEmptyText(
+                        (String) webhook.attributes("urn:a", event).get("id")))
+                .containsExactly(false, false, true);
+        assertThat(events.get(2).body())
+                .as("{hash} depends on these bytes")
+                .asString(UTF_8)
+                .isEqualTo("{\"id\":\"a?😀\"}");
+    }
+
+    @Test
+    void formsThatAreNotUtf8StayDifferent() {
+        Webhook webhook = describe(Map.of("id", "{/id}"));
+
+        assertThat(deliveries(webhook, Map.of(), "id=%FE&type=a").get(0).body())
+                .isNotEqualTo(
+                        deliveries(webhook, Map.of(), "id=%FF&type=a").get(0).body());
+    }
+}
