@@ -34,6 +34,13 @@ groups:
           summary: Refused events are not kept. Close incidents or increase receiver.rejections.max-size
           console: https://receipts.example/console
 
+      - alert: WebhookTooLarge
+        expr: sum by (job) (increase(receiver_webhooks_oversized_total[15m])) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: A webhook was too large and is not kept. Increase receiver.max-event-size
+          console: https://receipts.example/console
+
       - alert: EventsRefused
         expr: max by (job) (receiver_rejections_open) > 0
         for: 5m

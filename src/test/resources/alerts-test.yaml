@@ -56,6 +56,19 @@ tests:
 
   - interval: 1m
     input_series:
+      - { series: 'receiver_webhooks_oversized_total{job="event-receipts"}', values: 0x19 1x30 }
+    alert_rule_test:
+      - { alertname: WebhookTooLarge, eval_time: 19m }
+      - alertname: WebhookTooLarge
+        eval_time: 21m
+        exp_alerts:
+          - exp_labels: { job: event-receipts, severity: critical }
+            exp_annotations:
+              summary: A webhook was too large and is not kept. Increase receiver.max-event-size
+              console: https://receipts.example/console
+
+  - interval: 1m
+    input_series:
       - { series: 'receiver_rejections_open{job="event-receipts",instance="a"}', values: 0x17 3x30 }
       - { series: 'receiver_rejections_open{job="event-receipts",instance="b"}', values: 0x17 3x30 }
     alert_rule_test:

@@ -16,6 +16,12 @@ import tools.jackson.core.JsonToken;
 /** Reads deliveries in binary, structured and batched mode. Safe for use by many threads. */
 public final class CloudEventReader {
 
+    /** Why a {@linkplain Delivery#tooLarge delivery without its body} is refused. */
+    public static final Violation TOO_LARGE = new Violation(
+            "event-too-large",
+            "The body was larger than receiver.max-event-size, so it was neither verified nor kept. Raise that setting,"
+                    + " let the provider send the webhook again, and dismiss this rejection.");
+
     private static final String EVENT_FORMATS = "application/cloudevents";
 
     private static final EventSummary UNREADABLE = new EventSummary(null, null, null, null);
@@ -40,6 +46,9 @@ public final class CloudEventReader {
 
     /** Steps 1 to 5 of the validation order. Never throws for what a producer sent. */
     public ReadResult read(Delivery delivery, KnownVersions versions) {
+        if (delivery.isTooLarge()) {
+            return new Invalid(List.of(TOO_LARGE), UNREADABLE);
+        }
         List<String> contentTypes = delivery.headers("Content-Type");
         // a tab is a space there (RFC 9110 section 5.6.3), and must not get into an attribute
         String contentType = contentTypes.isEmpty() ? null : contentTypes.get(0).replace('\t', ' ');

@@ -15,6 +15,9 @@ public record Delivery(@Nullable String producer, List<Header> headers, byte[] b
 
     private static final List<Header> STRUCTURED = List.of(new Header("Content-Type", "application/cloudevents+json"));
 
+    /** Marks a delivery without its body. No request can have a header with this name. */
+    private static final String TOO_LARGE = "Body too large";
+
     public Delivery {
         headers = List.copyOf(headers);
     }
@@ -31,6 +34,19 @@ public record Delivery(@Nullable String producer, List<Header> headers, byte[] b
             size += header.name().length() + header.value().length();
         }
         return size;
+    }
+
+    /**
+     * Stands for a request whose body was too large to be read. It is never a valid event.
+     *
+     * @param size what is known of the body's size, for people
+     */
+    public static Delivery tooLarge(String producer, String size) {
+        return new Delivery(producer, List.of(new Header(TOO_LARGE, size)), new byte[0]);
+    }
+
+    boolean isTooLarge() {
+        return !headers(TOO_LARGE).isEmpty();
     }
 
     /** The values of all header lines with this name, without white space around them. */

@@ -4,17 +4,20 @@ import dev.eventreceipts.cloudevent.AvroData;
 import dev.eventreceipts.ledger.Outcome.State;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
+import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.http.HttpHeaders;
 import org.springframework.stereotype.Component;
 import org.springframework.util.unit.DataSize;
 
@@ -37,6 +40,9 @@ final class BodyReader {
     private static final int UNIT = 1024;
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
+    private static final Logger log = LoggerFactory.getLogger(BodyReader.class);
+
+    private final DeliveryMetrics metrics;
     private final int limit;
     private final int units;
     private final Semaphore free;
@@ -52,7 +58,8 @@ final class BodyReader {
         }
     }
 
-    BodyReader(Properties properties) {
+    BodyReader(Properties properties, DeliveryMetrics metrics) {
+        this.metrics = metrics;
         this.limit = Math.toIntExact(properties.maxEventSize().toBytes());
         this.units = (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 4 / UNIT);
         this.free = new Semaphore(units);
@@ -61,7 +68,8 @@ final class BodyReader {
     /**
      * Reads a body and processes it.
      *
-     * @throws ProblemException with 413, 408, 400 if the body ends early, or 503 if there is no memory for it
+     * @throws ProblemException with 413, 408, 400 if the connection ends early, 500 if the application has read the
+     *     body before, or 503 if there is no memory for it
      */
     <T> T read(HttpServletRequest request, Function<byte[], T> process) {
         long length = request.getContentLengthLong(); // -1 if unknown
@@ -70,7 +78,9 @@ final class BodyReader {
         }
         int taken = 0;
         try {
-            InputStream stream = request.getInputStream();
+            ServletInputStream stream = open(request);
+            // a chunked body is never finished before somebody has read its last chunk
+            boolean wasFinished = request.getHeader(HttpHeaders.TRANSFER_ENCODING) != null && stream.isFinished();
             byte[] body = stream.readNBytes(length < 0 ? SMALL : (int) Math.min(length, SMALL));
             if (body.length == SMALL) {
                 ByteArrayOutputStream all = new ByteArrayOutputStream();
@@ -84,6 +94,10 @@ final class BodyReader {
                 }
                 body = all.toByteArray();
             }
+            // if the sender had stopped early, the web server would have thrown an IOException
+            if (body.length < length || (wasFinished && body.length == 0)) {
+                throw alreadyRead();
+            }
             int parsed = AvroData.isAvro(request.getContentType()) ? PARSED_AVRO : PARSED;
             taken += take((long) parsed * body.length, TIMEOUT);
             return process.apply(body);
@@ -94,6 +108,23 @@ final class BodyReader {
         } finally {
             free.release(taken);
         }
+    }
+
+    private ServletInputStream open(HttpServletRequest request) throws IOException {
+        try {
+            return request.getInputStream();
+        } catch (IllegalStateException e) { // somebody has called getReader()
+            throw alreadyRead();
+        }
+    }
+
+    private ProblemException alreadyRead() {
+        metrics.countUnreadable();
+        log.error("A delivery is answered 500, because a servlet filter of the application has read its body or its"
+                + " form parameters. Let that filter skip the addresses below receiver.path, or give it an order after"
+                + " Ordered.HIGHEST_PRECEDENCE + 100.");
+        return new ProblemException(
+                ProblemType.BODY_ALREADY_READ, "Nothing was recorded. Send the delivery again later.");
     }
 
     private int take(long bytes, Duration timeout) {
@@ -109,7 +140,9 @@ final class BodyReader {
     }
 
     private ProblemException tooLarge() {
-        return refusal(ProblemType.EVENT_TOO_LARGE, "The body is larger than %s bytes.".formatted(limit));
+        return refusal(
+                ProblemType.EVENT_TOO_LARGE,
+                "The body is larger than receiver.max-event-size, which is %s bytes.".formatted(limit));
     }
 
     private static ProblemException refusal(ProblemType type, String detail) {

@@ -56,6 +56,11 @@ class DeliveryMetrics {
         verdicts.forEach(verdict -> count(verdict.consumer(), "unavailable", reason));
     }
 
+    /** Counts a request whose body this receiver could not read through its own fault. */
+    void countUnreadable() {
+        count(NONE, "unavailable", ProblemType.BODY_ALREADY_READ.code());
+    }
+
     private void count(@Nullable String consumer, String state, String reason) {
         deliveries
                 .computeIfAbsent(new Key(consumer == null ? NONE : consumer, state, reason), this::counter)

@@ -33,6 +33,7 @@ record WebhookController(
         ProducerAuthentication authentication,
         DeliveryService deliveries,
         BodyReader bodies,
+        OversizedWebhooks oversized,
         Clock clock) {
 
     /** Slack and Zoom wait three seconds for the answer. */
@@ -58,7 +59,14 @@ record WebhookController(
         if (request.getMethod().equals("HEAD")) { // some providers check that the address exists
             return ResponseEntity.ok().build();
         }
-        return bodies.read(request, body -> receive(producer, webhook, request, body));
+        try {
+            return bodies.read(request, body -> receive(producer, webhook, request, body));
+        } catch (ProblemException e) {
+            if (e.getBody().getStatus() == ProblemType.EVENT_TOO_LARGE.status()) {
+                oversized.keep(producer, webhook, request, TIMEOUT);
+            }
+            throw e;
+        }
     }
 
     private ResponseEntity<Object> receive(

@@ -15,6 +15,11 @@ public interface Rejections extends Repository<Rejection, UUID>, JpaSpecificatio
     @EntityGraph(attributePaths = "input")
     Optional<Rejection> findById(UUID id);
 
+    /** How many open rejections a producer has for a reason that no consumer gives. Reads one range of an index. */
+    @Query(
+            "select count(*) from Rejection r where r.resolution = 'open' and r.reason = ?1 and r.consumer is null and r.producer = ?2")
+    long countOpen(String reason, String producer);
+
     /** When the rejection so many places before this time was first seen; empty if there are fewer. */
     @Query(
             "select r.firstSeenAt from Rejection r where r.firstSeenAt < ?1 order by r.firstSeenAt desc limit 1 offset ?2")

@@ -92,6 +92,7 @@ public record Incidents(JdbcClient jdbc, Ledger ledger, SecurityProperties secur
                 case MISSING_ATTRIBUTE -> "No " + name + " in " + events;
                 case INVALID_ATTRIBUTE -> "Invalid " + name + " in " + events;
                 case SOURCE_OUTSIDE_BOUNDARY -> "A source outside the boundary in " + events;
+                case EVENT_TOO_LARGE -> "receiver.max-event-size is too small for " + events;
                 default -> ProblemType.forReason(reason).title();
             };
         }
@@ -110,7 +111,7 @@ public record Incidents(JdbcClient jdbc, Ledger ledger, SecurityProperties secur
     public String fixedBy(String reason, @Nullable String producer) {
         return switch (ProblemType.forReason(reason)) {
             case SCHEMA_VERSION_NOT_ACCEPTED, TYPE_NOT_IN_CONTRACT, DATASCHEMA_MISMATCH -> "contract";
-            case SOURCE_OUTSIDE_BOUNDARY -> "configuration";
+            case SOURCE_OUTSIDE_BOUNDARY, EVENT_TOO_LARGE -> "configuration";
             case MISSING_ATTRIBUTE, INVALID_ATTRIBUTE, IDENTITY_CONFLICT ->
                 isProvider(producer) ? "configuration" : "producer";
             default -> "producer";

@@ -30,6 +30,7 @@ public enum ProblemType {
     FORBIDDEN(403, "This action is not allowed"),
     SOURCE_NOT_ALLOWED(403, "The source belongs to another producer"),
     TOO_MANY_REQUESTS(429, "Too many requests"),
+    BODY_ALREADY_READ(500, "The application has read the body before the receiver"),
     LEDGER_UNAVAILABLE(503, "The database is unavailable"),
     OVERLOADED(503, "The receiver is overloaded"),
     ISSUER_UNAVAILABLE(503, "The issuer of the identity token is unavailable"),

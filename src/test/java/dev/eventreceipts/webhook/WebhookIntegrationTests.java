@@ -19,6 +19,7 @@ import com.nimbusds.jwt.SignedJWT;
 import com.slack.api.app_backend.SlackSignature;
 import com.squareup.square.utilities.WebhooksHelper;
 import dev.eventreceipts.PostgresServer;
+import dev.eventreceipts.RawHttp;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
@@ -31,6 +32,13 @@ import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractDirectory;
 import dev.eventreceipts.contract.ContractFiles;
 import dev.eventreceipts.ledger.Rejections;
+import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -45,14 +53,21 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.crypto.spec.SecretKeySpec;
+import org.htmlunit.WebClient;
+import org.htmlunit.html.HtmlForm;
+import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+import tools.jackson.databind.JsonNode;
 
 /** Webhooks that the providers' own libraries sign, and senders with identity tokens. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -82,6 +97,24 @@ class WebhookIntegrationTests {
     private final String id = Receiver.newId();
     private final long now = Instant.now().getEpochSecond();
 
+    /** A filter of an application that reads the body, as the header {@code X-Read} says. */
+    @Order(Ordered.HIGHEST_PRECEDENCE)
+    static class ReadingFilter implements Filter {
+
+        @Override
+        public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+                throws IOException, ServletException {
+            switch (String.valueOf(((HttpServletRequest) request).getHeader("X-Read"))) {
+                case "stream" -> request.getInputStream().readAllBytes();
+                case "beginning" -> request.getInputStream().readNBytes(3);
+                case "reader" -> request.getReader().readLine();
+                case "parameters" -> request.getParameterMap();
+                default -> {}
+            }
+            chain.doFilter(request, response);
+        }
+    }
+
     @BeforeAll
     static void start() throws Exception {
         issuersKey = new RSAKeyGenerator(2048).keyID("first").generate();
@@ -104,6 +137,7 @@ class WebhookIntegrationTests {
         running = RunningReceiver.start(
                 database,
                 "--spring.config.additional-location=classpath:webhooks.yaml",
+                "--spring.main.sources=" + ReadingFilter.class.getName(),
                 "--issuer=" + issuer.url(),
                 "--receiver.contracts=" + CONTRACTS.path());
         ada = running.client().as("Basic " + Base64.getEncoder().encodeToString("ada:ada-password".getBytes(UTF_8)));
@@ -319,6 +353,94 @@ class WebhookIntegrationTests {
                         .line())
                 .as("without its challenge")
                 .isEqualTo("400  malformed-event");
+    }
+
+    @Test
+    void webhookThatIsTooLargeBecomesAnIncidentThatOnlyADismissalCloses(CapturedOutput log) throws IOException {
+        Response response = github("k,with-a-comma", "{\"text\":\"" + "x".repeat(300_000) + "\"}");
+
+        assertThat(response.line()).isEqualTo("413 rejected event-too-large");
+        assertThat(response.at("/detail")).contains("receiver.max-event-size");
+        assertThat(log).contains("A webhook for github is refused as too large (300011 bytes)");
+        assertThat(ada.get("/actuator/prometheus").text()).containsPattern("receiver_webhooks_oversized_total [1-9]");
+        assertThat(ada.get("/incidents").text())
+                .contains("receiver.max-event-size is too small for com.github.push from github");
+        assertThat(consolePage("/console/incident?reason=event-too-large&type=com.github.push&producer=github"))
+                .contains("Raise that setting", "Dismiss 1 event")
+                .doesNotContain("Replay 1 event");
+
+        String rejection = "/rejections/" + ada.get("/rejections?id=" + id).at("/items/0/id");
+        assertThat(consolePage("/console" + rejection))
+                .contains("Raise that setting")
+                .doesNotContain("Replay", "curl");
+        assertThat(ada.post(rejection + "/replay", Map.of(), "").line()).isEqualTo("413 rejected event-too-large");
+        assertThat(ada.get(rejection).at("/resolution")).isEqualTo("open");
+        assertThat(ada.post(
+                                rejection + "/dismiss",
+                                Map.of("Content-Type", "application/json"),
+                                "{\"reason\":\"sent again\"}")
+                        .at("/resolution"))
+                .isEqualTo("dismissed");
+    }
+
+    private static String consolePage(String path) throws IOException {
+        try (WebClient browser = new WebClient()) {
+            browser.getOptions().setJavaScriptEnabled(false);
+            browser.getOptions().setCssEnabled(false);
+            HtmlPage login = browser.getPage("http://localhost:" + running.port() + path);
+            HtmlForm form = login.getForms().get(0);
+            form.getInputByName("username").setValue("ada");
+            form.getInputByName("password").setValue("ada-password");
+            HtmlPage page = form.getElementsByTagName("button").get(0).click();
+            return page.querySelector("main").getTextContent();
+        }
+    }
+
+    @Test
+    void strangerCannotFillTheDatabaseWithWebhooksThatAreTooLarge() {
+        for (int i = 0; i < 110; i++) {
+            RawHttp.exchange(
+                    running.port(),
+                    "POST /webhooks/shopify HTTP/1.1\r\nHost: localhost\r\nX-Shopify-Webhook-Id: " + i
+                            + "\r\nX-Shopify-Topic: " + "x".repeat(5_000) + "\r\nContent-Length: 999999\r\n\r\n");
+        }
+
+        JsonNode kept = ada.get("/rejections?producer=shopify&limit=200").body().path("items");
+        assertThat(kept).hasSize(101);
+        assertThat(kept.at("/0/count").asInt()).isEqualTo(10);
+        assertThat(kept.toString()).doesNotContain("xxx");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stream", "beginning", "reader", "parameters"})
+    void bodyThatAFilterHasReadIsNotAcknowledged(String how, CapturedOutput log) {
+        Response response = post(
+                "/webhooks/acme?token=made-up-token",
+                "event=paid",
+                "X-Acme-Delivery",
+                id,
+                "Content-Type",
+                FORM,
+                "X-Read",
+                how);
+
+        assertThat(response.line()).isEqualTo("500  body-already-read");
+        assertThat(ada.get("/rejections?id=" + id).body().path("items")).isEmpty();
+        assertThat(log).contains("Let that filter skip the addresses below receiver.path");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            stream | Transfer-Encoding: chunked | 2~{}~0~~ | 500
+            none   | Transfer-Encoding: chunked | 0~~      | 200
+            none   | Content-Length: 10         | {}       | 400
+            """)
+    void missingBodyIsOurFailureOnlyIfTheSenderHasSentIt(String how, String header, String body, int status) {
+        String request = "POST /webhooks/acme?token=made-up-token HTTP/1.1~Host: localhost~X-Read: %s~%s~~%s"
+                .formatted(how, header, body);
+
+        assertThat(RawHttp.status(RawHttp.exchange(running.port(), request.replace("~", "\r\n"))))
+                .isEqualTo(status);
     }
 
     @Test

@@ -1,0 +1,94 @@
+package dev.eventreceipts.delivery;
+
+import dev.eventreceipts.cloudevent.AttributeSyntax;
+import dev.eventreceipts.cloudevent.CloudEventReader;
+import dev.eventreceipts.cloudevent.Delivery;
+import dev.eventreceipts.cloudevent.EventSummary;
+import dev.eventreceipts.cloudevent.ReadResult;
+import dev.eventreceipts.ledger.Candidate;
+import dev.eventreceipts.ledger.Ledger;
+import dev.eventreceipts.ledger.Rejections;
+import dev.eventreceipts.security.SecurityProperties.Producer;
+import dev.eventreceipts.webhook.Webhook;
+import dev.eventreceipts.webhook.WebhookRequest;
+import io.github.bucket4j.Bucket;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import jakarta.servlet.http.HttpServletRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.stereotype.Component;
+
+/**
+ * Keeps what is known of webhooks that are too large, as rejections without a body: some providers never send them
+ * again. Without the body, no signature can be verified. So anybody may be the sender, and the number, the size and the
+ * rate of these rejections are limited.
+ */
+@Component
+class OversizedWebhooks {
+
+    /** Open rejections of one producer. Further webhooks are counted together in one more rejection. */
+    private static final int MAX_OPEN = 100;
+
+    /** Webhooks of one producer in a minute. Further ones are only counted in the metric. */
+    private static final int MAX_PER_MINUTE = 2 * MAX_OPEN;
+
+    private static final int MAX_ATTRIBUTE_LENGTH = 200;
+
+    private static final Logger log = LoggerFactory.getLogger(OversizedWebhooks.class);
+
+    private final Ledger ledger;
+    private final Rejections rejections;
+    private final Counter oversized;
+    private final Map<String, Bucket> rates = new ConcurrentHashMap<>();
+
+    OversizedWebhooks(Ledger ledger, Rejections rejections, MeterRegistry registry) {
+        this.ledger = ledger;
+        this.rejections = rejections;
+        this.oversized = Counter.builder("receiver.webhooks.oversized")
+                .description("Webhooks that were larger than receiver.max-event-size")
+                .register(registry);
+    }
+
+    /** Counts a webhook, and commits its rejection. If the database is away, the exception becomes a 503. */
+    void keep(Producer producer, Webhook webhook, HttpServletRequest request, Duration timeout) {
+        oversized.increment();
+        String name = producer.name();
+        if (!rates.computeIfAbsent(name, any -> newBucket()).tryConsume(1)) {
+            return;
+        }
+        String source = producer.sources().get(0);
+        EventSummary event = new EventSummary(source, null, null, null);
+        String size = "size unknown";
+        if (rejections.countOpen(CloudEventReader.TOO_LARGE.reason(), name) < MAX_OPEN) {
+            Map<String, Object> known = webhook.attributes(source, WebhookRequest.withoutBody(request::getHeader));
+            event = new EventSummary(source, text(known, "id"), text(known, "type"), text(known, "subject"));
+            size = request.getContentLengthLong() < 0 ? size : request.getContentLengthLong() + " bytes";
+            log.warn(
+                    "A webhook for {} is refused as too large ({}). Raise receiver.max-event-size, and let the provider send it again.",
+                    name,
+                    size);
+        }
+        var refusal = new ReadResult.Invalid(List.of(CloudEventReader.TOO_LARGE), event);
+        ledger.record(List.of(new Candidate.Invalid(Delivery.tooLarge(name, size), refusal)), timeout);
+    }
+
+    private static Bucket newBucket() {
+        return Bucket.builder()
+                .addLimit(limit -> limit.capacity(MAX_PER_MINUTE).refillGreedy(MAX_PER_MINUTE, Duration.ofMinutes(1)))
+                .build();
+    }
+
+    private static @Nullable String text(Map<String, Object> attributes, String name) {
+        return attributes.get(name) instanceof String text
+                        && text.length() <= MAX_ATTRIBUTE_LENGTH
+                        && AttributeSyntax.isNonEmptyText(text)
+                ? text
+                : null;
+    }
+}
