@@ -16,8 +16,9 @@ import java.text.ParseException;
 import java.util.List;
 import org.springframework.security.oauth2.jose.jws.SignatureAlgorithm;
 import org.springframework.security.oauth2.jwt.BadJwtException;
-import org.springframework.security.oauth2.jwt.JwtDecoder;
 import org.springframework.security.oauth2.jwt.JwtException;
+import org.springframework.security.oauth2.jwt.JwtTypeValidator;
+import org.springframework.security.oauth2.jwt.JwtValidators;
 import org.springframework.security.oauth2.jwt.NimbusJwtDecoder;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -35,7 +36,7 @@ final class IdentityTokens {
 
     private final ResourceRetriever http = new DefaultResourceRetriever(TIMEOUT_MILLIS, TIMEOUT_MILLIS, 1 << 20);
     private final SecurityProperties.Jwt expected;
-    private final JwtDecoder decoder;
+    private final NimbusJwtDecoder decoder;
     private volatile boolean hasKeys;
 
     IdentityTokens(SecurityProperties.Jwt expected) throws MalformedURLException {
@@ -49,6 +50,11 @@ final class IdentityTokens {
                         .build())
                 .jwsAlgorithms(algorithms -> algorithms.addAll(List.of(SignatureAlgorithm.values())))
                 .build();
+        // access tokens have a type of their own (RFC 9068 section 4); "application/" is optional (RFC 7515 section
+        // 4.1.9)
+        var types = new JwtTypeValidator("jwt", "application/jwt", "at+jwt", "application/at+jwt");
+        types.setAllowEmpty(true);
+        decoder.setJwtValidator(JwtValidators.createDefaultWithValidators(List.of(types)));
     }
 
     /** OpenID Connect Discovery 1.0 section 4. */

@@ -35,6 +35,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 import org.springframework.stereotype.Component;
+import org.springframework.util.StringUtils;
 
 /**
  * Tells who sends a delivery: by a token (RFC 6750), a signature, or both, as configured for each producer. While
@@ -191,7 +192,7 @@ public class ProducerAuthentication {
         List<String> tokens = new ArrayList<>(2);
         Matcher parameter = TOKEN_IN_QUERY.matcher(Objects.toString(request.getQueryString(), ""));
         if (parameter.find()) {
-            tokens.add(parameter.group(1));
+            tokens.add(percentDecode(parameter.group(1)));
         }
         String authorization = request.getHeader(HttpHeaders.AUTHORIZATION);
         if (authorization != null && authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
@@ -216,6 +217,15 @@ public class ProducerAuthentication {
                     "No producer has this token. A JWT must be valid, and have the configured issuer, audience and subject.");
         }
         return null;
+    }
+
+    /** Senders may encode the {@code +}, {@code /} and {@code =} of a token (RFC 6750 section 2.3). */
+    private static String percentDecode(String token) {
+        try {
+            return StringUtils.uriDecode(token, UTF_8);
+        } catch (IllegalArgumentException e) { // a percent sign that encodes nothing
+            return token;
+        }
     }
 
     private ProblemException unauthorized(String reason, String detail) {

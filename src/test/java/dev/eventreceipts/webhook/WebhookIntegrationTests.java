@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.adyen.model.notification.Amount;
 import com.adyen.model.notification.NotificationRequestItem;
 import com.adyen.util.HMACValidator;
+import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.RSASSASigner;
@@ -617,6 +618,23 @@ class WebhookIntegrationTests {
         SignedJWT token = new SignedJWT(header.keyID(key.getKeyID()).build(), claims.build());
         token.sign(new RSASSASigner(key));
         return token.serialize();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"JWT, 201", "at+jwt, 201", "application/AT+JWT, 201", "logout+jwt, 401"})
+    void identityTokenMayBeAnAccessToken(String type, int status) throws Exception {
+        var header = new JWSHeader.Builder(JWSAlgorithm.RS256).type(new JOSEObjectType(type));
+
+        assertThat(event("/events", "urn:google:a", sign(claims(), issuersKey, header))
+                        .status())
+                .isEqualTo(status);
+    }
+
+    @Test
+    void tokenInTheAddressMayBePercentEncoded() {
+        assertThat(event("/events?access_token=shop%2Dtoken", "urn:till:1", "other")
+                        .status())
+                .isEqualTo(201);
     }
 
     @Test
