@@ -26,7 +26,7 @@ class UpgradeIntegrationTests {
         String url = isH2 ? OnH2.Database.newDatabase() + ";MODE=PostgreSQL" : PostgresServer.newDatabase();
         new JdbcTemplate(new DriverManagerDataSource(url, isH2 ? "receiver" : "postgres", ""))
                 .execute(Files.readString(RELEASE.resolve(product + ".sql"))
-                        + "update event_receipts_outbox set due_at = current_timestamp");
+                        + "update event_receipts_outbox set due_at = current_timestamp, target = 'renamed'");
         List<String> sent = new CopyOnWriteArrayList<>();
 
         try (WebServer billing = new WebServer(exchange -> {
@@ -44,7 +44,7 @@ class UpgradeIntegrationTests {
             assertThat(receiver.get("/incidents").text()).containsOnlyOnce("\"schema-version-not-accepted\"");
             assertThat(receiver.get("/audit").text()).contains("test event");
             assertThat(receiver.get("/replays").at("/items/0/reason")).isEqualTo("new target");
-            assertThat(receiver.get("/console/events").text()).contains("id=recorded");
+            assertThat(receiver.get("/console/events").text()).contains(">recorded<");
 
             assertThat(receiver.binary("recorded", Receiver.data(1, "paid")).status())
                     .isEqualTo(200);

@@ -23,18 +23,25 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.BeanNameAware;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.registry.HealthContributorRegistry;
 import org.springframework.boot.web.context.servlet.AnnotationConfigServletWebApplicationContext;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.Lifecycle;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.web.context.WebApplicationContext;
 import org.springframework.web.context.request.RequestAttributes;
 import org.springframework.web.context.request.RequestContextHolder;
@@ -50,8 +57,11 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
  * The running receiver. It has an application context and a {@link DispatcherServlet} of its own, as the actuator has
  * on its own port. So neither sees the other's beans: the host keeps its Jackson, validation, error answers, security,
  * scheduler and JPA, and the receiver answers the same in every host.
+ *
+ * <p>Its background work starts, pauses and stops with the host: the outbox, the readers of topics and scheduled jobs.
+ * Requests are answered and recorded until it is closed, so also during the web server's graceful shutdown.
  */
-public final class EventReceipts implements AutoCloseable {
+public final class EventReceipts implements SmartLifecycle, BeanNameAware, AutoCloseable {
 
     private final AnnotationConfigServletWebApplicationContext context =
             new AnnotationConfigServletWebApplicationContext();
@@ -63,13 +73,17 @@ public final class EventReceipts implements AutoCloseable {
     /** The receiver owns these addresses, and all below them. */
     private final List<String> roots;
 
+    private final ConfigurableListableBeanFactory hostBeans;
+    private String beanName = "";
+
     EventReceipts(WebApplicationContext application, Settings settings, DataSource dataSource) throws IOException {
         Host host = new Host(application);
+        hostBeans = ((ConfigurableApplicationContext) application).getBeanFactory();
         MeterRegistry metrics = host.find(MeterRegistry.class).orElseGet(CompositeMeterRegistry::new);
         context.setClassLoader(application.getClassLoader());
         context.setServletContext(application.getServletContext());
         useOwnSettings(application.getEnvironment());
-        Stream.concat(Stream.of(host, dataSource, metrics), settings.all().stream())
+        Stream.concat(Stream.of(host, withoutTransactionProxy(dataSource), metrics), settings.all().stream())
                 .forEach(bean -> context.getBeanFactory()
                         .registerSingleton(bean.getClass().getName(), bean));
         context.register(ReceiverConfiguration.class);
@@ -93,6 +107,13 @@ public final class EventReceipts implements AutoCloseable {
                         .forEach((name, health) -> registry.registerContributor(
                                 (own.isEmpty() ? "" : "event-receipts-") + name.replace("HealthIndicator", ""),
                                 health)));
+    }
+
+    /** Transaction managers bind their connections to the target of this proxy, so it is found only by that. */
+    private static DataSource withoutTransactionProxy(DataSource dataSource) {
+        return dataSource instanceof TransactionAwareDataSourceProxy proxy
+                ? Objects.requireNonNull(proxy.getTargetDataSource())
+                : dataSource;
     }
 
     /** Of the host's settings, only those below {@code receiver} apply. */
@@ -181,6 +202,33 @@ public final class EventReceipts implements AutoCloseable {
     @EventListener
     void ready(ApplicationReadyEvent event) {
         context.publishEvent(event);
+    }
+
+    @Override
+    public void setBeanName(String name) {
+        beanName = name;
+    }
+
+    @Override
+    public void start() {
+        // Handlers may need any bean. Within the last phase, only a dependency makes Spring stop the receiver first.
+        for (String other : hostBeans.getBeanNamesForType(Lifecycle.class, false, false)) {
+            if (!other.equals(beanName)) {
+                hostBeans.registerDependentBean(BeanFactoryUtils.transformedBeanName(other), beanName);
+            }
+        }
+        context.start();
+    }
+
+    /** Returns when the handlers, requests to targets and jobs that are running have ended. */
+    @Override
+    public void stop() {
+        context.stop();
+    }
+
+    @Override
+    public boolean isRunning() {
+        return context.isRunning();
     }
 
     @Override

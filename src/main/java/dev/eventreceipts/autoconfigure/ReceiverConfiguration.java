@@ -35,13 +35,16 @@ class ReceiverConfiguration {
     @ConditionalOnBooleanProperty(name = "receiver.console", matchIfMissing = true)
     static class Console {}
 
-    /** Leaves {@code spring.context.exit=onRefresh} to the host, which has not finished its start yet. */
+    /**
+     * The host has not finished its start when this context is refreshed. So the scheduler is paused until
+     * {@link EventReceipts#start}, and {@code spring.context.exit=onRefresh} is left to the host.
+     */
     @Bean
     DefaultLifecycleProcessor lifecycleProcessor() {
         return new DefaultLifecycleProcessor() {
             @Override
             public void onRefresh() {
-                start();
+                stop();
             }
         };
     }
@@ -58,7 +61,19 @@ class ReceiverConfiguration {
      */
     @Bean
     ThreadPoolTaskScheduler taskScheduler(ConfigurableApplicationContext context) {
-        ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
+        @SuppressWarnings("serial")
+        ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler() {
+            @Override
+            public void shutdown() {
+                start(); // The threads of a paused scheduler would wait for ever. Their tasks are skipped now.
+                super.shutdown();
+            }
+        };
+        scheduler.setTaskDecorator(task -> () -> {
+            if (!context.isClosed()) {
+                task.run();
+            }
+        });
         scheduler.setThreadNamePrefix("event-receipts-");
         scheduler.setPoolSize(8);
         scheduler.setWaitForTasksToCompleteOnShutdown(true);

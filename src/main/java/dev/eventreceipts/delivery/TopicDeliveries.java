@@ -30,10 +30,10 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.kafka.core.ConsumerFactory;
@@ -58,7 +58,7 @@ import org.springframework.util.backoff.ExponentialBackOff;
  */
 @Component("topicsHealthIndicator")
 @ConditionalOnProperty("receiver.topics[0].name")
-class TopicDeliveries implements DisposableBean, HealthIndicator {
+class TopicDeliveries implements SmartLifecycle, HealthIndicator {
 
     /** The records of a poll are processed in so many parts at once. With one, reading and writing take turns. */
     private static final int LANES = 3;
@@ -85,6 +85,8 @@ class TopicDeliveries implements DisposableBean, HealthIndicator {
 
     /** Why a container does not read. */
     private final Map<MessageListenerContainer, String> failures = new ConcurrentHashMap<>();
+
+    private volatile boolean running;
 
     TopicDeliveries(SecurityProperties properties, DeliveryService deliveries, Host host) {
         ConsumerFactory<?, ?> configured = host.find(ConsumerFactory.class).orElseThrow(Topic::missingKafka);
@@ -179,8 +181,11 @@ class TopicDeliveries implements DisposableBean, HealthIndicator {
     }
 
     /** A failure ends when the container still runs at the next check: brokers refuse only after the start. */
-    @Scheduled(fixedDelay = 10, timeUnit = TimeUnit.SECONDS)
+    @Scheduled(initialDelay = 10, fixedDelay = 10, timeUnit = TimeUnit.SECONDS)
     synchronized void startStoppedContainers() {
+        if (!running) {
+            return;
+        }
         for (var container : containers) {
             try {
                 if (container.isRunning()) {
@@ -220,7 +225,19 @@ class TopicDeliveries implements DisposableBean, HealthIndicator {
     }
 
     @Override
-    public void destroy() {
+    public void start() {
+        running = true;
+        startStoppedContainers();
+    }
+
+    @Override
+    public synchronized void stop() {
+        running = false;
         containers.forEach(ConcurrentMessageListenerContainer::stop);
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
     }
 }

@@ -218,6 +218,11 @@ public class Ledger implements AutoCloseable {
         database.background.takeTurn();
     }
 
+    /** The schema of the receiver's tables, quoted for SQL. */
+    public String schema() {
+        return database.schema;
+    }
+
     /**
      * Runs a query that counts or searches many rejections, and makes it read an index. After many have changed,
      * PostgreSQL would scan the whole table, stored bodies included, until the next vacuum. Measured with 400,000, of

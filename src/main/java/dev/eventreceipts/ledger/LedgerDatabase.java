@@ -7,6 +7,7 @@ import dev.eventreceipts.host.Host;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
@@ -48,6 +49,9 @@ class LedgerDatabase implements AutoCloseable {
     private final @Nullable HikariDataSource original;
     private final HikariDataSource pool;
 
+    /** The schema of the tables, quoted for SQL. */
+    final String schema;
+
     /** For deliveries: on connections of their own, with short timeouts. */
     final LedgerSql deliveries;
 
@@ -59,12 +63,19 @@ class LedgerDatabase implements AutoCloseable {
         postgres = product.equals("PostgreSQL");
         Assert.state(postgres || product.equals("H2"), "Event Receipts needs PostgreSQL or H2, not " + product);
         migrate(dataSource, host.context().getEnvironment());
-        original = DataSourceUnwrapper.unwrap(dataSource, HikariConfigMXBean.class, HikariDataSource.class);
+        String name = new JdbcTemplate(dataSource).queryForObject("select current_schema", String.class);
+        schema = '"' + String.valueOf(name).replace("\"", "\"\"") + '"';
+        original = findPool(dataSource);
         HikariConfig config = new HikariConfig();
         if (original == null) {
             config.setDataSource(dataSource);
         } else {
             original.copyStateTo(config);
+            if (original.getCredentialsProvider() == null) {
+                // The application may rotate the password, or replace its pool behind a proxy.
+                config.setCredentialsProvider(
+                        () -> Objects.requireNonNull(findPool(dataSource)).getCredentials());
+            }
         }
         String url = config.getJdbcUrl();
         if (!postgres) {
@@ -87,9 +98,13 @@ class LedgerDatabase implements AutoCloseable {
         }
     }
 
-    private static PostgresSql postgresSql(DataSource source) {
+    private static @Nullable HikariDataSource findPool(DataSource dataSource) {
+        return DataSourceUnwrapper.unwrap(dataSource, HikariConfigMXBean.class, HikariDataSource.class);
+    }
+
+    private PostgresSql postgresSql(DataSource source) {
         var citus = new JdbcTemplate(source).queryForList("select 1 from pg_extension where extname = 'citus'");
-        return citus.isEmpty() ? new PostgresSql(source) : new PostgresSql.Citus(source);
+        return citus.isEmpty() ? new PostgresSql(source) : new PostgresSql.Citus(source, schema);
     }
 
     /** How many groups may be written at the same time. */

@@ -84,6 +84,7 @@ class LedgerSql {
             "event_receipts_outbox",
             List.of(
                     new Column<>("receipt", UUID.class, Receipt::id),
+                    new Column<>("consumer", String.class, Receipt::consumer),
                     new Column<>("target", String.class, Receipt::target)));
 
     final JdbcTemplate jdbc;

@@ -231,14 +231,18 @@ sealed class PostgresSql extends LedgerSql {
         private static final String COMMIT =
                 "select " + DURABLE + " from event_receipts_turn; set local client_min_messages = debug1; commit";
 
-        Citus(DataSource dataSource) {
+        private final String schema;
+
+        Citus(DataSource dataSource, String schema) {
             super(new Statements(dataSource), COUNT + "true", COMMIT);
+            this.schema = schema;
         }
 
+        /** Names the schema, because it also runs after a handler, which may have changed the search path. */
         @Override
         String lockTimeoutSql(int milliseconds) {
             return super.lockTimeoutSql(milliseconds) + "; select set_config('lock_timeout', '" + milliseconds
-                    + "', true), " + DURABLE + " from event_receipts_turn";
+                    + "', true), " + DURABLE + " from " + schema + ".event_receipts_turn";
         }
 
         /** Three inserts in one statement would involve all nodes, so that any node's outage would stop deliveries. */

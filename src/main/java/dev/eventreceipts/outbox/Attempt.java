@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.apache.hc.client5.http.utils.DateUtils;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.NestedExceptionUtils;
 
 /**
  * What is known after one attempt to deliver a message.
@@ -24,6 +23,13 @@ record Attempt(Outcome outcome, boolean unavailable, int retryAfter, String text
 
     static final Attempt HANDLED = new Attempt(Outcome.CONFIRMED, "handled");
 
+    /** The receiver that had claimed the message was killed, or was cut off from the database. */
+    static final Attempt LOST = new Attempt(Outcome.UNKNOWN, "sent, no result: the receiver was stopped");
+
+    /** Like {@link #LOST}. The outcome is known, because the handler's transaction has not confirmed the message. */
+    static final Attempt HANDLER_LOST =
+            new Attempt(Outcome.NOT_PROCESSED, "handler called, no result: the receiver was stopped");
+
     /** After how many attempts an idempotent target gets no more if the outcome is still unknown. */
     static final int MAX_ATTEMPTS = 75;
 
@@ -31,6 +37,9 @@ record Attempt(Outcome outcome, boolean unavailable, int retryAfter, String text
     private static final List<Integer> DELAYS = List.of(1, 5, 30, 120, 600, 1800, 3600);
 
     private static final int MAX_RETRY_AFTER = 3600;
+
+    /** Causes may form a circle. */
+    private static final int MAX_CAUSES = 100;
 
     /** Statuses that are about the target or the way to it, not about one event. */
     private static final Set<Integer> UNAVAILABLE = Set.of(407, 429, 502, 503, 504);
@@ -67,8 +76,20 @@ record Attempt(Outcome outcome, boolean unavailable, int retryAfter, String text
 
     /** The messages of outer exceptions contain the class names of inner ones. */
     Attempt causedBy(Throwable failure) {
-        return withAnswer(Objects.toString(
-                NestedExceptionUtils.getMostSpecificCause(failure).getMessage(), ""));
+        return withAnswer(Objects.toString(findRootCause(failure).getMessage(), ""));
+    }
+
+    static Throwable findRootCause(Throwable failure) {
+        Throwable root = failure;
+        for (int i = 0; i < MAX_CAUSES && root.getCause() != null; i++) {
+            root = root.getCause();
+        }
+        return root;
+    }
+
+    /** The handler's transaction is rolled back, so the outcome is known. */
+    static Attempt handlerTimedOut(Duration timeout) {
+        return unanswered(Outcome.NOT_PROCESSED, timedOut(true, timeout).text);
     }
 
     static Attempt timedOut(boolean isSent, Duration timeout) {

@@ -2,7 +2,6 @@ package dev.eventreceipts.outbox;
 
 import static dev.eventreceipts.outbox.OutboxMessages.MAX_COUNT;
 
-import dev.eventreceipts.cloudevent.CloudEventWriter;
 import dev.eventreceipts.host.Host;
 import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.outbox.OutboxMessages.Cause;
@@ -17,9 +16,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +37,7 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
 import org.springframework.context.event.EventListener;
@@ -42,32 +45,37 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.stereotype.Component;
-import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionTemplate;
-import org.springframework.util.Assert;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Runs a worker for each target. Metrics: {@code receiver.outbox.messages} by target and state, without finished ones;
+ * Runs a worker for each target while the application is ready and running.
+ *
+ * <p>Metrics: {@code receiver.outbox.messages} by target and state, without finished ones;
  * {@code receiver.outbox.oldest}, the age in seconds of the oldest message that waits; {@code receiver.outbox.paused}.
  * Alert on messages that are {@code uncertain} or {@code refused}: a person decides about them.
  */
 @Component
-public class Outbox implements DisposableBean, HealthIndicator {
+public class Outbox implements SmartLifecycle, DisposableBean, HealthIndicator {
 
     private static final Logger log = LoggerFactory.getLogger(Outbox.class);
 
     /** Nobody waits for the metric, so it counts further than pages do. */
     private static final int MAX_METRIC = 1_000_000;
 
-    private final List<TargetWorker> workers = new ArrayList<>();
-    private final ExecutorService senders =
-            Executors.newCachedThreadPool(new CustomizableThreadFactory("outbox-sender-"));
+    private final Map<Target, TargetWorker.Sender> senders = new LinkedHashMap<>();
+    private final ExecutorService threads = newThreads();
+    private final OutboxStore store;
+    private final MessageRoutes routes;
     private final OutboxMessages messages;
     private final Clock clock;
     private final MultiGauge unfinished;
     private final MultiGauge oldest;
+
+    /** By the name of their target. There are none before the application is ready, and while it is paused. */
+    private final Map<String, TargetWorker> workers = new ConcurrentHashMap<>();
+
+    private boolean isApplicationReady;
+    private volatile boolean running;
 
     /** Each {@link EventHandler} of the host is a target too. */
     @Bean
@@ -79,11 +87,15 @@ public class Outbox implements DisposableBean, HealthIndicator {
     Outbox(
             TargetProperties properties,
             Host host,
+            DataSource database,
             OutboxStore store,
+            MessageRoutes routes,
             OutboxMessages messages,
             JsonMapper json,
             Clock clock,
             MeterRegistry registry) {
+        this.store = store;
+        this.routes = routes;
         this.messages = messages;
         this.clock = clock;
         this.unfinished = MultiGauge.builder("receiver.outbox.messages")
@@ -93,43 +105,34 @@ public class Outbox implements DisposableBean, HealthIndicator {
                 .description("Age of the oldest message that waits to be sent")
                 .baseUnit("seconds")
                 .register(registry);
+        List<Target> handlers = new ArrayList<>();
         for (Target target : properties.targets()) {
-            TargetWorker.Sender sender;
             if (target.url() != null) {
-                sender = new HttpSender(
-                        target, host.find(SslBundles.class).orElseGet(DefaultSslBundleRegistry::new), json, clock);
+                SslBundles bundles = host.find(SslBundles.class).orElseGet(DefaultSslBundleRegistry::new);
+                senders.put(target, new HttpSender(target, bundles, json, clock));
             } else if (target.topic() != null) {
-                sender = new TopicSender(target, host);
+                senders.put(target, new TopicSender(target, host));
             } else {
-                sender = call(host, target, store);
+                handlers.add(target);
             }
-            TargetWorker worker = new TargetWorker(target, sender, store, messages, senders);
-            workers.add(worker);
-            Gauge.builder("receiver.outbox.paused", worker, each -> each.isPaused() ? 1 : 0)
+            Gauge.builder("receiver.outbox.paused", this, outbox -> outbox.isPaused(target.name()) ? 1 : 0)
                     .description("1 while the target is unavailable and only single messages are tried")
                     .tag("target", target.name())
                     .register(registry);
         }
+        if (!handlers.isEmpty()) {
+            HandlerTransactions transactions = new HandlerTransactions(host, database);
+            for (Target target : handlers) {
+                senders.put(target, new HandlerSender(target, host, transactions, store, threads));
+            }
+            transactions.warnAboutLimits(handlers);
+        }
     }
 
-    /** Calls a handler in the transaction that marks its message as confirmed. */
-    private static TargetWorker.Sender call(Host host, Target target, OutboxStore store) {
-        EventHandler handler = host.context().getBean(String.valueOf(target.handler()), EventHandler.class);
-        DataSource database = host.context().getBean(DataSource.class);
-        var transaction = new TransactionTemplate(host.context().getBean(PlatformTransactionManager.class));
-        transaction.setTimeout(Math.max(1, Math.toIntExact(target.timeout().toSeconds())));
-        return message -> {
-            transaction.executeWithoutResult(status -> {
-                boolean isManaged = TransactionSynchronizationManager.hasResource(database);
-                Assert.state(isManaged, "The primary transaction manager must manage the primary DataSource");
-                Instant start = Instant.now();
-                var event = message.receipt().event().toCloudEvent();
-                handler.handle(message.receipt(), CloudEventWriter.toSdkEvent(event));
-                status.flush();
-                store.confirm(target, message, start);
-            });
-            return Attempt.HANDLED;
-        };
+    private static ExecutorService newThreads() {
+        CustomizableThreadFactory factory = new CustomizableThreadFactory("outbox-sender-");
+        factory.setDaemon(true); // a handler that hangs must not keep the JVM alive
+        return Executors.newCachedThreadPool(factory);
     }
 
     /**
@@ -160,12 +163,12 @@ public class Outbox implements DisposableBean, HealthIndicator {
         Instant hourAgo = clock.instant().minus(Duration.ofHours(1));
         List<Group> groups = messages.findGroups(OutboxMessages.UNFINISHED);
         Map<String, @Nullable Instant> since = new TreeMap<>();
-        workers.forEach(worker -> since.put(worker.target().name(), null));
+        senders.keySet().forEach(target -> since.put(target.name(), null));
         groups.forEach(each -> since.putIfAbsent(each.target(), each.state().equals("pending") ? each.since() : null));
         return since.keySet().stream()
                 .map(name -> new Status(
                         name,
-                        findWorker(name).anyMatch(TargetWorker::isPaused),
+                        isPaused(name),
                         messages.countMessages(name, List.of("pending", "sending"), Instant.EPOCH, MAX_COUNT),
                         since.get(name),
                         messages.countMessages(name, List.of("refused", "uncertain"), Instant.EPOCH, MAX_COUNT),
@@ -174,9 +177,9 @@ public class Outbox implements DisposableBean, HealthIndicator {
     }
 
     /**
-     * A target with unfinished messages that have failed.
+     * A target with unfinished messages that have failed, or whose consumer has no target any more.
      *
-     * @param causes first those that are still retried, and of these the largest
+     * @param causes first consumers without a target, then causes that are still retried, and of these the largest
      * @param trend how many of the unfinished messages came in each five minutes of the last two hours; at most 10,000
      *     in each
      */
@@ -188,8 +191,9 @@ public class Outbox implements DisposableBean, HealthIndicator {
             List<OutboxMessage> lastFailed) {}
 
     public List<Outage> findOutages(List<Status> targets) {
-        Map<String, List<Cause>> causes = messages.findCauses().stream()
-                .sorted(Comparator.comparing(cause -> cause.events() == cause.refused() + cause.uncertain()))
+        Stream<Cause> failures = messages.findCauses().stream()
+                .sorted(Comparator.comparing(cause -> cause.events() == cause.refused() + cause.uncertain()));
+        Map<String, List<Cause>> causes = Stream.concat(routes.findCausesWithoutTarget().stream(), failures)
                 .collect(Collectors.groupingBy(Cause::target));
         Instant start = Instant.ofEpochSecond((clock.instant().getEpochSecond() / 300 - 23) * 300);
         List<Outage> outages = new ArrayList<>();
@@ -217,44 +221,82 @@ public class Outbox implements DisposableBean, HealthIndicator {
 
     /** The states in which messages can be sent again without the risk that the target processes them twice. */
     public List<String> statesSafeToRetry(@Nullable String target) {
-        return findWorker(target).anyMatch(worker -> worker.target().isIdempotent())
+        return senders.keySet().stream().anyMatch(each -> each.name().equals(target) && each.isIdempotent())
                 ? List.of("pending", "refused", "uncertain")
                 : List.of("pending", "refused");
     }
 
     /** If the target is paused, this receiver tries a message at once. */
     public void probe(@Nullable String target) {
-        findWorker(target).forEach(TargetWorker::probe);
+        findWorker(target).ifPresent(TargetWorker::probe);
     }
 
-    private Stream<TargetWorker> findWorker(@Nullable String target) {
-        return workers.stream().filter(worker -> worker.target().name().equals(target));
+    private boolean isPaused(String target) {
+        return findWorker(target).filter(TargetWorker::isPaused).isPresent();
+    }
+
+    private Optional<TargetWorker> findWorker(@Nullable String target) {
+        return Optional.ofNullable(target).map(workers::get);
     }
 
     /** Down while a worker cannot use the database. A target that is down does not count: its events can wait. */
     @Override
     public Health health() {
         var down = Health.down().withDetail("reason", "The outbox has not reached its table for 10 s");
-        return (workers.stream().anyMatch(TargetWorker::isStuck) ? down : Health.up()).build();
-    }
-
-    @EventListener(ApplicationReadyEvent.class)
-    void start() {
-        workers.forEach(TargetWorker::start);
+        return (workers.values().stream().anyMatch(TargetWorker::isStuck) ? down : Health.up()).build();
     }
 
     @EventListener(Ledger.MessagesRecorded.class)
     void wake() {
-        workers.forEach(TargetWorker::wake);
+        workers.values().forEach(TargetWorker::wake);
+    }
+
+    /** Handlers get events only after the application's runners have finished. */
+    @EventListener(ApplicationReadyEvent.class)
+    synchronized void applicationIsReady() {
+        isApplicationReady = true;
+        startWorkers();
     }
 
     @Override
-    public void destroy() throws InterruptedException {
-        workers.forEach(TargetWorker::stop);
-        for (TargetWorker worker : workers) {
-            worker.join();
+    public synchronized void start() {
+        running = true;
+        startWorkers();
+    }
+
+    private void startWorkers() {
+        if (running && isApplicationReady && workers.isEmpty()) {
+            senders.forEach((target, sender) ->
+                    workers.put(target.name(), new TargetWorker(target, sender, store, messages, threads)));
+            workers.values().forEach(TargetWorker::start);
         }
-        senders.shutdown();
+    }
+
+    /** Claims no more messages, and waits until those that are being sent have their results. */
+    @Override
+    public synchronized void stop() {
+        running = false;
+        workers.values().forEach(TargetWorker::stop);
+        try {
+            for (TargetWorker worker : workers.values()) {
+                worker.join();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            workers.clear();
+        }
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+
+    @Override
+    public void destroy() {
+        senders.values().forEach(TargetWorker.Sender::close);
+        threads.shutdown();
     }
 
     /** Begins late: the first query takes seconds to prepare, and the start would wait for it. */

@@ -22,7 +22,8 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Shows messages, and lets people decide about those whose outcome is unknown. */
 @RestController
-record OutboxController(OutboxMessages messages, OutboxStore store, Outbox outbox, BulkActions actions) {
+record OutboxController(
+        OutboxMessages messages, OutboxStore store, Outbox outbox, MessageRoutes routes, BulkActions actions) {
 
     private static final String DECISION = "{decision:retry|confirm|dismiss}";
 
@@ -55,7 +56,12 @@ record OutboxController(OutboxMessages messages, OutboxStore store, Outbox outbo
     @PostMapping("/outbox/{id}/" + DECISION)
     @Operation(summary = "Retries, confirms or dismisses a message; needs a reason")
     OutboxMessage decide(@PathVariable UUID id, @PathVariable String decision, @RequestBody DecisionRequest request) {
-        int changed = store.decide(List.of(id), toCommand(decision, get(id).state(), request));
+        OutboxMessage message = get(id);
+        ProblemType.MESSAGE_NOT_IN_STATE.throwIf(
+                decision.equals("retry") && routes.findTargetOf(message.consumer()) == null,
+                "The consumer %s has no target. Add deliver-to to a contract with this id, or dismiss the message."
+                        .formatted(message.consumer()));
+        int changed = store.decide(List.of(id), toCommand(decision, message.state(), request));
         ProblemType.MESSAGE_NOT_IN_STATE.throwIf(changed == 0, "The message is being sent, or is confirmed already.");
         return get(id);
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.ledger.Receipt;
+import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.web.Links;
 import dev.eventreceipts.web.Sized;
 import jakarta.persistence.Column;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.annotations.Immutable;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.StringUtils;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A recorded event on its way to a target. */
@@ -32,8 +34,6 @@ import tools.jackson.databind.json.JsonMapper;
     "event", "receipt", "href"
 })
 public class OutboxMessage implements Sized {
-
-    static final String STOPPED = "sent, no result: the receiver was stopped";
 
     private static final int MAX_HISTORY = 10;
 
@@ -55,7 +55,10 @@ public class OutboxMessage implements Sized {
     private @Nullable UUID claim;
     private @Nullable String result;
     private @Nullable String history;
+
+    @SuppressWarnings("UnusedVariable") // queries use it
     private @Nullable Instant failedAt;
+
     private Instant changedAt;
 
     @OneToOne(fetch = FetchType.LAZY, optional = false)
@@ -96,21 +99,17 @@ public class OutboxMessage implements Sized {
     /** The last ten attempts, the newest first. */
     @JsonProperty
     public List<PastAttempt> history() {
-        Stream<PastAttempt> stored = history == null
-                ? Stream.empty()
-                : Stream.of(JsonMapper.shared().readValue(history, PastAttempt[].class));
-        // a receiver that was stopped could not store its attempt
-        PastAttempt lost = STOPPED.equals(result)
-                ? new PastAttempt(failedAt == null ? changedAt : failedAt, null, STOPPED, "")
-                : null;
-        return Stream.concat(Stream.ofNullable(lost), stored).limit(MAX_HISTORY).toList();
+        return history == null ? List.of() : List.of(JsonMapper.shared().readValue(history, PastAttempt[].class));
     }
 
     /** The JSON to store after an attempt that ends now. */
     String historyWith(Attempt attempt, Instant start) {
         long millis = System.currentTimeMillis() - start.toEpochMilli();
-        var last = Stream.of(new PastAttempt(start, millis, attempt.text(), attempt.answer()));
-        var all = Stream.concat(last, history().stream()).limit(MAX_HISTORY);
+        return historyWith(new PastAttempt(start, millis, attempt.text(), attempt.answer()));
+    }
+
+    String historyWith(PastAttempt last) {
+        var all = Stream.concat(Stream.of(last), history().stream()).limit(MAX_HISTORY);
         return JsonMapper.shared().writeValueAsString(all.toList());
     }
 
@@ -144,6 +143,13 @@ public class OutboxMessage implements Sized {
     @Override
     public long length() {
         return Hibernate.isInitialized(receipt) ? receipt.length() : 0;
+    }
+
+    /** Names the event in a line of the log. A sender may have made its id and source very long. */
+    String describeEvent() {
+        RecordedEvent event = receipt.event();
+        return "the event %s of %s (/outbox/%s)"
+                .formatted(StringUtils.truncate(event.eventId()), StringUtils.truncate(event.source()), id);
     }
 
     Receipt receipt() {

@@ -1,5 +1,7 @@
 package dev.eventreceipts.outbox;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Position;
 import java.time.Instant;
@@ -36,13 +38,33 @@ public interface OutboxMessages extends Repository<OutboxMessage, UUID>, JpaSpec
 
     List<OutboxMessage> findByIdInOrderByTarget(List<UUID> ids);
 
-    /** The unfinished messages of a target whose last attempt had the same result; at most 10,000 in each state. */
-    record Cause(String target, String result, long events, long refused, long uncertain, Instant since) {
+    @EntityGraph(attributePaths = "receipt.event")
+    List<OutboxMessage> findByIdIn(List<UUID> ids);
 
-        private Cause plus(Cause more) {
-            Instant first = Collections.min(List.of(since, more.since));
+    /**
+     * The unfinished messages of a target whose last attempt had the same result, or whose consumer has no target; at
+     * most 10,000 in each state.
+     *
+     * @param consumerWithoutTarget null if the cause is the result of an attempt
+     */
+    record Cause(
+            String target,
+            String result,
+            long events,
+            long refused,
+            long uncertain,
+            Instant since,
+            @JsonInclude(Include.NON_NULL) @Nullable String consumerWithoutTarget) {
+
+        Cause plus(Cause more) {
             return new Cause(
-                    target, result, events + more.events, refused + more.refused, uncertain + more.uncertain, first);
+                    target,
+                    result,
+                    events + more.events,
+                    refused + more.refused,
+                    uncertain + more.uncertain,
+                    Collections.min(List.of(since, more.since)),
+                    consumerWithoutTarget);
         }
     }
 
@@ -56,7 +78,8 @@ public interface OutboxMessages extends Repository<OutboxMessage, UUID>, JpaSpec
                     events,
                     state.equals("refused") ? events : 0,
                     state.equals("uncertain") ? events : 0,
-                    since);
+                    since,
+                    null);
         }
     }
 
@@ -141,7 +164,7 @@ public interface OutboxMessages extends Repository<OutboxMessage, UUID>, JpaSpec
         return countMessages(target, states, from, Position.END.time(), most);
     }
 
-    /** For large numbers: the index by {@code keeps_data} is a tenth of the size. */
+    /** For large numbers: the index {@code outbox_by_route} is a tenth of the size. */
     @NativeQuery("""
             select count(*) from (select 1 as one from event_receipts_outbox
                 where keeps_data = ?3 and state = ?2 and target = ?1
@@ -160,7 +183,7 @@ public interface OutboxMessages extends Repository<OutboxMessage, UUID>, JpaSpec
      */
     @Query("""
             select m from OutboxMessage m join fetch m.receipt r join fetch r.event e join fetch e.content
-            where m.target = ?1 and m.state = ?2 and m.retry = false and m.dueAt > current_timestamp
-                and m.claim = ?3 order by m.dueAt""")
-    List<OutboxMessage> findClaimed(String target, String state, UUID claim);
+            where m.target = ?1 and m.state = 'sending' and m.retry = false and m.dueAt > current_timestamp
+                and m.claim = ?2 order by m.dueAt""")
+    List<OutboxMessage> findClaimed(String target, UUID claim);
 }

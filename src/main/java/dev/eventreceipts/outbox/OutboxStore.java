@@ -2,6 +2,7 @@ package dev.eventreceipts.outbox;
 
 import dev.eventreceipts.audit.AuditLog;
 import dev.eventreceipts.ledger.Ledger;
+import dev.eventreceipts.outbox.OutboxMessage.PastAttempt;
 import dev.eventreceipts.outbox.TargetProperties.Target;
 import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.web.Changed;
@@ -19,6 +20,8 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.SqlArrayValue;
 import org.springframework.stereotype.Component;
@@ -33,18 +36,45 @@ import org.springframework.util.StringUtils;
  * <p>Inside a {@code case}, Citus accepts {@code current_timestamp} only as a subquery.
  */
 @Component
-public record OutboxStore(
-        Ledger ledger,
-        JdbcTemplate jdbc,
-        TransactionTemplate transactions,
-        AuditLog audit,
-        OutboxMessages messages,
-        Traffic traffic) {
+public class OutboxStore {
 
     /** How much longer than the timeout a claim lasts. */
     static final Duration GRACE = Duration.ofSeconds(30);
 
     private static final String LATER = "current_timestamp + cast(? as double precision) * interval '1' second";
+
+    /**
+     * Whether the message's consumer is in a list. A message that version 1.0.0 has inserted may not name its consumer.
+     * The {@code case} keeps this condition from influencing the choice of an index.
+     */
+    private static final String OF_CONSUMERS = "case when consumer is null then true else consumer = any(?) end";
+
+    private static final Logger log = LoggerFactory.getLogger(OutboxStore.class);
+
+    private final Ledger ledger;
+    private final JdbcTemplate jdbc;
+    private final TransactionTemplate transactions;
+    private final AuditLog audit;
+    private final OutboxMessages messages;
+    private final MessageRoutes routes;
+    private final Traffic traffic;
+
+    OutboxStore(
+            Ledger ledger,
+            JdbcTemplate jdbc,
+            TransactionTemplate transactions,
+            AuditLog audit,
+            OutboxMessages messages,
+            MessageRoutes routes,
+            Traffic traffic) {
+        this.ledger = ledger;
+        this.jdbc = jdbc;
+        this.transactions = transactions;
+        this.audit = audit;
+        this.messages = messages;
+        this.routes = routes;
+        this.traffic = traffic;
+    }
 
     /** An attempt to deliver a message that this receiver has claimed. */
     record Result(OutboxMessage message, Attempt attempt, String history) {}
@@ -59,10 +89,10 @@ public record OutboxStore(
 
         Queue(String range) {
             this.claimSql = """
-                    update event_receipts_outbox set state = ?, due_at = %s, attempts = attempts + 1, retry = false, claim = ?
+                    update event_receipts_outbox set state = 'sending', due_at = %s, attempts = attempts + 1, retry = false, claim = ?
                     where receipt = any(array(select receipt from event_receipts_outbox
-                        where target = ? and state = 'pending' and due_at <= current_timestamp and %s
-                        limit ? for update skip locked))""".formatted(LATER, range);
+                        where target = ? and state = 'pending' and due_at <= current_timestamp and %s and %s
+                        limit ? for update skip locked))""".formatted(LATER, OF_CONSUMERS, range);
         }
     }
 
@@ -70,7 +100,8 @@ public record OutboxStore(
     record Share(Queue queue, int limit) {}
 
     /**
-     * Stores results and claims due messages, in one transaction.
+     * Stores results and claims due messages, in one transaction. Only messages whose consumer still has this target
+     * are claimed.
      *
      * @param shares fill the slots in this order
      * @param claim by which {@link OutboxMessages#findClaimed} finds the messages
@@ -80,19 +111,15 @@ public record OutboxStore(
             ledger.takeTurn();
             store(target, results);
             double lease = seconds(target.timeout().plus(GRACE));
+            SqlArrayValue consumers = texts(routes.findConsumersOf(target.name()));
             int free = slots;
             for (Share share : shares) {
                 int limit = Math.min(free, share.limit());
                 if (limit > 0) {
-                    free -= jdbc.update(share.queue.claimSql, claimedState(target), lease, claim, target.name(), limit);
+                    free -= jdbc.update(share.queue.claimSql, lease, claim, target.name(), consumers, limit);
                 }
             }
         });
-    }
-
-    /** A handler's message stays pending: if the receiver is killed, nothing has happened. */
-    static String claimedState(Target target) {
-        return target.handler() == null ? "sending" : "pending";
     }
 
     /** What results say about their messages. Most say the same, so that one statement stores them. */
@@ -106,7 +133,10 @@ public record OutboxStore(
         }
     }
 
-    /** Returns how many messages still carried their claims. */
+    /**
+     * Returns how many messages still carried their claims. The statement names the schema, because it also runs after
+     * a handler, which may have changed the search path.
+     */
     private int store(Target target, Collection<Result> results) {
         int stored = 0;
         var groups = results.stream().collect(Collectors.groupingBy(result -> Change.of(target, result)));
@@ -118,12 +148,12 @@ public record OutboxStore(
             var claims = same.stream().map(each -> Objects.requireNonNull(each.message.claim()));
             stored += jdbc.update(
                     """
-                    update event_receipts_outbox set state = ?, due_at = %s, result = ?, retry = true, claim = null,
+                    update %s.event_receipts_outbox set state = ?, due_at = %s, result = ?, retry = true, claim = null,
                         changed_at = case when ? = 'pending' then changed_at else (select current_timestamp) end,
                         failed_at = case when ? <> 'confirmed' then (select current_timestamp) end,
                         history = (select h.entries from unnest(cast(? as uuid array), cast(? as varchar array)) h (id, entries)
                             where h.id = receipt limit 1)
-                    where receipt = any(?) and claim = any(?)""".formatted(LATER),
+                    where receipt = any(?) and claim = any(?)""".formatted(ledger.schema(), LATER),
                     change.state(),
                     change.delay(),
                     change.result(),
@@ -138,28 +168,48 @@ public record OutboxStore(
     }
 
     /**
-     * Gives up messages whose sender has not stored a result in time, since it was killed or cut off. A handler that
-     * hangs cannot be stopped, so its message is only shown as failed.
+     * Ends the attempts whose sender has stored no result in time, because it was killed or cut off. They count as
+     * failed attempts, so an event that ends the JVM waits longer each time. The messages keep their claims, so a late
+     * result still counts.
      */
-    void expire(Target target, Collection<UUID> running) {
-        transactions.executeWithoutResult(status -> {
+    void expire(Target target) {
+        Attempt lost = target.handler() == null ? Attempt.LOST : Attempt.HANDLER_LOST;
+        List<OutboxMessage> expired = transactions.execute(status -> {
             ledger.takeTurn();
-            if (target.handler() != null && !running.isEmpty()) {
-                String late =
-                        "update event_receipts_outbox set result = ?, failed_at = current_timestamp where receipt = any(?) and claim is not null and due_at < "
-                                + LATER;
-                jdbc.update(late, Attempt.timedOut(true, target.timeout()).text(), ids(running), seconds(GRACE));
-            }
-            int maxAttempts = target.isIdempotent() ? Attempt.MAX_ATTEMPTS : 0;
-            jdbc.update("""
-                    update event_receipts_outbox set result = ?, failed_at = current_timestamp, retry = true,
-                        state = case when attempts < ? then 'pending' else 'uncertain' end,
-                        due_at = case when attempts < ? then (select current_timestamp) end,
-                        changed_at = case when attempts < ? then changed_at else (select current_timestamp) end
-                    where receipt = any(array(select receipt from event_receipts_outbox
-                        where target = ? and state = 'sending' and retry = false and due_at < current_timestamp
-                        order by receipt for update skip locked))""", OutboxMessage.STOPPED, maxAttempts, maxAttempts, maxAttempts, target.name());
+            List<UUID> ids = jdbc.query("""
+                    select receipt from event_receipts_outbox
+                    where target = ? and state = 'sending' and retry = false and due_at < current_timestamp
+                    order by due_at limit 200 for update skip locked""", (row, number) -> row.getObject(1, UUID.class), target.name());
+            List<OutboxMessage> found = ids.isEmpty() ? List.of() : messages.findByIdIn(ids);
+            found.forEach(message -> storeLost(target, message, lost));
+            return found;
         });
+        for (OutboxMessage message : expired) {
+            log.warn(
+                    "Attempt {} to deliver {} to {} has no result: its receiver was stopped, or lost the database",
+                    message.attempts(),
+                    message.describeEvent(),
+                    target);
+        }
+    }
+
+    private void storeLost(Target target, OutboxMessage message, Attempt lost) {
+        Instant start =
+                Objects.requireNonNull(message.dueAt()).minus(target.timeout().plus(GRACE));
+        String history = message.historyWith(new PastAttempt(start, null, lost.text(), ""));
+        Change change = Change.of(target, new Result(message, lost, history));
+        jdbc.update(
+                """
+                update event_receipts_outbox set state = ?, due_at = %s, result = ?, history = ?, retry = true,
+                    changed_at = case when ? = 'pending' then changed_at else (select current_timestamp) end,
+                    failed_at = current_timestamp
+                where receipt = ?""".formatted(LATER),
+                change.state(),
+                change.delay(),
+                change.result(),
+                history,
+                change.state(),
+                message.id());
     }
 
     /**
@@ -221,7 +271,8 @@ public record OutboxStore(
     /**
      * Stores what a person has decided about messages that were refused, or whose outcome is unknown.
      *
-     * @return how many were changed; those that are being sent, or are confirmed, stay as they are
+     * @return how many were changed; those that are being sent, or are confirmed, stay as they are, and so do those
+     *     that are to be retried while their consumer has no target
      * @throws ProblemException with 400 if there is no reason
      */
     public int decide(List<UUID> messages, Command command) {
@@ -230,13 +281,21 @@ public record OutboxStore(
         return transactions.execute(status -> {
             ledger.takeTurn();
             // In "where", these conditions could lead to an index in which millions match. Other messages become null.
-            var states = new SqlArrayValue("varchar", command.states.toArray());
+            var states = texts(command.states);
+            var consumers = texts(routes.findConsumersWithTarget());
             var seenAt = command.seenAt.atOffset(ZoneOffset.UTC);
-            List<UUID> unchanged =
-                    jdbc.query("""
+            List<UUID> unchanged = jdbc.query(
+                    """
                     select case when state = any(?) and changed_at <= ? and state <> 'confirmed'
-                        and (state <> 'sending' or due_at < (select current_timestamp)) then receipt end
-                    from event_receipts_outbox where receipt = any(?) order by receipt for update""", (row, number) -> row.getObject(1, UUID.class), states, seenAt, ids(messages));
+                        and (state <> 'sending' or due_at < (select current_timestamp)) and (? <> 'pending' or %s)
+                        then receipt end
+                    from event_receipts_outbox where receipt = any(?) order by receipt for update""".formatted(OF_CONSUMERS),
+                    (row, number) -> row.getObject(1, UUID.class),
+                    states,
+                    seenAt,
+                    state,
+                    consumers,
+                    ids(messages));
             int decided = jdbc.update("""
                     update event_receipts_outbox set state = ?, due_at = case when ? = 'pending' then (select current_timestamp) end,
                         attempts = case when ? = 'pending' then 0 else attempts end, retry = false, claim = null,
@@ -255,6 +314,10 @@ public record OutboxStore(
 
     private static double seconds(Duration duration) {
         return duration.toMillis() / 1000.0;
+    }
+
+    private static SqlArrayValue texts(Collection<String> texts) {
+        return new SqlArrayValue("varchar", texts.toArray());
     }
 
     private static SqlArrayValue ids(Collection<UUID> ids) {

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +28,7 @@ import org.springframework.transaction.TransactionException;
 
 /**
  * Sends the messages of one target. One thread stores results and claims a message for each free slot; the messages are
- * sent by threads of their own.
+ * sent by threads of their own. A worker runs once: after a pause of the application, a new one takes its place.
  *
  * <p>A target that is unavailable for {@value #MAX_FAILURES} different messages in a row is paused: single messages are
  * tried until it answers, and the others wait without using up attempts. New messages and retries are tried
@@ -72,6 +73,9 @@ final class TargetWorker {
     /** Whose messages are still to be sent; also if it is unknown whether it was committed. */
     private @Nullable UUID claim;
 
+    /** The slots that the sender has reserved for the messages of the next claim. */
+    private int reserved;
+
     private long claimedAt;
     private long claims;
 
@@ -80,7 +84,7 @@ final class TargetWorker {
     private long nextProbe;
     private long nextRetry;
 
-    private volatile long nextWarning = System.nanoTime();
+    private volatile long nextStackTrace = System.nanoTime();
     private volatile long exchangedAt = System.nanoTime();
     private volatile boolean eventsCome;
     private volatile boolean paused;
@@ -90,7 +94,19 @@ final class TargetWorker {
 
     /** Delivers a message. If it throws an exception, the target has not processed the message. */
     interface Sender {
-        Attempt send(OutboxMessage message) throws InterruptedException;
+        Attempt send(OutboxMessage message) throws InterruptedException, ExecutionException;
+
+        /**
+         * Reserves what this sender shares with others, before messages are claimed. May wait for a second.
+         *
+         * @return how many messages it can send now, at most {@code wanted}
+         */
+        default int reserve(int wanted) throws InterruptedException {
+            return wanted;
+        }
+
+        /** Gives back reserved slots, after their messages were sent or if there were none. */
+        default void release(int slots) {}
 
         default void close() {}
     }
@@ -106,10 +122,7 @@ final class TargetWorker {
     }
 
     void start() {
-        if (thread.getState() == Thread.State.NEW) { // each child context of the host reports that it is ready
-            exchangedAt = System.nanoTime();
-            thread.start();
-        }
+        thread.start();
     }
 
     /** There are new messages. */
@@ -121,10 +134,6 @@ final class TargetWorker {
     void probe() {
         probeRequested = true;
         wake();
-    }
-
-    Target target() {
-        return target;
     }
 
     boolean isPaused() {
@@ -144,9 +153,8 @@ final class TargetWorker {
 
     /** Waits until the results of all requests are stored; requests end with their timeout. */
     void join() throws InterruptedException {
-        thread.join(target.timeout().plusSeconds(1).toMillis());
+        thread.join(target.timeout().plusSeconds(3).toMillis());
         abandoned = true;
-        sender.close();
     }
 
     private void run() {
@@ -154,8 +162,11 @@ final class TargetWorker {
         while (open || (!abandoned && !(claim == null && sending.isEmpty() && results.isEmpty()))) {
             long start = System.nanoTime();
             try {
+                takeResults();
+                reserveSlots();
+                start = System.nanoTime(); // the wait for slots is no work
                 if (start - expiredAt >= POLL_NANOS) {
-                    store.expire(target, sending.keySet());
+                    store.expire(target);
                     expiredAt = start;
                 }
                 exchange();
@@ -164,6 +175,9 @@ final class TargetWorker {
                 log.debug("The outbox waits for the database", e);
             } catch (Throwable e) { // without this thread, the target would get nothing until a restart
                 log.error("The outbox of {} has failed and goes on", target, e);
+            }
+            if (claim == null) {
+                releaseSlots();
             }
             // while events come, it rests for as long as the exchange took: deliveries go first
             long took = System.nanoTime() - start;
@@ -177,20 +191,35 @@ final class TargetWorker {
                 LockSupport.parkNanos(next - System.nanoTime());
             }
         }
+        releaseSlots();
     }
 
-    private void exchange() {
+    private void takeResults() {
         for (Result result = done.poll(); result != null; result = done.poll()) {
             sending.remove(result.message().id());
             count(result);
             results.add(result);
         }
+    }
+
+    private void reserveSlots() throws InterruptedException {
+        if (open && claim == null) {
+            reserved = sender.reserve(target.concurrency() - sending.size());
+        }
+    }
+
+    private void releaseSlots() {
+        sender.release(reserved);
+        reserved = 0;
+    }
+
+    private void exchange() {
         if (probeRequested) {
             probeRequested = false;
             probes = 0;
             nextProbe = System.nanoTime();
         }
-        int slots = open ? target.concurrency() - sending.size() : 0;
+        int slots = open ? reserved : 0;
         List<Share> shares = shares(slots);
         boolean mayClaim = slots > 0 && shares.stream().anyMatch(share -> share.limit() > 0);
         if (claim == null && (mayClaim || !results.isEmpty())) {
@@ -201,17 +230,18 @@ final class TargetWorker {
             results.clear();
         }
         if (claim != null) {
-            List<OutboxMessage> claimed = messages.findClaimed(target.name(), OutboxStore.claimedState(target), claim);
+            List<OutboxMessage> claimed = messages.findClaimed(target.name(), claim);
             claim = null; // before the first is sent: none may be found again
             long since = claimedAt;
             for (OutboxMessage message : claimed) {
                 boolean isRetry = message.attempts() > 1;
-                // A handler that hangs is not called again, although its claim has ended.
-                if (sending.putIfAbsent(message.id(), isRetry) == null) {
+                if (!sending.containsKey(message.id())) { // an attempt may outlast its claim
+                    senders.execute(() -> send(message, since));
+                    reserved--;
+                    sending.put(message.id(), isRetry);
                     if (paused) {
                         postponeNext(isRetry);
                     }
-                    senders.execute(() -> send(message, since));
                 }
             }
         }
@@ -240,9 +270,12 @@ final class TargetWorker {
         }
     }
 
+    /** Always reports a result, even if an exception throws another one when it is described. */
     private void send(OutboxMessage message, long since) {
         Instant start = Instant.now();
-        Attempt attempt;
+        Attempt attempt = target.handler() == null
+                ? Attempt.unanswered(Outcome.NOT_PROCESSED, "not sent")
+                : new Attempt(Outcome.NOT_PROCESSED, "the handler failed");
         try {
             if (System.nanoTime() - since > MAX_WAIT_NANOS) {
                 attempt = new Attempt(Outcome.NOT_PROCESSED, "not sent: the receiver was too slow");
@@ -252,17 +285,31 @@ final class TargetWorker {
                 attempt = sender.send(message);
             }
         } catch (Throwable e) {
-            if (System.nanoTime() - nextWarning >= 0) { // a handler may throw for every event
-                nextWarning = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-                log.warn("The target {} has failed; GET /outbox shows all results", target, e);
-            }
             // A handler's exception is its answer.
             attempt = target.handler() == null
-                    ? Attempt.unanswered(Outcome.NOT_PROCESSED, "not sent").causedBy(e)
-                    : new Attempt(Outcome.NOT_PROCESSED, "the handler failed").withAnswer(e.toString());
+                    ? attempt.causedBy(e)
+                    : attempt.withAnswer(Attempt.findRootCause(e).toString());
+            logFailure(message, attempt, e);
+        } finally {
+            sender.release(1);
+            done.add(new Result(message, attempt, message.historyWith(attempt, start)));
+            LockSupport.unpark(thread);
         }
-        done.add(new Result(message, attempt, message.historyWith(attempt, start)));
-        LockSupport.unpark(thread);
+    }
+
+    /** A handler may throw for every event, so only one line in ten seconds has a stack trace. */
+    private void logFailure(OutboxMessage message, Attempt attempt, Throwable failure) {
+        var line = log.atWarn();
+        if (System.nanoTime() - nextStackTrace >= 0) {
+            nextStackTrace = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+            line = line.setCause(failure);
+        }
+        line.log(
+                "Attempt {} to deliver {} to {} has failed: {}",
+                message.attempts(),
+                message.describeEvent(),
+                target,
+                attempt.answer().replaceAll("\\p{Cntrl}", " "));
     }
 
     /** Pauses the target while it is unavailable. */

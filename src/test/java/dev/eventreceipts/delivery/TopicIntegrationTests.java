@@ -7,6 +7,7 @@ import dev.eventreceipts.OnH2;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.host.Host;
 import dev.eventreceipts.security.SecurityProperties;
 import io.cloudevents.CloudEvent;
 import io.cloudevents.core.builder.CloudEventBuilder;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.kafka.core.ConsumerFactory;
 import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
 import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
@@ -308,10 +310,29 @@ class TopicIntegrationTests {
     /** Returns readiness after the second check. */
     private static Response restartTopics() {
         TopicDeliveries topics = running.bean(TopicDeliveries.class);
-        topics.destroy();
-        topics.startStoppedContainers();
+        topics.stop();
+        topics.start();
         topics.startStoppedContainers();
         return operator.get(READINESS);
+    }
+
+    @Test
+    void pausedApplicationReadsNoRecordsUntilItIsRestarted() {
+        String id = Receiver.newId();
+        var application =
+                (ConfigurableApplicationContext) running.bean(Host.class).context();
+        application.pause();
+        try {
+            send(event(id, SOURCE, 1));
+            records.flush();
+            running.bean(TopicDeliveries.class).startStoppedContainers();
+
+            await().during(Duration.ofSeconds(2))
+                    .until(() -> find("/receipts", id).isEmpty());
+        } finally {
+            application.restart();
+        }
+        awaitOne("/receipts", id);
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -34,14 +35,18 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.TestConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.SqlArrayValue;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -120,13 +125,23 @@ class OutboxIntegrationTests {
         server.close();
     }
 
+    private static final class UnprintableError extends Error {
+
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public String getMessage() {
+            throw new AssertionError("no message");
+        }
+    }
+
     @TestConfiguration
     static class Handlers {
 
         /** Fails once for each event whose subject says so. */
         @Bean
         EventHandler invoiceHandler(JdbcTemplate jdbc) {
-            jdbc.execute("create table if not exists invoice (event varchar not null)");
+            jdbc.execute("create table if not exists invoice (event varchar primary key)");
             Map<String, Boolean> failed = new ConcurrentHashMap<>();
             return (receipt, event) -> {
                 jdbc.update("insert into invoice values (?)", event.getId());
@@ -136,8 +151,14 @@ class OutboxIntegrationTests {
                 if ("poison".equals(event.getSubject())) {
                     throw new IllegalStateException("never");
                 }
+                if ("interrupted".equals(event.getSubject())) {
+                    Thread.currentThread().interrupt();
+                }
+                if ("unprintable".equals(event.getSubject())) {
+                    throw new UnprintableError();
+                }
                 if ("fail".equals(event.getSubject()) && failed.putIfAbsent(event.getId(), true) == null) {
-                    throw new IllegalStateException("no \0 paper");
+                    throw new IllegalStateException("printing has failed", new IOException("no \0 paper"));
                 }
             };
         }
@@ -157,17 +178,17 @@ class OutboxIntegrationTests {
             transactions.executeWithoutResult(transaction -> {
                 transaction.setRollbackOnly();
                 jdbc.execute("""
-                        insert into event_receipts_outbox (receipt, target, retry)
-                        select gen_random_uuid(), 'many', n > 10000 from generate_series(1, 20000) n;
+                        insert into event_receipts_outbox (receipt, target, consumer, retry)
+                        select gen_random_uuid(), 'many', 'many@1', n > 10000 from generate_series(1, 20000) n;
                         analyze event_receipts_outbox""");
                 for (OutboxStore.Queue queue : OutboxStore.Queue.values()) {
                     List<String> plan = jdbc.queryForList(
                             "explain analyze " + queue.claimSql,
                             String.class,
-                            "sending",
                             1,
                             UUID.randomUUID(),
                             "many",
+                            new SqlArrayValue("varchar", "many@1"),
                             16);
                     assertThat(String.join("\n", plan))
                             .contains("event_receipts_outbox_by_due")
@@ -178,6 +199,7 @@ class OutboxIntegrationTests {
     }
 
     @Import(Handlers.class)
+    @ExtendWith(OutputCaptureExtension.class)
     abstract static class Messages {
 
         @LocalServerPort
@@ -219,6 +241,10 @@ class OutboxIntegrationTests {
             settings.add("receiver.targets[5].url", () -> url);
             settings.add("receiver.targets[5].idempotent", () -> "true");
             settings.add("receiver.targets[5].concurrency", () -> "1");
+            settings.add("receiver.targets[6].name", () -> "hasty");
+            settings.add("receiver.targets[6].handler", () -> "invoiceHandler");
+            settings.add("receiver.targets[6].timeout", () -> "2s");
+            settings.add("receiver.targets[6].concurrency", () -> "3");
         }
 
         @BeforeEach
@@ -543,14 +569,80 @@ class OutboxIntegrationTests {
             assertThat(receiver.get("/outbox/" + second).at("/state")).isEqualTo("dismissed");
         }
 
+        /** Pretends that an earlier configuration has left a message behind. */
+        private void leaveBehind(String message, String columns) {
+            jdbc.update("update event_receipts_outbox set " + columns + " where receipt = ?", UUID.fromString(message));
+        }
+
+        @ParameterizedTest
+        @CsvSource({"renamed, pending, 3600", "renamed, sending, -1", "mail, pending, -1"})
+        void messageGoesToThePresentTargetOfItsConsumer(String formerTarget, String state, int dueInSeconds) {
+            String message = deliverUntil("refused", "billing", "404-200");
+
+            leaveBehind(
+                    message,
+                    "target = '%s', state = '%s', retry = false, due_at = current_timestamp + interval '%d' second"
+                            .formatted(formerTarget, state, dueInSeconds));
+
+            assertThat(awaitState(message, "confirmed").at("/target")).isEqualTo("billing");
+        }
+
         @Test
-        void messageOfARemovedTargetCanBeDismissed() {
-            String message = deliver(Receiver.newId(), "billing", "404");
-            awaitState(message, "refused");
-            jdbc.update(
-                    "update event_receipts_outbox set target = 'removed', state = 'sending', due_at = changed_at where receipt = ?",
-                    UUID.fromString(message));
-            assertThat(decide(message, "dismiss").at("/state")).isEqualTo("dismissed");
+        void refusedMessageOfARenamedTargetCanBeRetried() {
+            String message = deliverUntil("refused", "billing", "404-200");
+            leaveBehind(message, "target = 'renamed'");
+
+            assertThat(decide(message, "retry").status()).isEqualTo(200);
+
+            assertThat(awaitState(message, "confirmed").at("/target")).isEqualTo("billing");
+        }
+
+        @Test
+        void messageOfAConsumerWithoutATargetIsAnIncidentAndCanBeDismissed(CapturedOutput log) throws IOException {
+            String message = deliverUntil("confirmed", "billing", "200");
+            jdbc.update("update event_receipts_receipt set consumer = 'gone@1' where id = ?", UUID.fromString(message));
+            leaveBehind(message, "consumer = 'gone@1', target = 'gone', state = 'pending', due_at = changed_at");
+
+            assertThat(receiver.get("/outages").text()).contains("the consumer gone@1 has no target");
+            assertThat(open("/console").asNormalizedText()).contains("the consumer gone@1 has no target");
+            await().untilAsserted(() -> assertThat(log).contains("Events of the consumer gone@1 wait"));
+            assertThat(decide(message, "retry").at("/detail")).contains("gone@1 has no target");
+            Response retried = receiver.post(
+                    "/outbox/retry?target=gone&state=pending",
+                    Map.of("Content-Type", "application/json"),
+                    "{\"reason\":\"test\"}");
+            assertThat(retried.at("/changed")).isEqualTo("0");
+            HtmlPage outage = open("/console/outage?target=gone");
+            assertThat(outage.asNormalizedText()).contains("Add deliver-to").doesNotContain("is repaired");
+
+            submit(
+                    outage.getAnchorByText("gone: the consumer gone@1 has no target")
+                            .click(),
+                    "Never send them");
+
+            awaitState(message, "dismissed");
+            assertThat(receiver.get("/outages").text()).doesNotContain("gone@1");
+        }
+
+        @Test
+        void attemptsWithoutAResultAreLoggedShownAndWaitLongerEachTime(CapturedOutput log) {
+            String id = Receiver.newId();
+            String message =
+                    awaitState(deliver(id, "invoices", "order-1"), "confirmed").at("/id");
+            Map<Integer, Duration> delays = Map.of(4, Duration.ofMinutes(2), 5, Duration.ofMinutes(10));
+
+            delays.forEach((attempts, delay) -> {
+                leaveBehind(message, "state = 'sending', retry = false, due_at = changed_at, attempts = " + attempts);
+                Instant due = Instant.parse(awaitState(message, "pending").at("/dueAt"));
+                assertThat(Duration.between(Instant.now(), due)).isCloseTo(delay, delay.dividedBy(3));
+            });
+
+            String lost = "handler called, no result: the receiver was stopped";
+            assertThat(receiver.get("/outbox/" + message).body().path("history").findValuesAsString("result"))
+                    .containsExactly(lost, lost, "handled");
+            assertThat(receiver.get("/outages").text()).contains(lost);
+            await().untilAsserted(() -> assertThat(log).containsPattern("Attempt 5 .*" + id + ".* has no result"));
+            decide(message, "dismiss");
         }
 
         @Test
@@ -607,17 +699,21 @@ class OutboxIntegrationTests {
         }
 
         @Test
-        void handlerThatHangsIsAnOutageAndItsEventCanBeDismissed() throws IOException {
+        void handlerThatHangsIsRolledBackAndItsEventCanBeDismissed() throws IOException {
             String held = Receiver.newId();
-            String message = deliver(held, "invoices", "held");
-            await().until(() -> HELD.containsKey(held));
-            jdbc.update(
-                    "update event_receipts_outbox set due_at = current_timestamp + interval '29' second where receipt = ?",
-                    UUID.fromString(message));
+            String message = deliver(held, "hasty", "held");
 
-            await().untilAsserted(() -> assertThat(
-                            receiver.get("/console/outage?target=invoices").text())
-                    .contains("No answer within 10 s"));
+            await().atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() -> assertThat(receiver.get("/outbox/" + message)
+                                    .body()
+                                    .path("history")
+                                    .findValuesAsString("answer"))
+                            .endsWith("An earlier call has still not returned.", "The transaction was rolled back."));
+            assertThat(receiver.get("/console/outage?target=hasty").text()).contains("No answer within 2 s");
+            // The handler's row would block this one, or make it a duplicate.
+            jdbc.update("insert into invoice values (?)", held);
+            awaitState(deliver(Receiver.newId(), "hasty", "order-1"), "confirmed");
+            leaveBehind(message, "state = 'pending', claim = null, due_at = current_timestamp + interval '1' hour");
             try (WebClient browser = new WebClient()) {
                 browser.getOptions().setJavaScriptEnabled(false);
                 browser.getOptions().setCssEnabled(false);
@@ -714,13 +810,27 @@ class OutboxIntegrationTests {
         }
 
         @Test
-        void handlerChangesItsTablesExactlyOnce() {
+        void noErrorOrInterruptOfAHandlerStopsItsWorker() {
+            List<String> failed = deliverMany(5, "invoices", "unprintable");
+            for (String message : failed) {
+                await().until(() ->
+                        receiver.get("/outbox/" + message).at("/result").equals("the handler failed"));
+            }
+
+            deliverUntil("confirmed", "invoices", "interrupted");
+            deliverUntil("confirmed", "invoices", "order-1");
+            removeMessages("invoices");
+        }
+
+        @Test
+        void handlerChangesItsTablesExactlyOnce(CapturedOutput log) {
             String id = Receiver.newId();
             Response confirmed = awaitState(deliver(id, "invoices", "fail"), "confirmed");
             assertThat(confirmed.at("/attempts")).isEqualTo("2");
             assertThat(confirmed.body().path("history").findValuesAsString("result"))
                     .containsExactly("handled", "the handler failed");
-            assertThat(confirmed.at("/history/1/answer")).endsWith("no \0 paper");
+            assertThat(confirmed.at("/history/1/answer")).isEqualTo("java.io.IOException: no \0 paper");
+            assertThat(log).containsPattern(id + " .* to invoices has failed: java.io.IOException: no   paper");
             assertThat(jdbc.queryForObject("select count(*) from invoice where event = ?", Integer.class, id))
                     .isEqualTo(1);
         }

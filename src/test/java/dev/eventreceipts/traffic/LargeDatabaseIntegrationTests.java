@@ -394,6 +394,26 @@ class LargeDatabaseIntegrationTests {
     }
 
     @Test
+    void backlogOfAConsumerWithoutATargetIsFoundByIndex() {
+        RunningReceiver.start(url).close();
+        jdbc.sql("""
+                insert into event_receipts_outbox (receipt, target, consumer)
+                select cast(lpad(to_hex(n), 32, '0') as uuid), 'billing', case when n <= 2 then 'small@1' else 'large@1' end
+                from generate_series(1, 100000) n""").update();
+        jdbc.sql("vacuum analyze event_receipts_outbox").update();
+        List<String> before = scannedRows();
+
+        try (RunningReceiver running = RunningReceiver.start(url)) {
+            assertThat(running.client().get("/outages").body().at("/items/0/causes"))
+                    .map(cause -> cause.path("result").asString() + ": " + cause.path("events"))
+                    .containsExactly(
+                            "the consumer large@1 has no target: 10000", "the consumer small@1 has no target: 2");
+        }
+
+        assertThat(scannedRows()).isEqualTo(before);
+    }
+
+    @Test
     void manyUncertainMessagesAreNotOfferedAsSafeToSendAgain() {
         try (RunningReceiver running = RunningReceiver.start(url)) {
             jdbc.sql("""

@@ -1,0 +1,105 @@
+package dev.eventreceipts.outbox;
+
+import dev.eventreceipts.cloudevent.CloudEventWriter;
+import dev.eventreceipts.host.Host;
+import dev.eventreceipts.ledger.Receipt;
+import dev.eventreceipts.outbox.HandlerTransactions.Transaction;
+import dev.eventreceipts.outbox.TargetProperties.Target;
+import io.cloudevents.CloudEvent;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Calls an {@link EventHandler} in the transaction that marks its message as confirmed.
+ *
+ * <p>The handler runs on a thread of its own, so that its transaction can be rolled back if it hangs. That thread is
+ * never interrupted, because H2 would close its file. Until it returns, it counts towards the target's concurrency, and
+ * the handler is not called again for the same message.
+ */
+final class HandlerSender implements TargetWorker.Sender {
+
+    /**
+     * Spring cancels a running statement up to a second after the timeout. That must come first: PostgreSQL lets a
+     * statement go on, with its locks, when its connection is closed.
+     */
+    private static final Duration ABORT_DELAY = Duration.ofMillis(1500);
+
+    private static final Logger log = LoggerFactory.getLogger(HandlerSender.class);
+
+    private final Target target;
+    private final EventHandler handler;
+    private final HandlerTransactions transactions;
+    private final OutboxStore store;
+    private final ExecutorService threads;
+
+    /** The calls that had not returned at their timeout, by the id of their message. */
+    private final Map<UUID, Future<?>> hanging = new ConcurrentHashMap<>();
+
+    HandlerSender(
+            Target target, Host host, HandlerTransactions transactions, OutboxStore store, ExecutorService threads) {
+        String bean = String.valueOf(target.handler());
+        this.target = target;
+        this.handler = host.context().getBean(bean, EventHandler.class);
+        this.transactions = transactions;
+        this.store = store;
+        this.threads = threads;
+        requireSameTransaction(bean, handler, transactions);
+    }
+
+    static void requireSameTransaction(String bean, EventHandler handler, HandlerTransactions transactions) {
+        Class<?> type = AopProxyUtils.ultimateTargetClass(handler);
+        transactions.requireSameTransaction(
+                bean, type, ClassUtils.getMethod(type, "handle", Receipt.class, CloudEvent.class));
+    }
+
+    @Override
+    public int reserve(int wanted) throws InterruptedException {
+        hanging.values().removeIf(Future::isDone);
+        return transactions.reserve(wanted - hanging.size());
+    }
+
+    @Override
+    public void release(int slots) {
+        transactions.release(slots);
+    }
+
+    @Override
+    public Attempt send(OutboxMessage message) throws InterruptedException, ExecutionException {
+        if (hanging.containsKey(message.id())) {
+            return Attempt.handlerTimedOut(target.timeout()).withAnswer("An earlier call has still not returned.");
+        }
+        Transaction transaction = transactions.newTransaction(target.timeout());
+        Instant start = Instant.now();
+        Future<?> call = threads.submit(
+                () -> transaction.run(() -> handle(message.receipt()), () -> store.confirm(target, message, start)));
+        try {
+            call.get(target.timeout().plus(ABORT_DELAY).toMillis(), TimeUnit.MILLISECONDS);
+            return Attempt.HANDLED;
+        } catch (TimeoutException e) {
+            hanging.put(message.id(), call);
+            transaction.abort();
+            log.warn(
+                    "The handler {} has not returned in time from {}. Its transaction is rolled back. Give the"
+                            + " handler's own calls a timeout, or raise the timeout in receiver.targets",
+                    target,
+                    message.describeEvent());
+            return Attempt.handlerTimedOut(target.timeout()).withAnswer("The transaction was rolled back.");
+        }
+    }
+
+    private void handle(Receipt receipt) {
+        handler.handle(receipt, CloudEventWriter.toSdkEvent(receipt.event().toCloudEvent()));
+    }
+}

@@ -1,0 +1,321 @@
+package dev.eventreceipts.autoconfigure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.eventreceipts.PostgresServer;
+import dev.eventreceipts.Receiver;
+import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.outbox.EventHandler;
+import dev.eventreceipts.outbox.Outbox;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Primary;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.validation.Validator;
+import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
+
+/**
+ * Handlers in an application with JPA on PostgreSQL, whose pool of ten connections is behind a
+ * {@link TransactionAwareDataSourceProxy}. The last test shuts the application down.
+ */
+@ExtendWith(OutputCaptureExtension.class)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class HostApplicationIntegrationTests {
+
+    private static final List<String> HANDLERS = List.of("first", "second", "third");
+
+    /** Handlers of events with the subject {@code held} or {@code nested} wait for a permit. */
+    private static final Semaphore GATE = new Semaphore(0);
+
+    @TempDir
+    private static Path contracts;
+
+    private static String url;
+    private static JdbcTemplate database;
+    private static ConfigurableApplicationContext application;
+    private static Receiver receiver;
+
+    /** A bean that handlers need, in the phase that a {@link SmartLifecycle} has by default. */
+    static class Mailer implements SmartLifecycle {
+
+        private volatile boolean running;
+        private volatile Runnable afterStop = () -> {};
+
+        @Override
+        public void start() {
+            running = true;
+        }
+
+        @Override
+        public void stop() {
+            running = false;
+            afterStop.run();
+        }
+
+        @Override
+        public boolean isRunning() {
+            return running;
+        }
+    }
+
+    @EnableAutoConfiguration(exclude = DataJpaRepositoriesAutoConfiguration.class)
+    static class Application implements WebMvcConfigurer {
+
+        @Bean
+        HikariDataSource pool() {
+            HikariDataSource pool = new HikariDataSource();
+            pool.setJdbcUrl(url.replaceFirst("user=postgres&?", ""));
+            pool.setUsername("postgres");
+            return pool;
+        }
+
+        @Bean
+        @Primary
+        DataSource dataSource(HikariDataSource pool) {
+            return new TransactionAwareDataSourceProxy(pool);
+        }
+
+        @Bean
+        @Primary
+        PlatformTransactionManager transactionManager() {
+            return new JpaTransactionManager();
+        }
+
+        @Bean
+        PlatformTransactionManager batchTransactions(DataSource dataSource) {
+            return new JdbcTransactionManager(dataSource);
+        }
+
+        @Bean
+        Mailer mailer() {
+            return new Mailer();
+        }
+
+        @Bean
+        EventHandler first(JdbcTemplate jdbc, PlatformTransactionManager transactions, Mailer mailer) {
+            return handler("first", jdbc, transactions, mailer);
+        }
+
+        @Bean
+        EventHandler second(JdbcTemplate jdbc, PlatformTransactionManager transactions, Mailer mailer) {
+            return handler("second", jdbc, transactions, mailer);
+        }
+
+        @Bean
+        EventHandler third(JdbcTemplate jdbc, PlatformTransactionManager transactions, Mailer mailer) {
+            return handler("third", jdbc, transactions, mailer);
+        }
+
+        private static EventHandler handler(
+                String name, JdbcTemplate jdbc, PlatformTransactionManager transactions, Mailer mailer) {
+            var requiresNew = new TransactionTemplate(transactions);
+            requiresNew.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+            return (receipt, event) -> {
+                switch (String.valueOf(event.getSubject())) {
+                    case "tenant" -> jdbc.execute("set local search_path to tenant");
+                    case "held" -> GATE.acquireUninterruptibly();
+                    case "nested" -> requiresNew.executeWithoutResult(status -> GATE.acquireUninterruptibly());
+                    default -> {}
+                }
+                jdbc.update("insert into handled values (?, ?, ?)", event.getId(), name, mailer.isRunning());
+            };
+        }
+
+        /** This build leaves out a dependency of Hibernate Validator. */
+        @Override
+        public Validator getValidator() {
+            return Validator.forInstanceOf(Void.class, (value, errors) -> {});
+        }
+    }
+
+    @BeforeAll
+    static void start() throws IOException {
+        url = PostgresServer.newDatabase();
+        database = new JdbcTemplate(new DriverManagerDataSource(url, "postgres", "postgres"));
+        database.execute("""
+                create table handled (event varchar, handler varchar, had_mailer boolean);
+                create schema tenant;
+                create table tenant.handled (like handled)""");
+        for (String handler : HANDLERS) {
+            writeContract(handler, handler);
+        }
+        application = new SpringApplicationBuilder(Application.class)
+                .properties("spring.config.name=none", "server.port=0")
+                .properties("logging.level.root=warn", "logging.level.dev.eventreceipts=info")
+                .properties(
+                        "spring.jpa.open-in-view=false",
+                        "spring.jpa.properties.jakarta.persistence.validation.mode=none")
+                .properties("receiver.trust-localhost=true", "receiver.contracts=" + contracts)
+                .run();
+        int port = application.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
+        receiver = new Receiver(port).below("/event-receipts");
+    }
+
+    @AfterAll
+    static void stop() {
+        GATE.release(100);
+        application.close();
+    }
+
+    private static void writeContract(String consumer, String target) throws IOException {
+        Files.writeString(contracts.resolve(consumer + ".yaml"), """
+                id: %1$s
+                types: [%1$s]
+                result-version: 1
+                accepts: [{ version: 1 }]
+                reads: [{ field: status, type: string }]
+                deliver-to: %2$s
+                """.formatted(consumer, target));
+    }
+
+    /** Returns the event's id. */
+    private static String deliver(String consumer, String subject) {
+        String id = Receiver.newId();
+        assertThat(post(id, consumer, subject).status()).isEqualTo(201);
+        return id;
+    }
+
+    private static Response post(String id, String consumer, String subject) {
+        Map<String, String> headers = Receiver.headers(id);
+        headers.put("ce-type", consumer);
+        headers.put("ce-subject", subject);
+        return receiver.post("/events", headers, Receiver.data(1, "paid"));
+    }
+
+    private static List<String> handlersOf(String event) {
+        return database.queryForList("select handler from handled where event = ?", String.class, event);
+    }
+
+    private static void awaitHandlers(String event, String... handlers) {
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(handlersOf(event)).containsExactlyInAnyOrder(handlers));
+    }
+
+    @Test
+    void startWarnsOfASecondTransactionManager(CapturedOutput log) {
+        assertThat(log).containsOnlyOnce("uses the same DataSource").contains("manager batchTransactions uses");
+    }
+
+    @Test
+    void handlerMayChangeTheSearchPath() {
+        String event = deliver("first", "tenant");
+
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(database.queryForList("select event from tenant.handled", String.class))
+                        .containsExactly(event));
+    }
+
+    @Test
+    void handlersThatNeedASecondConnectionLeaveSomeForTheApplication() {
+        List<String> events = new ArrayList<>();
+        for (int i = 0; i < 12; i++) {
+            events.add(deliver(HANDLERS.get(i % 3), "nested"));
+        }
+
+        await().atMost(Duration.ofSeconds(30)).during(Duration.ofSeconds(1)).until(() -> GATE.getQueueLength() == 4);
+        assertThat(application.getBean(JdbcTemplate.class).queryForObject("select 1", Integer.class))
+                .isEqualTo(1);
+
+        GATE.release(12);
+        for (int i = 0; i < 12; i++) {
+            awaitHandlers(events.get(i), HANDLERS.get(i % 3));
+        }
+    }
+
+    @Test
+    void deliveriesUseThePoolsNewCredentials() {
+        String user = "rotated_" + UUID.randomUUID().toString().substring(0, 8);
+        database.execute("create role %s superuser login password 'new'".formatted(user));
+        database.execute("alter role %s set search_path = postgres, public".formatted(user));
+        var pool = application.getBean(HikariDataSource.class).getHikariConfigMXBean();
+        pool.setUsername(user);
+        pool.setPassword("new");
+
+        String others = "from pg_stat_activity where datname = current_database() and pid <> pg_backend_pid()";
+        database.queryForList("select pg_terminate_backend(pid) " + others);
+
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> post(Receiver.newId(), "first", "order").status() == 201);
+        assertThat(database.queryForList(
+                        "select usename " + others + " and backend_type = 'client backend'", String.class))
+                .containsOnly(user);
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> receiver.get("/outbox").text().contains("\"items\":[]"));
+    }
+
+    @Test
+    void pausedApplicationRunsNoHandlersAndNoJobsUntilItIsRestarted() {
+        var beans = application.getBean(EventReceipts.class).context();
+        AtomicBoolean hasJobRun = new AtomicBoolean();
+        application.pause();
+        String event;
+        try {
+            event = deliver("first", "order");
+            var unused = beans.getBean(TaskScheduler.class).schedule(() -> hasJobRun.set(true), Instant.now());
+
+            await().during(Duration.ofSeconds(2)).until(() -> handlersOf(event).isEmpty() && !hasJobRun.get());
+        } finally {
+            application.restart();
+        }
+
+        awaitHandlers(event, "first");
+        await().untilTrue(hasJobRun);
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void shutdownEndsHandlersBeforeTheBeansTheyNeedAndStillRecordsRequests() {
+        String running = deliver("first", "held");
+        await().until(GATE::hasQueuedThreads);
+        CompletableFuture<String> late = new CompletableFuture<>();
+        application.getBean(Mailer.class).afterStop = () -> late.complete(deliver("first", "order"));
+        Outbox outbox = application.getBean(EventReceipts.class).context().getBean(Outbox.class);
+
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(application::close);
+        await().until(() -> !outbox.isRunning());
+        GATE.release();
+
+        assertThat(closed).succeedsWithin(Duration.ofMinutes(1));
+        assertThat(database.queryForList("select had_mailer from handled where event = ?", Boolean.class, running))
+                .containsExactly(true);
+        assertThat(late).isCompleted();
+        assertThat(handlersOf(late.join())).isEmpty();
+    }
+}
