@@ -13,8 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -141,13 +139,10 @@ class BoundsIntegrationTests {
         void eventWithALongIdOpensFromTheSearch() {
             deliver(Receiver.SOURCE, LONG + LONG, id, 1);
 
-            Matcher link = Pattern.compile("/console/receipts/[\\w-]+")
-                    .matcher(receiver.get("/console/find?id=" + id).text());
+            String link = receiver.get("/console/find?id=" + id).headers().getOrDefault("Location", "");
 
-            assertThat(link.find()).isTrue();
-            assertThat(receiver.get(link.group()).text())
-                    .contains("accepted it")
-                    .hasSizeLessThan(20_000);
+            assertThat(link).startsWith("/console/receipts/");
+            assertThat(receiver.get(link).text()).contains("accepted it").hasSizeLessThan(20_000);
         }
 
         @Test
