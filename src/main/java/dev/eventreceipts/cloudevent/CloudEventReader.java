@@ -44,6 +44,27 @@ public final class CloudEventReader {
         return rules.schemaVersion().pointer();
     }
 
+    /** A reader that gives this schema version to data that name none. */
+    public CloudEventReader withDefaultVersion(long version) {
+        return new CloudEventReader(rules.withDefaultVersion(version), webhooks);
+    }
+
+    /**
+     * Takes a batch apart, even if it is invalid or lacks its content type.
+     *
+     * @return each of its events in structured mode; empty if the delivery is no batch
+     */
+    public List<Delivery> splitBatch(Delivery delivery) {
+        boolean isBinary = !delivery.headers("ce-specversion").isEmpty()
+                && delivery.headers("Content-Type").stream().noneMatch(CloudEventReader::isEventFormat);
+        List<BatchItem> batch = isBinary ? null : StrictJson.parse(delivery.body(), CloudEventReader::readArray);
+        return batch == null
+                ? List.of()
+                : batch.stream()
+                        .map(item -> Delivery.structured(delivery.producer(), item.json()))
+                        .toList();
+    }
+
     /** Steps 1 to 5 of the validation order. Never throws for what a producer sent. */
     public ReadResult read(Delivery delivery, KnownVersions versions) {
         if (delivery.isTooLarge()) {

@@ -38,6 +38,18 @@ public final class CloudEventWriter {
         return Delivery.structured(producer, toJson(event));
     }
 
+    /**
+     * A delivery that this receiver can read again. Data may be at the limits of depth or length by themselves, and
+     * exceed them inside an event. They are then written in Base64.
+     */
+    public static Delivery toReadableDelivery(CloudEvent event, @Nullable String producer) {
+        byte[] json = toJson(event);
+        boolean isReadable = StrictJson.parse(json) != null;
+        return Delivery.structured(
+                producer,
+                isReadable ? json : FORMAT.serialize(withTimeAsText(event).build()));
+    }
+
     /** A request that carries the event in binary mode, its data as received. */
     public static Delivery toBinaryDelivery(CloudEvent event) {
         List<Header> headers = new ArrayList<>();

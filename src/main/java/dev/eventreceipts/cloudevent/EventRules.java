@@ -49,6 +49,10 @@ public record EventRules(
             @DefaultValue("/schemaVersion") JsonPointer pointer,
             @Nullable @Name("default") Long defaultVersion) {}
 
+    EventRules withDefaultVersion(long version) {
+        return new EventRules(boundary, requireSubject, new SchemaVersion(schemaVersion.pointer, version));
+    }
+
     /** A provider's webhook is inside the boundary, needs no subject, and is of version 1 unless it names another. */
     EventRules forWebhooks() {
         return new EventRules(

@@ -119,7 +119,7 @@ public record CompatibilityCheck(
         for (int i = 0; i == 0 || (cursor != null && i < MAX_REJECTIONS); i += PAGE) {
             Client.stopIfGone();
             Page<Rejection> page = new Paging(PAGE, cursor).newestFirst(rejections, open, "firstSeenAt", "input");
-            page.items().forEach(each -> comparison.addRefused(reader.read(each.delivery(), next), each.href()));
+            page.items().forEach(each -> comparison.addRefused(each.read(reader, next), each.href()));
             cursor = page.next();
         }
         if (cursor != null) {
@@ -139,7 +139,7 @@ public record CompatibilityCheck(
     public CompatibilityReport check(ConsumerContract candidate, Stream<Rejection> refused) {
         Contracts next = contracts.current().with(candidate);
         Comparison comparison = new Comparison(candidate, null);
-        refused.forEach(rejection -> comparison.addRefused(reader.read(rejection.delivery(), next), rejection.href()));
+        refused.forEach(rejection -> comparison.addRefused(rejection.read(reader, next), rejection.href()));
         return comparison.report();
     }
 

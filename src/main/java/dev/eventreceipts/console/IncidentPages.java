@@ -3,6 +3,7 @@ package dev.eventreceipts.console;
 import dev.eventreceipts.audit.AuditEntry;
 import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.CloudEventReader;
+import dev.eventreceipts.cloudevent.KnownVersions;
 import dev.eventreceipts.cloudevent.ReadResult;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.compatibility.CompatibilityCheck;
@@ -224,8 +225,12 @@ record IncidentPages(
 
     /** What a replay of the incident would do with a contract. */
     private CompatibilityReport preview(ConsumerContract contract, Cause cause) {
-        Stream<Rejection> refused = Paging.all(rejections, cause.selection().openRejections(), "firstSeenAt", "input");
-        return check.check(contract, refused.limit(MAX_PREVIEW));
+        return check.check(contract, oldest(cause));
+    }
+
+    private Stream<Rejection> oldest(Cause cause) {
+        return Paging.all(rejections, cause.selection().openRejections(), "firstSeenAt", "input")
+                .limit(MAX_PREVIEW);
     }
 
     private Optional<Incident> find(Cause cause, String... resolutions) {
@@ -248,18 +253,18 @@ record IncidentPages(
         // parsed events take many times their size, so only the newest may be large
         var older = newest.stream().skip(1).filter(rejection -> rejection.length() <= SMALL_SAMPLE);
         List<CloudEvent> samples = Stream.concat(Stream.of(newest.get(0)), older)
-                .map(rejection -> draft.read(rejection.delivery()))
+                .map(rejection -> rejection.read(reader, new KnownVersions() {}))
                 .flatMap(result -> result.events().stream().map(ReadResult.Item::event))
                 .filter(event -> event.type().equals(cause.type))
                 .toList();
         ConsumerContract contract = contract(cause).orElse(null);
         boolean isConflict = cause.reason.equals("identity-conflict");
         if (newest.stream().anyMatch(refusals::isFixed)) {
-            model.addAttribute("isFixed", true);
+            model.addAttribute("isFixed", true).addAttribute("forecast", refusals.forecast(oldest(cause)));
             if (contract != null && !samples.isEmpty() && !isConflict) {
                 boolean mayUndo =
                         editor.isEditable() && contracts.previousText(contract).isPresent();
-                model.addAttribute("now", preview(contract, cause)).addAttribute("mayUndo", mayUndo);
+                model.addAttribute("mayUndo", mayUndo);
             }
             return;
         }

@@ -2,24 +2,25 @@ package dev.eventreceipts.console;
 
 import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.Delivery;
-import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.cloudevent.ReadResult;
 import dev.eventreceipts.cloudevent.StrictJson;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.compatibility.ContractDraft;
 import dev.eventreceipts.contract.ContractFiles;
-import dev.eventreceipts.contract.Contracts;
-import dev.eventreceipts.contract.JsonValues;
-import dev.eventreceipts.contract.Verdict;
 import dev.eventreceipts.delivery.DeliveryService;
-import dev.eventreceipts.ledger.Receipts;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
+import dev.eventreceipts.replay.DryRun;
+import dev.eventreceipts.replay.DryRuns;
 import dev.eventreceipts.web.ProblemType;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import org.springframework.util.StringUtils;
@@ -28,31 +29,55 @@ import tools.jackson.databind.JsonNode;
 
 /** Reads refused inputs again, with today's contracts and configuration. Templates call it {@code @refusals}. */
 @Component
-record Refusals(DeliveryService deliveries, ContractFiles contracts, Rejections rejections, Receipts receipts) {
+record Refusals(DeliveryService deliveries, ContractFiles contracts, Rejections rejections, DryRuns dryRuns) {
 
-    /** Whether a replay would succeed now. */
-    public boolean isFixed(Rejection rejection) {
-        Contracts snapshot = contracts.current();
-        return deliveries.read(input(rejection), snapshot) instanceof ReadResult.Valid valid
-                && valid.events().stream().allMatch(item -> {
-                    List<Verdict> all = snapshot.verdicts(item.event());
-                    var own = all.stream()
-                            .filter(verdict -> verdict.consumer().equals(rejection.consumer()))
-                            .toList();
-                    return (own.isEmpty() ? all : own).stream().anyMatch(verdict -> accepts(verdict, item.event()));
-                });
+    /** An input may have a megabyte, and is in memory several times during its dry run. */
+    private static final int INPUTS_AT_ONCE = 10;
+
+    /**
+     * What a replay would answer.
+     *
+     * @param accepted how many inputs every consumer would accept
+     * @param reasons how many others would be refused for each reason
+     */
+    record Forecast(long accepted, Map<String, Long> reasons) {
+
+        public long refused() {
+            return reasons.values().stream().mapToLong(Long::longValue).sum();
+        }
     }
 
-    private boolean accepts(Verdict verdict, CloudEvent event) {
-        return verdict instanceof Verdict.Accepted accepted
-                && receipts.findById(Ids.receiptId(event.source(), event.id(), verdict.consumer())).stream()
-                        .allMatch(receipt -> receipt.event().summary().equals(event.summary())
-                                && JsonValues.sameContent(receipt.projection(), accepted.projection()));
+    /** Whether the cause is gone, so that a replay would close the rejection. */
+    public boolean isFixed(Rejection rejection) {
+        return dryRuns.tryReplay(List.of(withInput(rejection))).get(0).isFixed();
+    }
+
+    /** @param refused with their inputs */
+    Forecast forecast(Stream<Rejection> refused) {
+        long accepted = 0;
+        Map<String, Long> reasons = new TreeMap<>();
+        Iterator<Rejection> rest = refused.iterator();
+        while (rest.hasNext()) {
+            List<Rejection> some = new ArrayList<>();
+            while (rest.hasNext() && some.size() < INPUTS_AT_ONCE) {
+                some.add(rest.next());
+            }
+            for (DryRun run : dryRuns.tryReplay(some)) {
+                DeliveryService.Result result = run.result();
+                if (result.isAccepted()) {
+                    accepted++;
+                } else {
+                    reasons.merge(result.summary(), 1L, Long::sum);
+                }
+            }
+        }
+        return new Forecast(accepted, reasons);
     }
 
     /** Such as "time was 2026-12-24 18:36"; null if no single value is at fault. Violations quote no values. */
     public @Nullable String value(Rejection rejection, Violation why) {
-        Delivery input = input(rejection);
+        Rejection loaded = withInput(rejection);
+        Delivery input = loaded.delivery();
         String location = Objects.toString(why.location(), "");
         ProblemType type = ProblemType.forReason(why.reason());
         String name =
@@ -66,7 +91,7 @@ record Refusals(DeliveryService deliveries, ContractFiles contracts, Rejections 
         String value = String.join(", ", input.headers(name.startsWith("content-") ? name : "ce-" + name));
         JsonNode body = StrictJson.parse(input.body());
         if ((type == ProblemType.INVALID_DATA_FIELD || type == ProblemType.DATA_VIOLATES_SCHEMA)
-                && deliveries.read(input, contracts.current()) instanceof ReadResult.Valid valid) {
+                && deliveries.read(loaded, contracts.current()) instanceof ReadResult.Valid valid) {
             CloudEvent event = valid.events().get(0).event();
             Map<String, JsonPointer> places = new HashMap<>(Map.of(location, JsonPointer.compile(location)));
             var consumer = contracts.current().find(String.valueOf(rejection.consumer()));
@@ -81,7 +106,7 @@ record Refusals(DeliveryService deliveries, ContractFiles contracts, Rejections 
     }
 
     /** Lists load rejections without their input. */
-    private Delivery input(Rejection rejection) {
-        return rejections.findById(rejection.id()).orElseThrow().delivery();
+    private Rejection withInput(Rejection rejection) {
+        return rejections.findById(rejection.id()).orElseThrow();
     }
 }

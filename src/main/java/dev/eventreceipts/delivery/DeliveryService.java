@@ -10,11 +10,14 @@ import dev.eventreceipts.ledger.Candidate;
 import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.ledger.LedgerUnavailableException;
 import dev.eventreceipts.ledger.Outcome;
+import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.security.ProducerAuthentication;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import org.springframework.stereotype.Component;
 
@@ -33,7 +36,21 @@ public record DeliveryService(
      * @param outcomes one for each event; one alone where the whole delivery is invalid
      * @param batch whether the events came in batched mode and are answered one by one
      */
-    public record Result(List<Outcome> outcomes, boolean batch) {}
+    public record Result(List<Outcome> outcomes, boolean batch) {
+
+        /** The reason of a refusal; without one, the state. Of a batch, the worst event counts. */
+        public String summary() {
+            Outcome worst = Collections.max(outcomes, Comparator.comparing(Outcome::state));
+            return worst.refusals().isEmpty()
+                    ? worst.state().text()
+                    : worst.refusals().get(0).violations().get(0).reason();
+        }
+
+        /** Whether every consumer has recorded every event, now or before. */
+        public boolean isAccepted() {
+            return outcomes.stream().allMatch(outcome -> outcome.refusals().isEmpty());
+        }
+    }
 
     /**
      * Processes a delivery.
@@ -103,7 +120,15 @@ public record DeliveryService(
 
     /** Steps 1 to 5 of the validation order, and whether the producer may use the source. */
     public ReadResult read(Delivery delivery, Contracts snapshot) {
-        ReadResult read = reader.read(delivery, snapshot);
+        return checkSources(delivery, reader.read(delivery, snapshot));
+    }
+
+    /** The same for the input of a rejection. */
+    public ReadResult read(Rejection rejection, Contracts snapshot) {
+        return checkSources(rejection.delivery(), rejection.read(reader, snapshot));
+    }
+
+    private ReadResult checkSources(Delivery delivery, ReadResult read) {
         if (read instanceof ReadResult.Invalid invalid
                 && !producers.maySend(delivery.producer(), invalid.event().source())) {
             return foreignSource(invalid.event());

@@ -37,6 +37,11 @@ public sealed interface Candidate {
             return ids;
         }
 
+        /** The consumers that have given a verdict. */
+        public List<String> consumers() {
+            return verdicts.stream().map(Verdict::consumer).toList();
+        }
+
         long contentHash() {
             return eventId.getLeastSignificantBits();
         }

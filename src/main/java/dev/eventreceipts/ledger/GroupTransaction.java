@@ -1,12 +1,9 @@
 package dev.eventreceipts.ledger;
 
 import dev.eventreceipts.cloudevent.CloudEvent;
-import dev.eventreceipts.cloudevent.Ids;
-import dev.eventreceipts.cloudevent.ReadResult;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.contract.Verdict;
 import dev.eventreceipts.ledger.LedgerSql.Duplicates;
-import dev.eventreceipts.ledger.LedgerSql.RefusedInput;
 import dev.eventreceipts.ledger.Outcome.State;
 import dev.eventreceipts.traffic.Kind;
 import dev.eventreceipts.traffic.TrafficCounter;
@@ -16,6 +13,7 @@ import dev.eventreceipts.web.ProblemType;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -69,7 +67,6 @@ final class GroupTransaction {
 
     private final Map<UUID, Receipt> receipts = new HashMap<>();
     private final SortedMap<UUID, Duplicates> duplicates = new TreeMap<>();
-    private final List<RefusedInput> rejections = new ArrayList<>();
     private final List<Receipt> missingMessages = new ArrayList<>();
 
     /**
@@ -95,7 +92,6 @@ final class GroupTransaction {
     List<Outcome> record(List<? extends Candidate> candidates, boolean expectDuplicates) {
         receipts.clear();
         duplicates.clear();
-        rejections.clear();
         missingMessages.clear();
         claim(candidates, expectDuplicates);
         List<Outcome> outcomes = candidates.stream().map(this::decide).toList();
@@ -105,15 +101,25 @@ final class GroupTransaction {
         if (!missingMessages.isEmpty()) {
             sql.addMessages(missingMessages);
         }
-        if (store != null && !rejections.isEmpty()) {
-            rejections.sort(Comparator.comparing(RefusedInput::id));
-            sql.keep(rejections, now).forEach(input -> store.returnSpace(input.delivery()));
-        }
-        return outcomes;
+        return store == null ? outcomes : keepRefused(store, candidates, outcomes);
     }
 
-    /** Claims the receipts that are free, and finds the others. */
-    private void claim(List<? extends Candidate> candidates, boolean expectDuplicates) {
+    /** Tells what a replay of the events would result in. Writes nothing. */
+    List<Outcome> dryRun(List<Candidate.Valid> events) {
+        Claims claims = prepareClaims(events);
+        receipts.putAll(claims.free);
+        first.putAll(claims.claimants);
+        return events.stream().map(this::decide).toList();
+    }
+
+    /**
+     * @param free the receipts that would be recorded, unless they exist
+     * @param claimants the first candidate for each of those
+     * @param wanted the ids of receipts whose consumers refuse the event now
+     */
+    private record Claims(SortedMap<UUID, Receipt> free, Map<UUID, Candidate.Valid> claimants, Set<UUID> wanted) {}
+
+    private Claims prepareClaims(List<? extends Candidate> candidates) {
         Map<Long, RecordedEvent> stored = findStored(candidates);
         SortedMap<UUID, Receipt> free = new TreeMap<>();
         Map<UUID, Candidate.Valid> claimants = new HashMap<>();
@@ -136,6 +142,15 @@ final class GroupTransaction {
                 }
             }
         }
+        return new Claims(free, claimants, wanted);
+    }
+
+    /** Claims the receipts that are free, and finds the others. */
+    private void claim(List<? extends Candidate> candidates, boolean expectDuplicates) {
+        Claims claims = prepareClaims(candidates);
+        SortedMap<UUID, Receipt> free = claims.free;
+        Map<UUID, Candidate.Valid> claimants = claims.claimants;
+        Set<UUID> wanted = claims.wanted;
         // One claim and one search are enough, unless retention removes a receipt in between: then it is claimed again.
         boolean search = expectDuplicates;
         for (int i = 0; !free.isEmpty() || !wanted.isEmpty(); i++) {
@@ -236,10 +251,7 @@ final class GroupTransaction {
     @SuppressWarnings("ReferenceEquality") // two equal deliveries are still two
     private Outcome decide(Candidate candidate) {
         if (candidate instanceof Candidate.Invalid invalid) {
-            ReadResult.Invalid result = invalid.result();
-            var refusal = new Outcome.Refusal(State.REJECTED, null, result.violations(), invalid.rejectionId());
-            var kept = keep(new RefusedInput(refusal, result.event(), null, invalid.delivery()));
-            return new Outcome(result.event(), List.of(), List.of(kept));
+            return new Outcome(invalid.result());
         }
         Candidate.Valid event = (Candidate.Valid) candidate;
         List<Outcome.Entry> entries = new ArrayList<>();
@@ -261,9 +273,9 @@ final class GroupTransaction {
                 String reason = refused.violations().get(0).reason();
                 boolean isMalformed = reason.equals(ProblemType.MALFORMED_EVENT.code());
                 State state = isMalformed ? State.REJECTED : State.CONTRACT_UPDATE_REQUIRED;
-                refusals.add(refuse(event, state, refused.consumer(), refused.violations()));
+                refusals.add(new Outcome.Refusal(state, refused.consumer(), refused.violations(), null));
             } else {
-                refusals.add(refuse(event, State.REJECTED, verdict.consumer(), List.of(CONFLICT)));
+                refusals.add(new Outcome.Refusal(State.REJECTED, verdict.consumer(), List.of(CONFLICT), null));
             }
         }
         if (event.verdicts().isEmpty()) {
@@ -272,7 +284,7 @@ final class GroupTransaction {
                     .sorted(Comparator.comparing(Receipt::id))
                     .forEach(receipt -> entries.add(duplicate(event, receipt)));
             if (entries.isEmpty()) {
-                refusals.add(refuse(event, State.CONTRACT_UPDATE_REQUIRED, null, List.of(NO_CONSUMER)));
+                refusals.add(new Outcome.Refusal(State.CONTRACT_UPDATE_REQUIRED, null, List.of(NO_CONSUMER), null));
             }
         }
         refusals.sort(Comparator.comparing(Outcome.Refusal::state));
@@ -298,23 +310,31 @@ final class GroupTransaction {
         return new Outcome.Entry(receipt, true);
     }
 
-    private Outcome.Refusal refuse(
-            Candidate.Valid request, State state, @Nullable String consumer, List<Violation> violations) {
-        CloudEvent event = request.event();
-        UUID id = Ids.rejectionId(request.delivery().producer(), event, consumer, violations);
-        String schemaVersion =
-                event.schemaVersion() == null ? null : event.schemaVersion().asString();
-        Outcome.Refusal refusal = new Outcome.Refusal(state, consumer, violations, id);
-        return keep(new RefusedInput(refusal, event.summary(), schemaVersion, request.delivery()));
+    /** Keeps the refused inputs, and lets their refusals name the rejections. Without space, a refusal names none. */
+    private List<Outcome> keepRefused(
+            RejectionStore store, List<? extends Candidate> candidates, List<Outcome> outcomes) {
+        List<List<RefusedInput>> refused = new ArrayList<>();
+        for (int i = 0; i < candidates.size(); i++) {
+            // a microsecond apart, so that a replay keeps the order of a batch or a partition
+            refused.add(refusedInputs(candidates.get(i), outcomes.get(i), now.plus(i, ChronoUnit.MICROS)));
+        }
+        Set<UUID> kept = store.keep(sql, refused.stream().flatMap(List::stream).toList(), now);
+        List<Outcome> answered = new ArrayList<>();
+        for (int i = 0; i < outcomes.size(); i++) {
+            List<Outcome.Refusal> refusals = refused.get(i).stream()
+                    .map(input -> kept.contains(input.id()) ? input.keptRefusal() : input.refusal())
+                    .toList();
+            answered.add(new Outcome(outcomes.get(i).event(), outcomes.get(i).receipts(), refusals));
+        }
+        return answered;
     }
 
-    /** Keeps a refused input. Without space, the refusal names no rejection. */
-    private Outcome.Refusal keep(RefusedInput input) {
-        Outcome.Refusal refusal = input.refusal();
-        if (store == null || !store.takeSpace(input.delivery())) {
-            return new Outcome.Refusal(refusal.state(), refusal.consumer(), refusal.violations(), null);
+    private static List<RefusedInput> refusedInputs(Candidate candidate, Outcome outcome, Instant seenAt) {
+        if (candidate instanceof Candidate.Valid event) {
+            return outcome.refusals().stream()
+                    .map(refusal -> RefusedInput.fromValid(event, refusal, event.consumers(), seenAt))
+                    .toList();
         }
-        rejections.add(input);
-        return refusal;
+        return List.of(RefusedInput.fromInvalid((Candidate.Invalid) candidate, seenAt));
     }
 }

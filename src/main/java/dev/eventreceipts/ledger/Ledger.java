@@ -8,6 +8,7 @@ import dev.eventreceipts.ledger.GroupCommit.Pending;
 import dev.eventreceipts.traffic.TrafficCounter;
 import dev.eventreceipts.web.ProblemType;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -178,12 +179,19 @@ public class Ledger implements AutoCloseable {
      * Records the events of stored inputs in the caller's transaction (on Spring's own {@code DataSource}). A replay is
      * no delivery: duplicates are not counted, and refused inputs are not kept once more. Call {@link #takeTurn} first.
      *
-     * @param deliver whether targets get messages about receipts that have none yet
+     * @param deliver whether targets get messages about receipts that have none yet, in the order of the events
      * @return the outcome of each event, in their order; true once the caller's transaction is committed
      */
     public List<Outcome> replay(List<Candidate.Valid> events, boolean deliver) {
         var transaction = new GroupTransaction(database.background, traffic, null, clock.instant(), deliver);
         List<Outcome> outcomes = transaction.record(events, false);
+        database.background.orderMessages(outcomes.stream()
+                .flatMap(outcome -> outcome.receipts().stream())
+                .map(Outcome.Entry::receipt)
+                .filter(receipt -> receipt.target() != null)
+                .map(Receipt::id)
+                .distinct()
+                .toList());
         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
             @Override
             public void afterCommit() {
@@ -191,6 +199,24 @@ public class Ledger implements AutoCloseable {
             }
         });
         return outcomes;
+    }
+
+    /** Tells what {@link #replay} would return, and writes nothing. */
+    public List<Outcome> dryRun(List<Candidate.Valid> events) {
+        return new GroupTransaction(database.background, traffic, null, clock.instant(), false).dryRun(events);
+    }
+
+    /** Who has recorded a receipt, and when. */
+    public record Recording(UUID receipt, String consumer, Instant at) {}
+
+    /**
+     * Who has recorded events, in any order.
+     *
+     * @param events for each, {@link Ids#lowest(String, String)}
+     */
+    public List<Recording> findRecordings(Collection<UUID> events) {
+        List<UUID> receipts = events.isEmpty() ? List.of() : findReceiptIds(events);
+        return receipts.isEmpty() ? List.of() : database.background.findRecordings(receipts);
     }
 
     /**

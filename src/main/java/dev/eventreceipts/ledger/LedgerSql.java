@@ -27,6 +27,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.jdbc.support.SqlArrayValue;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -87,6 +88,16 @@ class LedgerSql {
                     new Column<>("consumer", String.class, Receipt::consumer),
                     new Column<>("target", String.class, Receipt::target)));
 
+    private static final String INSERT_REJECTION = """
+            insert into event_receipts_rejection (id, first_seen_at, size, state, reason, consumer, violations, source, event_id,
+                type, subject, schema_version, producer, headers, body, cause, source_hash, last_seen_at)
+            values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)""";
+
+    private static final String COUNT_SIGHTING = """
+            update event_receipts_rejection set seen = seen + 1, last_seen_at = ?, offered_to = ?,
+                resolution = 'open', closed_at = null, receipts = null
+            where id = ?""";
+
     final JdbcTemplate jdbc;
     final TransactionTemplate transactions;
     private final String findSql;
@@ -114,22 +125,6 @@ class LedgerSql {
     }
 
     /**
-     * A refused input that is about to be kept.
-     *
-     * @param schemaVersion what the data of a valid event name as their version
-     */
-    record RefusedInput(
-            Outcome.Refusal refusal,
-            EventSummary event,
-            @Nullable String schemaVersion,
-            Delivery delivery) {
-
-        UUID id() {
-            return Objects.requireNonNull(refusal.rejection());
-        }
-    }
-
-    /**
      * Waits until nobody else writes, and keeps others from it until the transaction ends. H2 2.4.240 can keep a row
      * without its index entries if inserts, row locks and deletes of one key overlap: twice in five million inserts.
      */
@@ -151,6 +146,13 @@ class LedgerSql {
     /** Writes in one transaction that does not wait long for rows that somebody else has locked. */
     <T> T writeWithoutWaiting(Supplier<T> work) {
         return write(work);
+    }
+
+    /** A replay has a transaction of JPA, which {@code transactions} would commit instead of joining it. */
+    <T> T inTransaction(Supplier<T> work) {
+        return TransactionSynchronizationManager.hasResource(Objects.requireNonNull(jdbc.getDataSource()))
+                ? work.get()
+                : transactions.execute(status -> work.get());
     }
 
     /** Commits a change that changes nothing. */
@@ -189,6 +191,16 @@ class LedgerSql {
         insert(MESSAGES, withTarget.sorted(Comparator.comparing(Receipt::id)).toList());
     }
 
+    /** Messages of one transaction are due at the same time. This makes the new ones due in the given order. */
+    void orderMessages(List<UUID> receipts) {
+        List<Object[]> delays = IntStream.range(1, receipts.size())
+                .mapToObj(place -> new Object[] {place, receipts.get(place)})
+                .toList();
+        jdbc.batchUpdate("""
+                update event_receipts_outbox set due_at = due_at + cast(? as integer) * interval '0.000001' second
+                where receipt = ? and due_at = current_timestamp""", delays);
+    }
+
     private <T> void insert(BulkInsert<T> table, Collection<T> rows) {
         if (!rows.isEmpty()) {
             jdbc.update(sql(table), table.parameters(rows).toArray());
@@ -199,17 +211,15 @@ class LedgerSql {
         return table.h2Sql();
     }
 
-    /** Inserts rows one by one, and tells for each whether it was new. */
-    int[] insertNew(String insert, List<@Nullable Object[]> rows) {
-        return rows.stream()
-                .mapToInt(row -> {
-                    try {
-                        return jdbc.update(insert, row);
-                    } catch (DuplicateKeyException e) { // leaves H2's transaction intact
-                        return 0;
-                    }
-                })
-                .toArray();
+    /** Inserts rows one by one, and leaves those alone that exist. */
+    void insertNew(String insert, List<@Nullable Object[]> rows) {
+        for (Object[] row : rows) {
+            try {
+                jdbc.update(insert, row);
+            } catch (DuplicateKeyException e) {
+                // leaves H2's transaction intact
+            }
+        }
     }
 
     List<Receipt> find(Collection<UUID> receipts) {
@@ -222,6 +232,16 @@ class LedgerSql {
         for (int i = 0; i < ids.size(); i += RECEIPTS_AT_ONCE) {
             find(ids.subList(i, Math.min(ids.size(), i + RECEIPTS_AT_ONCE))).forEach(action);
         }
+    }
+
+    List<Ledger.Recording> findRecordings(Collection<UUID> receipts) {
+        return jdbc.query(
+                "select id, consumer, recorded_at from event_receipts_receipt where id = any(?)",
+                (row, number) -> new Ledger.Recording(
+                        row.getObject(1, UUID.class),
+                        row.getString(2),
+                        row.getObject(3, OffsetDateTime.class).toInstant()),
+                ids(receipts, id -> id));
     }
 
     /** Like {@link #find}, with the whole events, and without the states of messages. */
@@ -261,30 +281,33 @@ class LedgerSql {
     }
 
     /**
-     * Keeps refused inputs, in the order of their ids. A closed rejection is opened again.
+     * Inserts rejections, and counts a sighting of each. A closed rejection is opened again.
      *
-     * @return those that were kept already, and are only counted
+     * @param unknown the inputs that have no row yet, in the order of their ids
+     * @param seen all inputs, the unknown ones too, in the order of their ids
      */
-    List<RefusedInput> keep(List<RefusedInput> inputs, Instant now) {
-        return transactions.execute(status -> {
-            int[] inserted = insertNew(
-                    """
-                    insert into event_receipts_rejection (id, first_seen_at, size, state, reason, consumer, violations, source, event_id,
-                        type, subject, schema_version, producer, headers, body, cause, source_hash, last_seen_at)
-                    values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)""", inputs.stream().map(input -> columns(input, now)).toList());
-            var seen = inputs.stream().map(input -> new Object[] {timestamp(now), input.id()});
-            int[] updated = jdbc.batchUpdate("""
-                    update event_receipts_rejection set seen = seen + 1, last_seen_at = ?,
-                        resolution = 'open', closed_at = null, receipts = null
-                    where id = ?""", seen.toList());
+    void keep(List<RefusedInput> unknown, List<RefusedInput> seen, Instant now) {
+        inTransaction(() -> {
+            insertNew(
+                    INSERT_REJECTION,
+                    unknown.stream().map(input -> columns(input, now)).toList());
+            List<Object[]> sightings = seen.stream()
+                    .map(input -> new Object[] {
+                        timestamp(lastSeenAt(input, now)),
+                        BulkInsert.array(String.class, input.offeredTo(), consumer -> consumer),
+                        input.id()
+                    })
+                    .toList();
+            int[] updated = jdbc.batchUpdate(COUNT_SIGHTING, sightings);
             if (IntStream.of(updated).anyMatch(rows -> rows == 0)) {
                 throw new ConcurrencyFailureException("Retention has removed a rejection between both statements");
             }
-            return IntStream.range(0, inputs.size())
-                    .filter(i -> inserted[i] == 0)
-                    .mapToObj(inputs::get)
-                    .toList();
+            return updated;
         });
+    }
+
+    private static Instant lastSeenAt(RefusedInput input, Instant now) {
+        return input.firstSeenAt().isAfter(now) ? input.firstSeenAt() : now;
     }
 
     private static @Nullable Object[] columns(RefusedInput input, Instant now) {
@@ -296,7 +319,7 @@ class LedgerSql {
         String version = indexable(input.schemaVersion());
         return new @Nullable Object[] {
             input.id(),
-            timestamp(now),
+            timestamp(input.firstSeenAt()),
             RejectionStore.size(delivery),
             refusal.state().text(),
             reason,
@@ -312,7 +335,7 @@ class LedgerSql {
             delivery.body(),
             Rejection.hash(reason, refusal.consumer(), delivery.producer(), version, type),
             Rejection.hash(storable(event.source())),
-            timestamp(now) // so that the update that follows changes no index
+            timestamp(lastSeenAt(input, now)) // so that the update that follows changes no index
         };
     }
 

@@ -51,7 +51,7 @@ public record Outcome(EventSummary event, List<Entry> receipts, List<Refusal> re
      *
      * @param consumer null if the event is invalid or no consumer takes its type
      * @param violations at least one, in the validation order
-     * @param rejection where the input is kept; null if there was no space, or this is a replay
+     * @param rejection where the input is kept; null if it is not kept, as when there is no space
      */
     public record Refusal(
             State state,

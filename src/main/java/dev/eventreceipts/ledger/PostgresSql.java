@@ -153,8 +153,8 @@ sealed class PostgresSql extends LedgerSql {
     }
 
     @Override
-    int[] insertNew(String insert, List<@Nullable Object[]> rows) {
-        return jdbc.batchUpdate(insert + " on conflict do nothing", rows);
+    void insertNew(String insert, List<@Nullable Object[]> rows) {
+        jdbc.batchUpdate(insert + " on conflict do nothing", rows);
     }
 
     String lockTimeoutSql(int milliseconds) {
@@ -264,13 +264,6 @@ sealed class PostgresSql extends LedgerSql {
                 }
                 return claimed;
             });
-        }
-
-        /** A replay has a transaction of JPA, which {@code transactions} would commit instead of joining it. */
-        private <T> T inTransaction(Supplier<T> work) {
-            return TransactionSynchronizationManager.hasResource(Objects.requireNonNull(jdbc.getDataSource()))
-                    ? work.get()
-                    : transactions.execute(status -> work.get());
         }
 
         /** Citus allows no {@code set_config} in an update, so the commit makes it durable. */

@@ -6,9 +6,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.annotation.JsonRawValue;
+import dev.eventreceipts.cloudevent.CloudEventReader;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.cloudevent.Header;
+import dev.eventreceipts.cloudevent.KnownVersions;
+import dev.eventreceipts.cloudevent.ReadResult;
 import dev.eventreceipts.cloudevent.StrictJson;
 import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Links;
@@ -25,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,7 +50,7 @@ import tools.jackson.databind.json.JsonMapper;
     "receipts", "tries", "lastTriedAt", "lastTryReason", "href", "input"
 })
 @JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.ANY)
-@JsonIgnoreProperties({"source", "eventId", "type", "subject", "schemaVersion", "cause", "sourceHash"})
+@JsonIgnoreProperties({"source", "eventId", "type", "subject", "schemaVersion", "cause", "sourceHash", "offeredTo"})
 @SuppressWarnings("UnusedVariable") // Jackson and queries read the fields
 public class Rejection implements Sized {
 
@@ -73,6 +77,7 @@ public class Rejection implements Sized {
     private String resolution;
     private @Nullable Instant closedAt;
     private UUID @Nullable [] receipts;
+    private String @Nullable [] offeredTo;
 
     /** How often a replay was refused. */
     private long tries;
@@ -219,6 +224,24 @@ public class Rejection implements Sized {
     /** The input as received, for a replay. */
     public Delivery delivery() {
         return input.delivery();
+    }
+
+    /**
+     * Reads the input with today's settings. An event that got its schema version from the default keeps that version,
+     * even if the default has changed since.
+     */
+    public ReadResult read(CloudEventReader reader, KnownVersions versions) {
+        boolean isNumber = schemaVersion != null && schemaVersion.matches("-?\\d{1,18}");
+        return (isNumber ? reader.withDefaultVersion(Long.parseLong(schemaVersion)) : reader)
+                .read(delivery(), versions);
+    }
+
+    /**
+     * The consumers that took the event's type when it was last refused. Each of them got a receipt or a rejection of
+     * its own. Empty for rejections of 1.0.0, which did not note them.
+     */
+    public Optional<List<String>> offeredTo() {
+        return Optional.ofNullable(offeredTo).map(List::of);
     }
 
     @JsonProperty("input")

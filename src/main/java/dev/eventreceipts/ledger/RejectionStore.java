@@ -5,15 +5,20 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -26,24 +31,19 @@ import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Looks after rejections in the background: resolves those whose event was recorded after all, and keeps their size
- * within its limits. First deliveries pay nothing for it.
+ * Keeps refused inputs within the space that they may take, and changes what becomes of them. Methods that change a
+ * rejection work in the caller's transaction, which must have called {@link Ledger#takeTurn}.
  */
 @Component
-class RejectionStore {
+public class RejectionStore {
 
     private static final Logger log = LoggerFactory.getLogger(RejectionStore.class);
 
     /** Rejections in a transaction. */
     private static final int BATCH = 500;
 
-    /** Batches of rejections that one run checks or removes at most. */
+    /** Batches of rejections that one run removes at most. */
     private static final int BATCHES_PER_RUN = 20;
-
-    /** A run ends after so many batches that resolve nothing. */
-    private static final int BATCHES_IN_VAIN = 4;
-
-    private static final UUID START = new UUID(0, 0);
 
     /** Stands for all producers, and deliveries without one. */
     private static final String ALL = "";
@@ -56,28 +56,36 @@ class RejectionStore {
             """;
 
     /**
-     * The receipts that resolve a rejection: those of its consumer, recorded after it was last seen. The {@code case}
-     * leaves PostgreSQL no index but the primary key: by time, 1,000 rejections took 26 s.
+     * Receipts of a rejection's consumer that were recorded after it was last seen. The {@code case} leaves PostgreSQL
+     * no index but the primary key: by time, 1,000 rejections took 26 s.
      */
-    private static final String RECEIPTS = RECEIPTS_OF_EVENT + """
+    private static final String LATER_RECEIPTS = RECEIPTS_OF_EVENT + """
                 and case when r.consumer is null or c.consumer = r.consumer then c.recorded_at > r.last_seen_at end
             order by c.id""";
 
     /**
-     * The next open rejections, and whether a receipt resolves each. Reads only indexes unless the event has a receipt:
-     * the rows lie at random places, and would push the receipts' key out of the cache. After {@code then}, {@code r}
-     * is the whole row.
+     * The next open rejections, and whether each has a later receipt. Reads only indexes unless the event has a
+     * receipt: the rows lie at random places, and would push the receipts' key out of the cache. After {@code then},
+     * {@code r} is the whole row.
      */
     static final String NEXT_OPEN = """
             select r.id, case when (%s order by c.id limit 1) is not null then
-                (select r.reason <> 'identity-conflict' and (%s limit 1) is not null from event_receipts_rejection r where r.id = candidate) end
+                (select (%s limit 1) is not null from event_receipts_rejection r where r.id = candidate) end
             from (select id, id as candidate from event_receipts_rejection
                 where resolution = 'open' and id > ? order by resolution, id limit %s) r
-            order by r.id""".formatted(RECEIPTS_OF_EVENT, RECEIPTS, BATCH);
+            order by r.id""".formatted(RECEIPTS_OF_EVENT, LATER_RECEIPTS, BATCH);
 
     private static final String RESOLVE = """
-            update event_receipts_rejection r set resolution = 'resolved', closed_at = current_timestamp, receipts = array(%s limit 100)
-            where r.id = ? and r.resolution = 'open'""".formatted(RECEIPTS);
+            update event_receipts_rejection set resolution = 'resolved', closed_at = current_timestamp, receipts = ?
+            where id = ? and seen = ? and resolution = 'open'""";
+
+    private static final String DISMISS = """
+            update event_receipts_rejection set resolution = 'dismissed', closed_at = current_timestamp
+            where id = ? and resolution = 'open'""";
+
+    private static final String COUNT_TRY = """
+            update event_receipts_rejection set tries = tries + 1, last_tried_at = current_timestamp, last_try_reason = ?
+            where id = ?""";
 
     private final Limits limits;
     private final LedgerSql sql;
@@ -88,7 +96,6 @@ class RejectionStore {
     /** Bytes by producer, and of {@link #ALL}: as last measured, and what was kept since. */
     private final Map<String, Long> sizes = new ConcurrentHashMap<>(Map.of(ALL, 0L));
 
-    private UUID lastChecked = START;
     private Instant measuredAt = Instant.EPOCH;
     private volatile long open;
 
@@ -122,21 +129,136 @@ class RejectionStore {
                 .register(registry);
     }
 
+    /**
+     * Keeps the refused inputs of deliveries. One that is kept already needs no space, and is only counted.
+     *
+     * @return the ids of the rejections that keep them; lacks those for which there is no space
+     */
+    Set<UUID> keep(LedgerSql writer, List<RefusedInput> inputs, Instant now) {
+        return keep(writer, inputs, now, this::takeSpace);
+    }
+
+    /**
+     * Keeps what a consumer refuses in a replay, unless an open or dismissed rejection has it. Replays leave half of
+     * the space to deliveries, whose inputs are stored nowhere else.
+     *
+     * @return the ids of the rejections that keep them; lacks those for which there is no space
+     */
+    public Set<UUID> keepFromReplay(List<RefusedInput> inputs) {
+        Set<UUID> kept = findUnresolved(inputs);
+        List<RefusedInput> others =
+                inputs.stream().filter(input -> !kept.contains(input.id())).toList();
+        kept.addAll(keep(sql, others, clock.instant(), input -> takeSpace(input, 0.5)));
+        return kept;
+    }
+
+    private Set<UUID> keep(LedgerSql writer, List<RefusedInput> inputs, Instant now, Predicate<Delivery> space) {
+        Set<UUID> kept = findIds(writer, "select id from event_receipts_rejection where id = any(?)", inputs);
+        List<RefusedInput> unknown = new ArrayList<>();
+        for (RefusedInput input : inputs) {
+            if (!kept.contains(input.id()) && space.test(input.delivery())) {
+                kept.add(input.id());
+                unknown.add(input);
+            }
+        }
+        if (!kept.isEmpty()) {
+            writer.keep(inLockOrder(unknown, kept), inLockOrder(inputs, kept), now);
+        }
+        return kept;
+    }
+
+    private static List<RefusedInput> inLockOrder(List<RefusedInput> inputs, Set<UUID> kept) {
+        return inputs.stream()
+                .filter(input -> kept.contains(input.id()))
+                .sorted(Comparator.comparing(RefusedInput::id))
+                .toList();
+    }
+
+    /** The ids of those inputs that an open or a dismissed rejection keeps. */
+    public Set<UUID> findUnresolved(List<RefusedInput> inputs) {
+        return findIds(
+                sql, "select id from event_receipts_rejection where id = any(?) and resolution <> 'resolved'", inputs);
+    }
+
+    private static Set<UUID> findIds(LedgerSql sql, String select, List<RefusedInput> inputs) {
+        return inputs.isEmpty()
+                ? new HashSet<>()
+                : new HashSet<>(sql.jdbc.queryForList(select, UUID.class, LedgerSql.ids(inputs, RefusedInput::id)));
+    }
+
+    /**
+     * An open rejection.
+     *
+     * @param hasLaterReceipt whether its consumer has recorded an event with this source and id since
+     */
+    public record Open(UUID id, boolean hasLaterReceipt) {}
+
+    /** Up to 500 open rejections after this id, in the order of their ids. */
+    public List<Open> findOpenAfter(UUID id) {
+        return sql.jdbc.query(
+                NEXT_OPEN, (row, number) -> new Open(row.getObject(1, UUID.class), row.getBoolean(2)), id);
+    }
+
+    /** Locks those of the rejections that are still open, and returns them in the given order. */
+    public List<Rejection> lockOpen(List<Rejection> rejections) {
+        List<UUID> open = sql.jdbc.queryForList(
+                "select id from event_receipts_rejection where id = any(?) and resolution = 'open' order by id for update",
+                UUID.class,
+                LedgerSql.ids(rejections, Rejection::id));
+        return rejections.stream().filter(each -> open.contains(each.id())).toList();
+    }
+
+    /**
+     * Closes rejections as resolved. One whose input was refused again since it was read stays open.
+     *
+     * @param receipts for each rejection, the receipts that resolve it
+     */
+    public void resolve(Map<Rejection, List<UUID>> receipts) {
+        List<Object[]> rows = receipts.entrySet().stream()
+                .sorted(Map.Entry.comparingByKey(Comparator.comparing(Rejection::id)))
+                .map(each -> new Object[] {
+                    LedgerSql.ids(each.getValue(), id -> id),
+                    each.getKey().id(),
+                    each.getKey().count()
+                })
+                .toList();
+        sql.jdbc.batchUpdate(RESOLVE, rows);
+    }
+
+    /** @param reasons for each rejection, why its replay was refused */
+    public void countTries(Map<Rejection, String> reasons) {
+        List<Object[]> rows = reasons.entrySet().stream()
+                .map(each -> new Object[] {each.getValue(), each.getKey().id()})
+                .toList();
+        sql.jdbc.batchUpdate(COUNT_TRY, rows);
+    }
+
+    /** Closes rejections as dismissed, and returns how many of them were open. */
+    public int dismiss(List<UUID> ids) {
+        List<Object[]> rows = ids.stream()
+                .sorted() // all writers lock rows in this order
+                .map(id -> new Object[] {id})
+                .toList();
+        return IntStream.of(sql.jdbc.batchUpdate(DISMISS, rows)).sum();
+    }
+
     /** Whether there is space for one more input, which then counts. */
     boolean takeSpace(Delivery input) {
-        boolean fits =
-                names(input).stream().allMatch(name -> sizes.getOrDefault(name, 0L) + size(input) <= limit(name));
-        if (fits) {
-            names(input).forEach(name -> sizes.merge(name, size(input), Long::sum));
-        } else {
+        boolean fits = takeSpace(input, 1);
+        if (!fits) {
             unkept.increment();
         }
         return fits;
     }
 
-    /** For an input that was kept before. */
-    void returnSpace(Delivery input) {
-        names(input).forEach(name -> sizes.merge(name, -size(input), Long::sum));
+    /** @param share the part of each limit that may be filled, from 0 to 1 */
+    private boolean takeSpace(Delivery input, double share) {
+        boolean fits = names(input).stream()
+                .allMatch(name -> sizes.getOrDefault(name, 0L) + size(input) <= share * limit(name));
+        if (fits) {
+            names(input).forEach(name -> sizes.merge(name, size(input), Long::sum));
+        }
+        return fits;
     }
 
     private static List<String> names(Delivery input) {
@@ -172,7 +294,6 @@ class RejectionStore {
     @Scheduled(fixedDelay = 5, timeUnit = TimeUnit.SECONDS)
     void maintain() {
         try {
-            resolve();
             boolean isDue = clock.instant().isAfter(measuredAt.plusSeconds(60));
             if (isDue || open < BATCH * BATCHES_PER_RUN) { // many are counted less often
                 String select = "select count(*) from event_receipts_rejection where resolution = 'open'";
@@ -182,31 +303,7 @@ class RejectionStore {
                 makeSpace();
             }
         } catch (DataAccessException | TransactionException e) {
-            log.debug("Rejections are looked after later", e);
-        }
-    }
-
-    private synchronized void resolve() {
-        int inVain = 0;
-        for (int i = 0; i < BATCHES_PER_RUN && inVain < BATCHES_IN_VAIN; i++) {
-            List<Map.Entry<UUID, Boolean>> checked = sql.jdbc.query(
-                    NEXT_OPEN,
-                    (row, number) -> Map.entry(row.getObject(1, UUID.class), row.getBoolean(2)),
-                    lastChecked);
-            List<Object[]> resolved = checked.stream()
-                    .filter(Map.Entry::getValue)
-                    .map(each -> new Object[] {each.getKey()})
-                    .toList();
-            if (resolved.isEmpty()) {
-                inVain++;
-            } else {
-                sql.writeWithoutWaiting(() -> sql.jdbc.batchUpdate(RESOLVE, resolved));
-            }
-            if (checked.size() < BATCH) {
-                lastChecked = START;
-                break;
-            }
-            lastChecked = checked.get(BATCH - 1).getKey();
+            log.debug("Measuring the rejections failed; retrying in 5 s", e);
         }
     }
 

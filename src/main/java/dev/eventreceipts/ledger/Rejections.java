@@ -1,6 +1,8 @@
 package dev.eventreceipts.ledger;
 
 import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.springframework.data.jpa.repository.EntityGraph;
@@ -19,6 +21,10 @@ public interface Rejections extends Repository<Rejection, UUID>, JpaSpecificatio
     @Query(
             "select count(*) from Rejection r where r.resolution = 'open' and r.reason = ?1 and r.consumer is null and r.producer = ?2")
     long countOpen(String reason, String producer);
+
+    /** Rejections with their inputs, in the order of their ids. */
+    @EntityGraph(attributePaths = "input")
+    List<Rejection> findByIdInOrderById(Collection<UUID> ids);
 
     /** When the rejection so many places before this time was first seen; empty if there are fewer. */
     @Query(

@@ -9,17 +9,19 @@ import dev.eventreceipts.ledger.DatabaseClock;
 import dev.eventreceipts.ledger.Events;
 import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.ledger.RecordedEvent;
+import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
-import dev.eventreceipts.replay.RejectionReplays.Input;
 import dev.eventreceipts.replay.Replay.State;
 import dev.eventreceipts.replay.Selection.EventFilter;
 import dev.eventreceipts.traffic.Kind;
 import dev.eventreceipts.traffic.Traffic;
+import dev.eventreceipts.web.Conditions;
+import dev.eventreceipts.web.Paging;
+import dev.eventreceipts.web.Position;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -35,7 +37,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
 import org.springframework.data.domain.Sort;
 import org.springframework.data.jpa.domain.Specification;
-import org.springframework.data.jpa.repository.JpaSpecificationExecutor;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.stereotype.Service;
@@ -49,7 +50,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Service
 public record BulkReplays(
         Replays replays,
-        RejectionReplays inputReplays,
+        RejectionReplays rejectionReplays,
+        EventReplays eventReplays,
         Rejections rejections,
         Events events,
         Traffic traffic,
@@ -66,6 +68,10 @@ public record BulkReplays(
     /** Recorded events that one statement reads at most. */
     private static final int WINDOW = 20_000;
 
+    private static final String NO_SPACE = """
+            The consumer refuses so many events that half of the space for rejections is taken. Change its contract, \
+            select events by type or schemaVersion, or raise receiver.rejections.max-size. Then start a new replay.""";
+
     private static final Duration IDLE = Duration.ofSeconds(1);
     private static final Duration PAUSE = Duration.ofMillis(20);
 
@@ -80,7 +86,7 @@ public record BulkReplays(
     public long count(Selection selection) {
         EventFilter filter = selection.events();
         if (filter == null) {
-            return inputReplays.count(selection.openRejections());
+            return rejectionReplays.count(selection.openRejections());
         }
         ConsumerContract consumer = contracts.current().find(filter.consumer()).orElse(null);
         if (consumer == null) {
@@ -176,30 +182,71 @@ public record BulkReplays(
     }
 
     private void processPage(Replay replay) {
-        Contracts snapshot = contracts.current();
-        Selection selection = replay.selection();
-        EventFilter filter = selection.events();
+        EventFilter filter = replay.selection().events();
         if (filter == null) {
-            List<Input> inputs = next(replay, rejections, selection.openRejections(), Input::of);
-            advance(replay, inputs, page -> inputReplays.replayRejections(page, snapshot));
-            return;
+            replayRejections(replay);
+        } else {
+            replayEvents(replay, filter.before(replay.createdAt()));
         }
+    }
+
+    /** Oldest first, so that an old state does not overwrite a newer one. */
+    private void replayRejections(Replay replay) {
+        Specification<Rejection> open =
+                replay.selection().openRejections().and(Conditions.between("firstSeenAt", null, replay.createdAt()));
+        Paging paging = new Paging(replay.pageSize(), Objects.toString(replay.position(), null));
+        List<Rejection> page = limitBytes(
+                paging.oldestFirst(rejections, open, "firstSeenAt").items(),
+                rejection -> rejection.delivery().body());
+        List<Position> positions = page.stream()
+                .map(rejection -> new Position(rejection.firstSeenAt(), rejection.id()))
+                .toList();
+        if (!skip(replay, positions)) {
+            Instant start = clock.instant();
+            replay.advance(positions, summaries(rejectionReplays.replay(page)), start);
+        }
+    }
+
+    private void replayEvents(Replay replay, EventFilter filter) {
+        Contracts snapshot = contracts.current();
         ConsumerContract consumer = snapshot.find(filter.consumer()).orElse(null);
+        Instant start = clock.instant();
         if (consumer == null) {
-            replay.failWithoutContract(clock.instant());
+            replay.failWithoutContract(start);
             return;
         }
-        UUID end = findEndOfWindow(filter, Objects.requireNonNullElse(replay.position(), filter.firstKey()));
-        Specification<RecordedEvent> inWindow =
-                (event, query, criteria) -> end == null ? null : criteria.lessThanOrEqualTo(event.get("id"), end);
-        List<Input> inputs = next(
-                replay, events, filter.conditions(consumer).and(inWindow), event -> Input.of(event, consumer.id()));
-        if (inputs.isEmpty() && end != null) {
+        Position position = replay.position();
+        UUID after = position == null ? filter.firstKey() : position.id();
+        UUID end = findEndOfWindow(filter, after);
+        List<RecordedEvent> page = findEvents(filter.conditions(consumer), after, end, replay.pageSize());
+        if (page.isEmpty() && end != null) {
             List<Traffic.Row> kinds = takenBy(consumer, traffic.find(filter.kinds()));
-            replay.advance(skipOtherKinds(end, kinds), List.of(), clock.instant());
+            replay.advance(positionsOf(skipOtherKinds(end, kinds)), List.of(), start);
             return;
         }
-        advance(replay, inputs, page -> inputReplays.replay(page, snapshot, Boolean.TRUE.equals(selection.deliver())));
+        List<Position> positions =
+                positionsOf(page.stream().map(RecordedEvent::id).toList());
+        if (!skip(replay, positions)) {
+            boolean deliver = Boolean.TRUE.equals(replay.selection().deliver());
+            EventReplays.Replayed replayed = eventReplays.replay(page, consumer, snapshot, deliver);
+            replay.advance(positions, summaries(replayed.results()), start);
+            if (!replayed.isEachRefusalKept()) {
+                log.warn("Replay {} has failed. {}", replay.id(), NO_SPACE);
+                replay.fail(NO_SPACE, start);
+            }
+        }
+    }
+
+    /** @param end null if the window reaches to the end of the selected time */
+    private List<RecordedEvent> findEvents(
+            Specification<RecordedEvent> selected, UUID after, @Nullable UUID end, int limit) {
+        Specification<RecordedEvent> inWindow = Specification.allOf(
+                (event, query, criteria) -> criteria.greaterThan(event.get("id"), after),
+                (event, query, criteria) -> end == null ? null : criteria.lessThanOrEqualTo(event.get("id"), end));
+        List<RecordedEvent> found = events.findBy(
+                selected.and(inWindow),
+                query -> query.sortBy(Sort.by("id")).limit(limit).all());
+        return limitBytes(found, RecordedEvent::data);
     }
 
     /**
@@ -213,34 +260,36 @@ public record BulkReplays(
                 .toList();
     }
 
-    private void advance(Replay replay, List<Input> page, Function<List<Input>, List<Result>> process) {
-        Instant start = clock.instant();
-        List<UUID> ids = page.stream().map(Input::id).toList();
-        if (replay.skipsNextInput()) {
-            log.warn("Replay {} skips {}", replay.id(), ids);
-            replay.advance(ids, List.of(Replay.SKIPPED), start);
-        } else {
-            List<Result> results = process.apply(page);
-            replay.advance(ids, results.stream().map(RejectionReplays::outcome).toList(), start);
-        }
+    private static List<Position> positionsOf(List<UUID> eventKeys) {
+        return eventKeys.stream()
+                .map(key -> new Position(RecordedEvent.timeOf(key), key))
+                .toList();
     }
 
-    /** Reads the next inputs in the order of their ids. */
-    private static <T> List<Input> next(
-            Replay replay, JpaSpecificationExecutor<T> rows, Specification<T> filter, Function<T, Input> toInput) {
-        List<Input> page = new ArrayList<>();
-        int bytes = 0;
-        UUID last = replay.position();
-        for (T row : rows.findBy(
-                filter.and(
-                        (input, query, criteria) -> last == null ? null : criteria.greaterThan(input.get("id"), last)),
-                query -> query.sortBy(Sort.by("id")).limit(replay.pageSize()).all())) {
-            if (bytes < MAX_BYTES) {
-                Input input = toInput.apply(row);
-                bytes += input.delivery().body().length;
-                page.add(input);
-            }
+    /** Skips the page if it is down to one input that keeps failing. Returns whether it has. */
+    private boolean skip(Replay replay, List<Position> page) {
+        if (!replay.skipsNextInput()) {
+            return false;
         }
-        return page;
+        log.warn(
+                "Replay {} skips {}",
+                replay.id(),
+                page.stream().map(Position::id).toList());
+        replay.advance(page, List.of(Replay.SKIPPED), clock.instant());
+        return true;
+    }
+
+    private static List<String> summaries(List<Result> results) {
+        return results.stream().map(Result::summary).toList();
+    }
+
+    /** The first rows, up to {@link #MAX_BYTES}. The bytes of a row are loaded only when they are asked for. */
+    private static <T> List<T> limitBytes(List<T> rows, Function<T, byte @Nullable []> bytesOf) {
+        int count = 0;
+        for (int bytes = 0; count < rows.size() && bytes < MAX_BYTES; count++) {
+            byte[] loaded = bytesOf.apply(rows.get(count));
+            bytes += loaded == null ? 0 : loaded.length;
+        }
+        return rows.subList(0, count);
     }
 }

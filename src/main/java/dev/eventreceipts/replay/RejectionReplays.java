@@ -1,19 +1,11 @@
 package dev.eventreceipts.replay;
 
 import dev.eventreceipts.audit.AuditLog;
-import dev.eventreceipts.cloudevent.CloudEventWriter;
-import dev.eventreceipts.cloudevent.Delivery;
-import dev.eventreceipts.cloudevent.ReadResult;
-import dev.eventreceipts.contract.ContractFiles;
-import dev.eventreceipts.contract.Contracts;
-import dev.eventreceipts.contract.Verdict;
-import dev.eventreceipts.delivery.DeliveryService;
 import dev.eventreceipts.delivery.DeliveryService.Result;
-import dev.eventreceipts.ledger.Candidate;
 import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.ledger.Outcome;
-import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
+import dev.eventreceipts.ledger.RejectionStore;
 import dev.eventreceipts.ledger.Rejections;
 import dev.eventreceipts.web.Changed;
 import dev.eventreceipts.web.Paging;
@@ -21,16 +13,15 @@ import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
 import jakarta.persistence.EntityManager;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.Iterator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
-import java.util.stream.IntStream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.jpa.domain.Specification;
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.support.SqlArrayValue;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -39,49 +30,43 @@ import org.springframework.transaction.support.TransactionTemplate;
  * one succeeds; the others get a {@link ProblemException} with 409.
  */
 @Service
-public record RejectionReplays(
-        Rejections rejections,
-        DeliveryService deliveries,
-        ContractFiles contracts,
-        Ledger ledger,
-        AuditLog audit,
-        JdbcTemplate jdbc,
-        EntityManager entities,
-        TransactionTemplate transactions) {
+public class RejectionReplays {
 
-    private static final String DISMISS = """
-            update event_receipts_rejection set resolution = 'dismissed', closed_at = current_timestamp
-            where id = ? and resolution = 'open'""";
+    private final Rejections rejections;
+    private final RejectionStore store;
+    private final DryRuns dryRuns;
+    private final Ledger ledger;
+    private final AuditLog audit;
+    private final EntityManager entities;
+    private final TransactionTemplate transactions;
 
-    /**
-     * A stored input.
-     *
-     * @param id of the rejection or the recorded event
-     * @param consumer who is to record the event; null for all consumers of its type
-     */
-    record Input(UUID id, Delivery delivery, @Nullable String consumer) {
-
-        static Input of(Rejection rejection) {
-            return new Input(rejection.id(), rejection.delivery(), rejection.consumer());
-        }
-
-        static Input of(RecordedEvent event, String consumer) {
-            return new Input(event.id(), CloudEventWriter.toDelivery(event.toCloudEvent(), event.producer()), consumer);
-        }
+    RejectionReplays(
+            Rejections rejections,
+            RejectionStore store,
+            DryRuns dryRuns,
+            Ledger ledger,
+            AuditLog audit,
+            EntityManager entities,
+            TransactionTemplate transactions) {
+        this.rejections = rejections;
+        this.store = store;
+        this.dryRuns = dryRuns;
+        this.ledger = ledger;
+        this.audit = audit;
+        this.entities = entities;
+        this.transactions = transactions;
     }
 
     /**
-     * Processes the input of a rejection again. The rejection is resolved if the consumer that refused the event
-     * accepts it now; otherwise it stays open and counts one more try.
+     * Processes the input of a rejection again. The rejection is resolved if it is {@linkplain DryRun settled}
+     * afterwards; otherwise it stays open and counts one more try.
      */
     public Result replay(UUID rejection, String operator, @Nullable String reason) {
         return transactions.execute(status -> {
             ledger.takeTurn();
-            List<Input> input = List.of(Input.of(find(rejection)));
-            Result result = replayRejections(input, contracts.current()).stream()
-                    .findFirst()
-                    .orElseThrow(RejectionReplays::closed);
-            audit.add(operator, "replay", path(rejection), reason, outcome(result));
+            Result result =
+                    replay(List.of(find(rejection))).stream().findFirst().orElseThrow(RejectionReplays::closed);
+            audit.add(operator, "replay", path(rejection), reason, result.summary());
             return result;
         });
     }
@@ -98,7 +83,7 @@ public record RejectionReplays(
     public Rejection dismiss(UUID rejection, String operator, String reason) {
         transactions.executeWithoutResult(status -> {
             ledger.takeTurn();
-            if (jdbc.update(DISMISS, rejection) == 0) {
+            if (store.dismiss(List.of(rejection)) == 0) {
                 find(rejection);
                 throw closed();
             }
@@ -119,90 +104,69 @@ public record RejectionReplays(
                 paging -> paging.newestFirst(rejections, which, "firstSeenAt"),
                 batch -> transactions.execute(status -> {
                     ledger.takeTurn();
-                    List<Object[]> ids = batch.stream()
-                            .map(Rejection::id)
-                            .sorted() // all writers lock rows in this order
-                            .map(id -> new Object[] {id})
-                            .toList();
-                    int dismissed = IntStream.of(jdbc.batchUpdate(DISMISS, ids)).sum();
+                    int dismissed =
+                            store.dismiss(batch.stream().map(Rejection::id).toList());
                     audit.add(operator, "dismiss", "/rejections", reason, dismissed + " dismissed");
                     return dismissed;
                 }));
     }
 
-    /** Replays those rejections that are still open, in the caller's transaction, and closes what is accepted. */
-    List<Result> replayRejections(List<Input> inputs, Contracts snapshot) {
-        List<UUID> open = jdbc.queryForList(
-                "select id from event_receipts_rejection where id = any(?) and resolution = 'open' order by id for update",
-                UUID.class,
-                new SqlArrayValue("uuid", inputs.stream().map(Input::id).toArray()));
-        List<Input> openInputs =
-                inputs.stream().filter(input -> open.contains(input.id)).toList();
-        List<Result> results = replay(openInputs, snapshot, true);
-        List<Object[]> accepted = new ArrayList<>();
-        List<Object[]> refused = new ArrayList<>();
-        for (int i = 0; i < results.size(); i++) {
-            UUID id = openInputs.get(i).id;
-            Result result = results.get(i);
-            if (result.outcomes().stream()
-                    .anyMatch(outcome -> !outcome.refusals().isEmpty())) {
-                refused.add(new Object[] {outcome(result), id});
+    /**
+     * Replays rejections in the caller's transaction. What another consumer refuses becomes a rejection of its own.
+     *
+     * @return a result for each rejection that was still open, in their order
+     */
+    List<Result> replay(List<Rejection> page) {
+        List<StoredInput> inputs = dryRuns.readForReplay(store.lockOpen(page));
+        Set<UUID> newReceipts =
+                write(inputs.stream().filter(StoredInput::isValid).toList());
+        List<Result> results = new ArrayList<>();
+        Map<Rejection, List<UUID>> settled = new HashMap<>();
+        Map<Rejection, String> refused = new HashMap<>();
+        for (DryRun run : dryRuns.run(inputs)) {
+            Result result = withEffects(run.result(), newReceipts);
+            results.add(result);
+            if (run.isSettled()) {
+                settled.put(run.input().rejection(), run.receipts());
             } else {
-                Object[] receipts = result.outcomes().stream()
-                        .flatMap(outcome -> outcome.receipts().stream())
-                        .map(entry -> entry.receipt().id())
-                        .toArray();
-                accepted.add(new Object[] {new SqlArrayValue("uuid", receipts), id});
+                refused.put(run.input().rejection(), result.summary());
             }
         }
-        jdbc.batchUpdate(
-                "update event_receipts_rejection set resolution = 'resolved', closed_at = current_timestamp, receipts = ? where id = ?",
-                accepted);
-        jdbc.batchUpdate("""
-                update event_receipts_rejection set tries = tries + 1, last_tried_at = current_timestamp,
-                    last_try_reason = ? where id = ?""", refused);
+        store.resolve(settled);
+        store.countTries(refused);
         return results;
     }
 
+    /** Writes the receipts and the rejections that are missing. Returns the ids of the new receipts. */
+    private Set<UUID> write(List<StoredInput> inputs) {
+        List<Outcome> outcomes = ledger.replay(
+                inputs.stream().flatMap(input -> input.validEvents().stream()).toList(), true);
+        if (outcomes.stream().anyMatch(outcome -> !outcome.refusals().isEmpty())) {
+            store.keepFromReplay(dryRuns.run(inputs).stream()
+                    .flatMap(run -> run.refusedByOthers().stream())
+                    .toList());
+        }
+        return outcomes.stream()
+                .flatMap(outcome -> outcome.receipts().stream())
+                .filter(entry -> !entry.duplicate())
+                .map(entry -> entry.receipt().id())
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
     /**
-     * Processes inputs in the caller's transaction.
-     *
-     * @param deliver whether targets get the events
+     * After the replay, a dry run sees only duplicates. Each new receipt is the effect of the first input that has it.
      */
-    List<Result> replay(List<Input> inputs, Contracts snapshot, boolean deliver) {
-        List<ReadResult> read = new ArrayList<>();
-        List<Candidate.Valid> requests = new ArrayList<>();
-        for (Input input : inputs) {
-            ReadResult result = deliveries.read(input.delivery, snapshot);
-            read.add(result);
-            result.events().forEach(item -> requests.add(forConsumer(input.consumer, item, snapshot)));
+    private static Result withEffects(Result afterwards, Set<UUID> newReceipts) {
+        List<Outcome> outcomes = new ArrayList<>();
+        for (Outcome outcome : afterwards.outcomes()) {
+            List<Outcome.Entry> entries = new ArrayList<>();
+            for (Outcome.Entry entry : outcome.receipts()) {
+                boolean isNew = newReceipts.remove(entry.receipt().id());
+                entries.add(new Outcome.Entry(entry.receipt(), !isNew));
+            }
+            outcomes.add(new Outcome(outcome.event(), entries, outcome.refusals()));
         }
-        Iterator<Outcome> outcomes = ledger.replay(requests, deliver).iterator();
-        return read.stream().map(result -> result(result, outcomes)).toList();
-    }
-
-    /** Other consumers have rejections of their own. They only count if this one takes no part any more. */
-    private static Candidate.Valid forConsumer(@Nullable String consumer, ReadResult.Item item, Contracts snapshot) {
-        List<Verdict> all = snapshot.verdicts(item.event());
-        List<Verdict> own =
-                all.stream().filter(each -> each.consumer().equals(consumer)).toList();
-        return new Candidate.Valid(item.event(), item.delivery(), own.isEmpty() ? all : own);
-    }
-
-    private static Result result(ReadResult read, Iterator<Outcome> outcomes) {
-        if (read instanceof ReadResult.Invalid invalid) {
-            return new Result(List.of(new Outcome(invalid)), false);
-        }
-        ReadResult.Valid valid = (ReadResult.Valid) read;
-        return new Result(valid.events().stream().map(event -> outcomes.next()).toList(), valid.batch());
-    }
-
-    /** The reason of a refusal; without one, the state. Of a batch, the worst event counts. */
-    static String outcome(Result result) {
-        Outcome worst = Collections.max(result.outcomes(), Comparator.comparing(Outcome::state));
-        return worst.refusals().isEmpty()
-                ? worst.state().text()
-                : worst.refusals().get(0).violations().get(0).reason();
+        return new Result(outcomes, afterwards.batch());
     }
 
     private Rejection find(UUID rejection) {

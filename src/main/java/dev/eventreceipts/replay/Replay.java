@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.eventreceipts.web.Links;
+import dev.eventreceipts.web.Position;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
 import jakarta.persistence.Entity;
@@ -85,9 +86,13 @@ public class Replay {
     @JdbcTypeCode(SqlTypes.JSON)
     private Map<String, Long> results;
 
-    /** The last input that was processed. */
+    /** The id of the last input that was processed. */
     @JsonIgnore
     private @Nullable UUID position;
+
+    /** When that input arrived. Null in a replay that 1.0.0 has begun. */
+    @JsonIgnore
+    private @Nullable Instant positionAt;
 
     @JsonIgnore
     private Instant nextPageAt;
@@ -165,8 +170,7 @@ public class Replay {
     /** Ends the replay for want of a contract, unless other receivers may have read a new one earlier. */
     void failWithoutContract(Instant now) {
         if (createdAt.plus(CONTRACT_DELAY).isBefore(now)) {
-            change(State.FAILED, now);
-            failure = "No contract declares the consumer any more.";
+            fail("No contract declares the consumer any more.", now);
         }
     }
 
@@ -174,9 +178,13 @@ public class Replay {
     void countFailedPage(Instant now) {
         failedPages++;
         if (failedPages > MAX_FAILED_PAGES || results.getOrDefault(SKIPPED, 0L) >= MAX_SKIPPED) {
-            change(State.FAILED, now);
-            failure = "Its pages keep failing. The receiver's log names the error.";
+            fail("Its pages keep failing. The receiver's log names the error.", now);
         }
+    }
+
+    void fail(String failure, Instant now) {
+        change(State.FAILED, now);
+        this.failure = failure;
     }
 
     boolean skipsNextInput() {
@@ -187,9 +195,15 @@ public class Replay {
         return state == State.RUNNING && !nextPageAt.isAfter(now);
     }
 
+    /** Only inputs that arrived before this time are replayed, so that a replay ends while deliveries go on. */
+    Instant createdAt() {
+        return createdAt;
+    }
+
+    /** Null before the first page. A replay that 1.0.0 has begun starts again, which changes nothing twice. */
     @Nullable
-    UUID position() {
-        return position;
+    Position position() {
+        return position == null || positionAt == null ? null : new Position(positionAt, position);
     }
 
     /** Ten pages a second make for steady progress. */
@@ -198,7 +212,7 @@ public class Replay {
     }
 
     /** Counts a page, and finishes after the last. The next one is due when the rate allows it. */
-    void advance(List<UUID> page, List<String> results, Instant start) {
+    void advance(List<Position> page, List<String> results, Instant start) {
         failedPages = 0;
         if (page.isEmpty()) {
             change(State.FINISHED, start);
@@ -208,7 +222,8 @@ public class Replay {
         results.forEach(result -> sum.merge(result, 1L, Long::sum));
         this.results = sum;
         total = Math.max(total, done()); // some may have come since the start
-        position = page.get(page.size() - 1);
+        position = page.get(page.size() - 1).id();
+        positionAt = page.get(page.size() - 1).time();
         nextPageAt = start.plus(Duration.ofSeconds(page.size()).dividedBy(rate));
     }
 }

@@ -44,10 +44,15 @@ record ReplayController(RejectionReplays rejections, BulkReplays bulk, Replays r
         ResponseEntity<Object> response = DeliveryResponses.respond(
                         rejections.replay(id, operator(request), reason(request)))
                 .toEntity();
-        if (response.getBody() instanceof ProblemDetail problem) {
+        if (response.getBody() instanceof ProblemDetail problem && !namesRejection(problem)) {
             problem.setProperty("rejection", Links.to(RejectionReplays.path(id)));
         }
         return response;
+    }
+
+    /** It does if another consumer refuses the event, and has a rejection of its own. */
+    private static boolean namesRejection(ProblemDetail problem) {
+        return problem.getProperties() != null && problem.getProperties().containsKey("rejection");
     }
 
     @Operation(summary = "Closes a rejection without an effect; needs a reason")

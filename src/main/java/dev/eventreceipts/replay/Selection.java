@@ -54,6 +54,12 @@ public record Selection(
             @Nullable Instant from,
             @Nullable Instant to) {
 
+        /** The same events, but none that were received at this time or later. */
+        EventFilter before(Instant end) {
+            return new EventFilter(
+                    consumer, source, type, schemaVersion, from, to == null || to.isAfter(end) ? end : to);
+        }
+
         Traffic.Filter kinds() {
             return new Traffic.Filter(null, null, source, type, null, from, to);
         }

@@ -72,6 +72,12 @@ public record Paging(
         return read(table, filter, Sort.Order.desc(time), fetch);
     }
 
+    /** Like {@link #newestFirst}, in the opposite order. */
+    public <T> Page<T> oldestFirst(
+            JpaSpecificationExecutor<T> table, Specification<T> filter, String time, String... fetch) {
+        return read(table, filter, Sort.Order.asc(time), fetch);
+    }
+
     /**
      * Reads the page in slices of time, newest first, for a filter that no index may serve. After half a second, it
      * returns what it has found and a cursor.
@@ -159,7 +165,7 @@ public record Paging(
             JpaSpecificationExecutor<T> table, Specification<T> filter, String time, String... fetch) {
         Function<@Nullable String, Page<T>> read = cursor -> {
             Client.stopIfGone();
-            return new Paging(ROWS_IN_MEMORY, cursor).read(table, filter, Sort.Order.asc(time), fetch);
+            return new Paging(ROWS_IN_MEMORY, cursor).oldestFirst(table, filter, time, fetch);
         };
         return Stream.iterate(
                         Optional.of(read.apply(null)),

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -63,7 +64,7 @@ class DatabaseIntegrationTests {
         database.sql("create schema receipts").update();
         Files.writeString(contracts.resolve("orders.yaml"), CONTRACT);
         running = RunningReceiver.start(
-                url,
+                url + "&reWriteBatchedInserts=true", // hides how many rows an insert has changed
                 "--receiver.contracts=" + contracts,
                 "--receiver.rejections.max-size=200KB",
                 "--spring.datasource.hikari.schema=receipts",
@@ -146,6 +147,14 @@ class DatabaseIntegrationTests {
         for (int i = 0; i < 20; i++) { // is kept once
             assertThat(refuse(repeated).at("/rejection")).isNotEmpty();
         }
+        Response batch = receiver.post(
+                "/events",
+                Map.of("Content-Type", "application/cloudevents-batch+json"),
+                Collections.nCopies(20, """
+                        {"specversion":"1.0","id":"%s","source":"%s","type":"%s","subject":"order-104","data":%s}""".formatted(
+                                Receiver.newId(), Receiver.SOURCE, Receiver.TYPE, Receiver.data(9, "x".repeat(10_000))))
+                        .toString());
+        assertThat(batch.body().findValuesAsString("rejection")).hasSize(20);
         List<Response> kept = Stream.generate(() -> refuse(Receiver.newId()))
                 .takeWhile(response -> !response.at("/rejection").isEmpty())
                 .toList();
@@ -154,6 +163,9 @@ class DatabaseIntegrationTests {
                 .isEqualTo("422 contract-update-required schema-version-not-accepted");
         assertThat(receiver.get("/actuator/metrics/receiver.rejections.unkept").at("/measurements/0/value"))
                 .isEqualTo("2.0");
+        assertThat(refuse(repeated).at("/rejection"))
+                .as("what is kept already needs no space")
+                .isNotEmpty();
 
         for (Response refusal : kept) {
             receiver.post(

@@ -441,42 +441,20 @@ class LedgerIntegrationTests {
         }
 
         @Test
-        void rejectionIsResolvedOnceItsConsumerRecordsTheEvent() {
-            Outcome refused = record(refused(id, "paid"));
-            Outcome invalid = keep(
-                    delivery(),
-                    new ReadResult.Invalid(
-                            List.of(new Violation("missing-type", "")),
-                            paid(id).event().summary()));
-            store.maintain();
-            assertThat(rejection(refused).resolution()).isEqualTo("open");
+        void dryRunTellsWhatAReplayWouldDoAndWritesNothing() {
+            record(paid(id));
 
-            Outcome recorded = record(paid(id));
-            Outcome conflict = record(request(id, "lost"));
-            store.maintain();
+            List<Outcome> outcomes =
+                    ledger.dryRun(List.of(paid(id), request(id, "lost"), paid(id + "b"), refused(id + "c", "paid")));
 
-            assertThat(rejection(refused).resolution()).isEqualTo("resolved");
-            assertThat(rejection(invalid).resolution()).isEqualTo("resolved");
-            assertThat(rejection(conflict).resolution()).isEqualTo("open");
-            assertThat(rejection(refused).receipts())
-                    .containsExactly(recorded.receipts().get(0).receipt().id());
-        }
-
-        @Test
-        void rejectionsBeyondTheFirstBatchAreResolved() {
-            ledger.record(
-                    IntStream.range(0, 600)
-                            .mapToObj(n -> refused(id + n, "paid"))
-                            .toList(),
-                    Ledger.TIMEOUT);
-            ledger.record(IntStream.range(0, 100).mapToObj(n -> paid(id + n)).toList(), Ledger.TIMEOUT);
-
-            store.maintain();
-
-            assertThat(jdbc.sql("delete from event_receipts_rejection where event_id like ? and resolution = 'open'")
-                            .param(id + "%")
-                            .update())
-                    .isEqualTo(500);
+            assertThat(outcomes)
+                    .extracting(Outcome::state)
+                    .containsExactly(
+                            State.DUPLICATE_OR_REPLAY_SUPPRESSED,
+                            State.REJECTED,
+                            State.EFFECT_RECORDED,
+                            State.CONTRACT_UPDATE_REQUIRED);
+            assertThat(record(paid(id + "b")).hasEffect()).isTrue();
         }
 
         @Test

@@ -5,13 +5,17 @@ import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.OnH2;
 import dev.eventreceipts.OnPostgres;
+import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.Together;
+import dev.eventreceipts.WebServer;
 import dev.eventreceipts.contract.ContractDirectory;
 import dev.eventreceipts.contract.ContractFiles;
 import dev.eventreceipts.web.Changed;
 import dev.eventreceipts.web.Conditions;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -19,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
@@ -36,6 +41,84 @@ import tools.jackson.databind.JsonNode;
 
 /** What operators do with rejections and recorded events, on both databases. */
 class ReplayIntegrationTests {
+
+    private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
+
+    /** After a restart with another default version. The target takes one event at a time. */
+    @ParameterizedTest
+    @ValueSource(strings = {"h2", "postgresql"})
+    void replayKeepsVersionsAndOrder(String product) throws IOException {
+        String database = product.equals("h2") ? OnH2.Database.newDatabase() : PostgresServer.newDatabase();
+        ContractDirectory directory = new ContractDirectory();
+        String contract = "{ id: %s, types: ['*'], result-version: 1, accepts: %s, reads: [], deliver-to: %s }";
+        directory.write("archive", contract.formatted("archive", "[{ version: 1 }]", "null"));
+        directory.write("orders", contract.formatted("orders", "[{ version: 9 }]", "null"));
+        String contracts = "--receiver.contracts=" + directory.path();
+        List<String> ids = IntStream.range(0, 30).mapToObj(Integer::toString).toList();
+        try (RunningReceiver first =
+                RunningReceiver.start(database, contracts, "--receiver.schema-version.default=1")) {
+            ids.subList(0, 15).forEach(id -> first.client().binary(id, "{}"));
+            List<String> batch = ids.subList(15, 30).stream()
+                    .map(id -> """
+                            {"specversion":"1.0","id":"%s","source":"%s","type":"t","subject":"s","data":{}}""".formatted(id, Receiver.SOURCE))
+                    .toList();
+            first.client()
+                    .post("/events", Map.of("Content-Type", "application/cloudevents-batch+json"), batch.toString());
+        }
+        directory.write("orders", contract.formatted("orders", "[{ version: 1 }, { version: 2 }]", "shop"));
+        directory.write("mail", contract.formatted("mail", "[{ version: 1 }, { version: 2 }]", "null"));
+        List<String> sent = new CopyOnWriteArrayList<>();
+
+        try (WebServer shop = new WebServer(exchange -> {
+                    sent.add(exchange.getRequestHeaders().getFirst("ce-id"));
+                    WebServer.answer(204).handle(exchange);
+                });
+                RunningReceiver second = RunningReceiver.start(
+                        database,
+                        contracts,
+                        "--receiver.schema-version.default=2",
+                        "--receiver.targets[0].name=shop",
+                        "--receiver.targets[0].concurrency=1",
+                        "--receiver.targets[0].idempotent=true",
+                        "--receiver.targets[0].url=" + shop.url())) {
+            Receiver receiver = second.client();
+            String replay = receiver.post("/replays", JSON, "{\"events\":{\"consumer\":\"mail\"}}")
+                    .at("/href");
+            await().until(() -> receiver.get(replay).at("/state").equals("finished"));
+            receiver.post("/replays", JSON, "{\"rejections\":{},\"rate\":100}");
+
+            await().atMost(Duration.ofMinutes(1)).until(() -> sent.size() == ids.size());
+            assertThat(sent).isEqualTo(ids);
+            assertThat(receiver.get("/receipts?limit=200").body().findValuesAsString("inputSchemaVersion"))
+                    .hasSize(90)
+                    .containsOnly("1");
+        }
+    }
+
+    @Test
+    void replayThatRefusesManyEventsLeavesSpaceToDeliveries() {
+        ContractDirectory directory = new ContractDirectory();
+        String contract = "{ id: %s, types: ['*'], result-version: 1, accepts: [{ version: %d }], reads: [] }";
+        directory.write("orders", contract.formatted("orders", 1));
+        try (RunningReceiver running = RunningReceiver.start(
+                OnH2.Database.newDatabase(),
+                "--receiver.contracts=" + directory.path(),
+                "--receiver.rejections.max-size=20KB")) {
+            Receiver receiver = running.client();
+            IntStream.range(0, 10).forEach(number -> receiver.binary(Receiver.newId(), Receiver.data(1, "paid")));
+            directory.write("mail", contract.formatted("mail", 2));
+            ContractDirectory.reload(running.bean(ContractFiles.class));
+
+            String replay = receiver.post("/replays", JSON, "{\"events\":{\"consumer\":\"mail\"}}")
+                    .at("/href");
+
+            await().until(() -> receiver.get(replay).at("/state").equals("failed"));
+            assertThat(receiver.get(replay).at("/failure")).contains("raise receiver.rejections.max-size");
+            assertThat(receiver.get("/rejections").body().path("items")).hasSize(4);
+            assertThat(receiver.binary("live", Receiver.data(1, "paid")).at("/rejection"))
+                    .isNotEmpty();
+        }
+    }
 
     @Nested
     @OnH2
@@ -86,6 +169,9 @@ class ReplayIntegrationTests {
         @Autowired
         private RejectionReplays rejectionReplays;
 
+        @Autowired
+        private RejectionResolver resolver;
+
         Receiver receiver;
         private String source;
 
@@ -100,6 +186,7 @@ class ReplayIntegrationTests {
             receiver = new Receiver(port);
             source = Receiver.SOURCE + ":" + UUID.randomUUID();
             CONTRACTS.delete("invoices");
+            CONTRACTS.delete("mail");
             acceptVersions(1, 2);
         }
 
@@ -156,6 +243,163 @@ class ReplayIntegrationTests {
             assertThat(replayed.body().path("receipts")).hasSize(1);
             assertThat(act(ofInvoices + "/replay", "").line())
                     .isEqualTo("422 contract-update-required schema-version-not-accepted");
+        }
+
+        @Test
+        void consumerThatRefusesAReplayedEventGetsARejectionOfItsOwn() {
+            String type = "new." + UUID.randomUUID();
+            String rejection = deliver("a", type, Receiver.data(1, "paid")).at("/rejection");
+            writeContract("invoices", type, 2);
+            writeContract("orders", type, 1);
+            ContractDirectory.reload(contracts);
+            assertThat(receiver.get("/console/incident?reason=type-not-in-contract&schemaVersion=1&type=" + type)
+                            .text())
+                    .contains("<b>0</b><span>of 1 refused events will be accepted", "schema-version-not-accepted");
+
+            Response replayed = act(rejection + "/replay", "");
+            resolver.run();
+
+            assertThat(replayed.line()).isEqualTo("422 contract-update-required schema-version-not-accepted");
+            assertThat(replayed.at("/effect")).isEqualTo("true");
+            assertThat(replayed.at("/receipts/0/consumer")).isEqualTo("orders");
+            assertThat(openRejections().findValuesAsString("consumer")).containsExactly("invoices");
+            assertThat(openRejections().at("/0/href").stringValue()).isEqualTo(replayed.at("/rejection"));
+            assertThat(receiver.get("/incidents").text()).contains("invoices does not accept schema version 1");
+
+            writeContract("invoices", type, 1);
+            ContractDirectory.reload(contracts);
+            assertThat(act(replayed.at("/rejection") + "/replay", "").at("/receipts/0/consumer"))
+                    .isEqualTo("invoices");
+            assertThat(openRejections()).isEmpty();
+        }
+
+        @Test
+        void replayReachesANewConsumerButNoneWhoseRejectionWasDismissed() {
+            writeContract("invoices", 1);
+            acceptVersions(1);
+            deliver(3);
+            act(openRejections("&consumer=invoices").at("/0/href").stringValue() + "/dismiss", "{\"reason\":\"no\"}");
+            writeContract("invoices", 3);
+            writeContract("mail", 3);
+            acceptVersions(3);
+
+            Response replayed = act(openRejections().at("/0/href").stringValue() + "/replay", "");
+
+            assertThat(replayed.body().path("receipts").findValuesAsString("consumer"))
+                    .containsExactlyInAnyOrder("orders", "mail");
+        }
+
+        @Test
+        void rejectionOfARemovedConsumerStaysOpenUntilASuccessorHasTheEvent() {
+            writeContract("invoices", 1);
+            acceptVersions(3);
+            String rejection = deliver(3).at("/rejection");
+            CONTRACTS.delete("invoices");
+            acceptVersions(3);
+
+            assertThat(act(rejection + "/replay", "").at("/detail"))
+                    .isEqualTo(
+                            "invoices no longer takes this event type. Restore its contract, or dismiss the rejection.");
+            assertThat(receiver.get(rejection).at("/resolution")).isEqualTo("open");
+
+            writeContract("mail", 3);
+            acceptVersions(3);
+            assertThat(act(rejection + "/replay", "").line()).isEqualTo("201 effect-recorded");
+            assertThat(receiver.get(rejection).at("/resolution")).isEqualTo("resolved");
+        }
+
+        @Test
+        void correctedEventResolvesItsRejectionsButNoLaterConflict() {
+            String refused =
+                    deliver("a", Receiver.TYPE, Receiver.data(3, "paid")).at("/rejection");
+            String invalid = deliver("a", Receiver.TYPE, "{}").at("/rejection");
+            resolver.run();
+            assertThat(openRejections()).hasSize(2);
+
+            String receipt =
+                    deliver("a", Receiver.TYPE, Receiver.data(1, "paid")).at("/receipts/0/href");
+            String conflict =
+                    deliver("a", Receiver.TYPE, Receiver.data(1, "lost")).at("/rejection");
+
+            awaitOpenRejections(conflict);
+            assertThat(receiver.get(refused).at("/receipts/0")).isEqualTo(receipt);
+            assertThat(receiver.get(invalid).at("/receipts/0")).isEqualTo(receipt);
+        }
+
+        @ParameterizedTest
+        @ValueSource(strings = {"application/cloudevents-batch+json", "application/json"})
+        void invalidBatchStaysOpenUntilEachOfItsEventsIsRecorded(String contentType) {
+            String batch = List.of(json("bad", "{}"), json("good", Receiver.data(1, "paid")))
+                    .toString();
+            String rejection = receiver.post("/events", Map.of("Content-Type", contentType), batch)
+                    .at("/rejection");
+
+            deliver("bad", Receiver.TYPE, Receiver.data(1, "paid"));
+            resolver.run();
+            resolver.run(); // the first run may have begun behind it
+
+            assertThat(receiver.get(rejection).at("/resolution")).isEqualTo("open");
+            assertThat(act(rejection + "/replay", "").status()).isEqualTo(400);
+
+            deliver("good", Receiver.TYPE, Receiver.data(1, "paid"));
+
+            awaitOpenRejections();
+            assertThat(receiver.get(rejection).body().path("receipts")).hasSize(2);
+        }
+
+        @Test
+        void rejectionsBeyondTheFirstPageAreResolved() {
+            deliverBatch(600, 3);
+            deliverBatch(100, 1);
+
+            await().untilAsserted(() -> {
+                resolver.run();
+                assertThat(act("/replays", "{\"preview\":true,\"rejections\":%s}".formatted(ofThisTest()))
+                                .at("/total"))
+                        .isEqualTo("500");
+            });
+            rejectionReplays.dismissMany(Conditions.equal("source", source), null, "ada", "not needed");
+        }
+
+        @ParameterizedTest
+        @ValueSource(strings = {"{\"rejections\":%s", "{\"events\":%s"})
+        void replayEndsWithWhatHadArrivedAtItsStart(String selection) {
+            writeContract("invoices", 1);
+            acceptVersions(3);
+            deliverBatch(3, 3);
+            String filter = "{\"consumer\":\"invoices\",\"source\":\"%s\"}".formatted(source);
+            String replay = start(selection.formatted(filter) + ",\"rate\":2}");
+
+            JsonNode finished = await().atMost(Duration.ofSeconds(60))
+                    .until(
+                            () -> {
+                                deliver(3);
+                                return receiver.get(replay).body();
+                            },
+                            body -> body.path("state").stringValue().equals("finished"));
+
+            assertThat(finished.path("done").intValue()).isEqualTo(3);
+        }
+
+        @Test
+        void recordedEventThatTheConsumerRefusesIsKeptOnce() {
+            String deepest =
+                    "{\"schemaVersion\":1,\"status\":\"paid\",\"a\":%s%s}".formatted("[".repeat(63), "]".repeat(63));
+            assertThat(deliver("deep", Receiver.TYPE, deepest).status()).isEqualTo(201);
+            writeContract("invoices", 2);
+            acceptVersions(1);
+            String body = "{\"events\":{\"consumer\":\"invoices\",\"source\":\"%s\"}}".formatted(source);
+
+            awaitState(start(body), "finished");
+            JsonNode again = awaitState(start(body), "finished");
+
+            assertThat(again.path("results").toString()).isEqualTo("{\"schema-version-not-accepted\":1}");
+            assertThat(openRejections().findValuesAsString("count")).containsExactly("1");
+            writeContract("invoices", 1);
+            acceptVersions(1);
+            assertThat(act(openRejections().at("/0/href").stringValue() + "/replay", "")
+                            .line())
+                    .isEqualTo("201 effect-recorded");
         }
 
         @Test
@@ -395,9 +639,39 @@ class ReplayIntegrationTests {
         }
 
         private Response deliver(int schemaVersion) {
-            Map<String, String> headers = Receiver.headers(Receiver.newId());
+            return deliver(Receiver.newId(), Receiver.TYPE, Receiver.data(schemaVersion, "paid"));
+        }
+
+        private Response deliver(String id, String type, String data) {
+            Map<String, String> headers = Receiver.headers(id);
             headers.put("ce-source", source);
-            return receiver.post("/events", headers, Receiver.data(schemaVersion, "paid"));
+            headers.put("ce-type", type);
+            return receiver.post("/events", headers, data);
+        }
+
+        /** The events have the ids 0, 1 and so on. */
+        private void deliverBatch(int events, int schemaVersion) {
+            List<String> batch = IntStream.range(0, events)
+                    .mapToObj(number -> json(Integer.toString(number), Receiver.data(schemaVersion, "paid")))
+                    .toList();
+            Map<String, String> headers = Map.of("Content-Type", "application/cloudevents-batch+json");
+            assertThat(receiver.post("/events", headers, batch.toString())
+                            .body()
+                            .path("items"))
+                    .hasSize(events);
+        }
+
+        private String json(String id, String data) {
+            String template = """
+                    {"specversion":"1.0","id":"%s","source":"%s","type":"%s","subject":"order-104","data":%s}""";
+            return template.formatted(id, source, Receiver.TYPE, data);
+        }
+
+        private void awaitOpenRejections(String... addresses) {
+            await().untilAsserted(() -> {
+                resolver.run();
+                assertThat(openRejections().findValuesAsString("href")).containsExactly(addresses);
+            });
         }
 
         String ofThisTest() {
@@ -420,13 +694,17 @@ class ReplayIntegrationTests {
         }
 
         private static void writeContract(String consumer, int... versions) {
+            writeContract(consumer, Receiver.TYPE, versions);
+        }
+
+        private static void writeContract(String consumer, String type, int... versions) {
             StringBuilder yaml = new StringBuilder("""
                     id: %s
                     types: [%s]
                     result-version: 1
                     reads: [{ field: status, type: string }]
                     accepts:
-                    """.formatted(consumer, Receiver.TYPE));
+                    """.formatted(consumer, type));
             for (int version : versions) {
                 yaml.append("  - version: ").append(version).append('\n');
             }

@@ -1,0 +1,55 @@
+package dev.eventreceipts.ledger;
+
+import dev.eventreceipts.cloudevent.CloudEvent;
+import dev.eventreceipts.cloudevent.Delivery;
+import dev.eventreceipts.cloudevent.EventSummary;
+import dev.eventreceipts.cloudevent.Ids;
+import dev.eventreceipts.cloudevent.Violation;
+import dev.eventreceipts.ledger.Outcome.Refusal;
+import dev.eventreceipts.ledger.Outcome.State;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A refused input that is about to be kept as a rejection.
+ *
+ * @param id of the rejection
+ * @param schemaVersion of a valid event, as text
+ * @param offeredTo the consumers that take the event's type; each gets a receipt or a rejection of its own
+ * @param firstSeenAt its place in the order of a replay
+ */
+public record RefusedInput(
+        UUID id,
+        Refusal refusal,
+        EventSummary event,
+        @Nullable String schemaVersion,
+        Delivery delivery,
+        List<String> offeredTo,
+        Instant firstSeenAt) {
+
+    /** A valid event that a consumer refuses, or that no consumer takes. */
+    public static RefusedInput fromValid(
+            Candidate.Valid valid, Refusal refusal, List<String> offeredTo, Instant firstSeenAt) {
+        CloudEvent event = valid.event();
+        Delivery delivery = valid.delivery();
+        UUID id = Ids.rejectionId(delivery.producer(), event, refusal.consumer(), refusal.violations());
+        String schemaVersion =
+                event.schemaVersion() == null ? null : event.schemaVersion().asString();
+        return new RefusedInput(id, refusal, event.summary(), schemaVersion, delivery, offeredTo, firstSeenAt);
+    }
+
+    static RefusedInput fromInvalid(Candidate.Invalid invalid, Instant firstSeenAt) {
+        List<Violation> violations = invalid.result().violations();
+        Refusal refusal = new Refusal(State.REJECTED, null, violations, null);
+        EventSummary event = invalid.result().event();
+        return new RefusedInput(
+                invalid.rejectionId(), refusal, event, null, invalid.delivery(), List.of(), firstSeenAt);
+    }
+
+    /** The refusal, with the rejection that keeps its input. */
+    public Refusal keptRefusal() {
+        return new Refusal(refusal.state(), refusal.consumer(), refusal.violations(), id);
+    }
+}

@@ -1,0 +1,188 @@
+package dev.eventreceipts.replay;
+
+import dev.eventreceipts.cloudevent.EventSummary;
+import dev.eventreceipts.cloudevent.Ids;
+import dev.eventreceipts.cloudevent.ReadResult;
+import dev.eventreceipts.delivery.DeliveryService.Result;
+import dev.eventreceipts.ledger.Candidate;
+import dev.eventreceipts.ledger.Ledger.Recording;
+import dev.eventreceipts.ledger.Outcome;
+import dev.eventreceipts.ledger.Outcome.Refusal;
+import dev.eventreceipts.ledger.RefusedInput;
+import dev.eventreceipts.ledger.Rejection;
+import dev.eventreceipts.web.ProblemType;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a replay of one rejection would do now. This is the only place that decides whether a rejection is settled.
+ *
+ * <p>A rejection is settled when every event in its input is accounted for. For each consumer that the event is for,
+ * one of these holds:
+ *
+ * <ul>
+ *   <li>The consumer has recorded the event.
+ *   <li>The event is refused, but the consumer has recorded one with the same source and id since: a correction.
+ *   <li>The consumer refuses the event, and has another rejection for it, which is open or was dismissed.
+ * </ul>
+ */
+public final class DryRun {
+
+    private final StoredInput input;
+    private final Rejection rejection;
+    private final Map<UUID, List<Recording>> recordings;
+
+    /** The ids of those {@link #refusedByOthers} that an open or a dismissed rejection keeps. */
+    private final Set<UUID> otherRejections;
+
+    private final boolean areInvalidEventsCorrected;
+
+    /** The receipts of events that were sent again in a corrected form. */
+    private final List<UUID> corrections = new ArrayList<>();
+
+    /** One for each valid event, without the refusals that were corrected. */
+    private final List<Outcome> outcomes = new ArrayList<>();
+
+    /**
+     * @param ledgerOutcomes what the ledger says about each valid event
+     * @param recordings of the input's events, by {@link Ids#lowest(UUID)}
+     * @param findKept tells which refused inputs an open or a dismissed rejection keeps
+     */
+    DryRun(
+            StoredInput input,
+            List<Outcome> ledgerOutcomes,
+            Map<UUID, List<Recording>> recordings,
+            Function<List<RefusedInput>, Set<UUID>> findKept) {
+        this.input = input;
+        this.rejection = input.rejection();
+        this.recordings = recordings;
+        ledgerOutcomes.forEach(outcome -> outcomes.add(withoutCorrectedRefusals(outcome)));
+        this.areInvalidEventsCorrected = input.invalidEvents().stream().allMatch(event -> addCorrections(event, null));
+        this.otherRejections = findKept.apply(refusedByOthers());
+    }
+
+    /** Whether closing the rejection loses nothing. */
+    public boolean isSettled() {
+        return areInvalidEventsCorrected
+                && outcomes.stream().noneMatch(Outcome::hasEffect)
+                && refusals().noneMatch(this::isOwn)
+                && refusedByOthers().stream().allMatch(refused -> otherRejections.contains(refused.id()));
+    }
+
+    /** Whether the cause is gone: a replay would close the rejection, and each event would have a receipt. */
+    public boolean isFixed() {
+        boolean isAccepted = refusals().noneMatch(this::isOwn)
+                && outcomes.stream()
+                        .allMatch(outcome -> outcome.refusals().isEmpty()
+                                || !outcome.receipts().isEmpty());
+        return input.isValid() ? isAccepted : isSettled();
+    }
+
+    /** What a replay would answer. */
+    public Result result() {
+        if (input.read() instanceof ReadResult.Invalid invalid) {
+            Outcome outcome = isSettled() ? new Outcome(invalid.event(), List.of(), List.of()) : new Outcome(invalid);
+            return new Result(List.of(outcome), false);
+        }
+        List<Outcome> answers = new ArrayList<>();
+        for (int i = 0; i < outcomes.size(); i++) {
+            List<Refusal> refusals = new ArrayList<>();
+            for (Refusal refusal : outcomes.get(i).refusals()) {
+                RefusedInput refused = toRefusedInput(i, refusal);
+                refusals.add(
+                        !isOwn(refusal) && otherRejections.contains(refused.id()) ? refused.keptRefusal() : refusal);
+            }
+            answers.add(new Outcome(outcomes.get(i).event(), outcomes.get(i).receipts(), refusals));
+        }
+        return new Result(answers, ((ReadResult.Valid) input.read()).batch());
+    }
+
+    StoredInput input() {
+        return input;
+    }
+
+    /** The ids of the receipts that stand for the input's events. */
+    List<UUID> receipts() {
+        Stream<UUID> recorded = outcomes.stream()
+                .flatMap(outcome -> outcome.receipts().stream())
+                .map(entry -> entry.receipt().id());
+        return Stream.concat(recorded, corrections.stream()).distinct().toList();
+    }
+
+    /** What other consumers refuse. Each needs a rejection of its own before this one may close. */
+    List<RefusedInput> refusedByOthers() {
+        List<RefusedInput> refused = new ArrayList<>();
+        for (int i = 0; i < outcomes.size(); i++) {
+            for (Refusal refusal : outcomes.get(i).refusals()) {
+                if (!isOwn(refusal)) {
+                    refused.add(toRefusedInput(i, refusal));
+                }
+            }
+        }
+        return refused;
+    }
+
+    /**
+     * Whether no other rejection may stand in for this one. Otherwise two rejections could each be closed because of
+     * the other.
+     */
+    private boolean isOwn(Refusal refusal) {
+        return input.isValid()
+                && (refusal.consumer() == null || refusal.consumer().equals(rejection.consumer()));
+    }
+
+    /**
+     * The new rejection takes a place just before this one. So later replays keep the order of arrival, and the replay
+     * that creates it does not meet it again.
+     */
+    private RefusedInput toRefusedInput(int index, Refusal refusal) {
+        Candidate.Valid event = input.validEvents().get(index);
+        Instant place = rejection.firstSeenAt().minus(outcomes.size() - index, ChronoUnit.MICROS);
+        List<String> offeredTo = Stream.concat(
+                        rejection.offeredTo().orElse(List.of()).stream(), event.consumers().stream())
+                .distinct()
+                .toList();
+        return RefusedInput.fromValid(event, refusal, offeredTo, place);
+    }
+
+    /** An identity conflict is never corrected: only a person can tell which of the two events is right. */
+    private Outcome withoutCorrectedRefusals(Outcome outcome) {
+        List<Refusal> refusals = new ArrayList<>();
+        for (Refusal refusal : outcome.refusals()) {
+            boolean isConflict = refusal.violations().get(0).reason().equals(ProblemType.IDENTITY_CONFLICT.code());
+            if (isConflict || !addCorrections(outcome.event(), refusal.consumer())) {
+                refusals.add(refusal);
+            }
+        }
+        return new Outcome(outcome.event(), outcome.receipts(), refusals);
+    }
+
+    /**
+     * Notes the receipts with this source and id that were recorded after the input was last refused.
+     *
+     * @param consumer null for any
+     * @return whether there are any
+     */
+    private boolean addCorrections(EventSummary event, @Nullable String consumer) {
+        if (event.source() == null || event.id() == null) {
+            return false;
+        }
+        return corrections.addAll(recordings.getOrDefault(Ids.lowest(event.source(), event.id()), List.of()).stream()
+                .filter(recording -> consumer == null || consumer.equals(recording.consumer()))
+                .filter(recording -> recording.at().isAfter(rejection.lastSeenAt()))
+                .map(Recording::receipt)
+                .toList());
+    }
+
+    private Stream<Refusal> refusals() {
+        return outcomes.stream().flatMap(outcome -> outcome.refusals().stream());
+    }
+}

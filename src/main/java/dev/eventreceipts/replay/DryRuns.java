@@ -1,0 +1,156 @@
+package dev.eventreceipts.replay;
+
+import dev.eventreceipts.cloudevent.CloudEvent;
+import dev.eventreceipts.cloudevent.CloudEventReader;
+import dev.eventreceipts.cloudevent.Delivery;
+import dev.eventreceipts.cloudevent.EventSummary;
+import dev.eventreceipts.cloudevent.Ids;
+import dev.eventreceipts.cloudevent.ReadResult;
+import dev.eventreceipts.cloudevent.Violation;
+import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.contract.Contracts;
+import dev.eventreceipts.contract.Verdict;
+import dev.eventreceipts.delivery.DeliveryService;
+import dev.eventreceipts.ledger.Candidate;
+import dev.eventreceipts.ledger.Ledger;
+import dev.eventreceipts.ledger.Ledger.Recording;
+import dev.eventreceipts.ledger.Outcome;
+import dev.eventreceipts.ledger.Rejection;
+import dev.eventreceipts.ledger.RejectionStore;
+import dev.eventreceipts.web.ProblemType;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.springframework.stereotype.Service;
+
+/** Tries the inputs of rejections against today's contracts and receipts. Writes nothing. */
+@Service
+public class DryRuns {
+
+    private final DeliveryService deliveries;
+    private final CloudEventReader reader;
+    private final ContractFiles contracts;
+    private final Ledger ledger;
+    private final RejectionStore store;
+
+    DryRuns(
+            DeliveryService deliveries,
+            CloudEventReader reader,
+            ContractFiles contracts,
+            Ledger ledger,
+            RejectionStore store) {
+        this.deliveries = deliveries;
+        this.reader = reader;
+        this.contracts = contracts;
+        this.ledger = ledger;
+        this.store = store;
+    }
+
+    /**
+     * Tells what a replay would do.
+     *
+     * @param rejections with their inputs
+     * @return one for each rejection, in their order
+     */
+    public List<DryRun> tryReplay(List<Rejection> rejections) {
+        return run(readForReplay(rejections));
+    }
+
+    /** A replay is for the consumer that has refused the event, and for those that did not take its type then. */
+    List<StoredInput> readForReplay(List<Rejection> rejections) {
+        Contracts snapshot = contracts.current();
+        return rejections.stream()
+                .map(rejection -> read(rejection, snapshot, event -> verdictsInReplay(rejection, event, snapshot)))
+                .toList();
+    }
+
+    /** Without a replay, a rejection waits only for the consumer that has refused the event. */
+    List<StoredInput> readForOwnConsumer(List<Rejection> rejections) {
+        Contracts snapshot = contracts.current();
+        return rejections.stream()
+                .map(rejection -> read(rejection, snapshot, event -> ownVerdicts(rejection, event, snapshot)))
+                .toList();
+    }
+
+    List<DryRun> run(List<StoredInput> inputs) {
+        List<Candidate.Valid> events =
+                inputs.stream().flatMap(input -> input.validEvents().stream()).toList();
+        Iterator<Outcome> outcomes = ledger.dryRun(events).iterator();
+        Map<UUID, List<Recording>> recordings = findRecordings(inputs);
+        List<DryRun> runs = new ArrayList<>();
+        for (StoredInput input : inputs) {
+            List<Outcome> own =
+                    input.validEvents().stream().map(event -> outcomes.next()).toList();
+            runs.add(new DryRun(input, own, recordings, store::findUnresolved));
+        }
+        return runs;
+    }
+
+    private StoredInput read(Rejection rejection, Contracts snapshot, Function<CloudEvent, List<Verdict>> verdicts) {
+        ReadResult whole = deliveries.read(rejection, snapshot);
+        List<Delivery> batch =
+                whole instanceof ReadResult.Invalid ? reader.splitBatch(rejection.delivery()) : List.of();
+        List<ReadResult> parts = batch.isEmpty()
+                ? List.of(whole)
+                : batch.stream().map(event -> deliveries.read(event, snapshot)).toList();
+        List<Candidate.Valid> validEvents = new ArrayList<>();
+        List<EventSummary> invalidEvents = new ArrayList<>();
+        for (ReadResult part : parts) {
+            if (part instanceof ReadResult.Invalid invalid) {
+                invalidEvents.add(invalid.event());
+            }
+            for (ReadResult.Item item : part.events()) {
+                validEvents.add(new Candidate.Valid(item.event(), item.delivery(), verdicts.apply(item.event())));
+            }
+        }
+        return new StoredInput(rejection, whole, validEvents, invalidEvents);
+    }
+
+    /** If the rejection's consumer is gone, the new consumers of the type are its successors. */
+    private static List<Verdict> verdictsInReplay(Rejection rejection, CloudEvent event, Contracts snapshot) {
+        List<Verdict> all = snapshot.verdicts(event);
+        List<String> consumers = all.stream().map(Verdict::consumer).toList();
+        // without a record of them, every consumer beside the own one may have had its turn
+        List<String> hadTheirTurn =
+                rejection.offeredTo().orElse(consumers.contains(rejection.consumer()) ? consumers : List.of());
+        List<Verdict> due = all.stream()
+                .filter(verdict ->
+                        verdict.consumer().equals(rejection.consumer()) || !hadTheirTurn.contains(verdict.consumer()))
+                .toList();
+        return due.isEmpty() ? ownVerdicts(rejection, event, snapshot) : due;
+    }
+
+    /** An input that reached no consumer is for all of them. */
+    private static List<Verdict> ownVerdicts(Rejection rejection, CloudEvent event, Contracts snapshot) {
+        String consumer = rejection.consumer();
+        if (consumer == null) {
+            return snapshot.verdicts(event);
+        }
+        return List.of(snapshot.find(consumer)
+                .filter(contract -> contract.takes(event.type()))
+                .map(contract -> contract.verdict(event))
+                .orElseGet(() -> noLongerTaken(consumer)));
+    }
+
+    private static Verdict noLongerTaken(String consumer) {
+        String detail = consumer + " no longer takes this event type. Restore its contract, or dismiss the rejection.";
+        return new Verdict.Refused(consumer, List.of(new Violation(ProblemType.TYPE_NOT_IN_CONTRACT.code(), detail)));
+    }
+
+    private Map<UUID, List<Recording>> findRecordings(List<StoredInput> inputs) {
+        Set<UUID> keys = new HashSet<>();
+        inputs.stream().flatMap(StoredInput::allEvents).forEach(event -> {
+            if (event.source() != null && event.id() != null) {
+                keys.add(Ids.lowest(event.source(), event.id()));
+            }
+        });
+        return ledger.findRecordings(keys).stream()
+                .collect(Collectors.groupingBy(recording -> Ids.lowest(recording.receipt())));
+    }
+}

@@ -1,0 +1,81 @@
+package dev.eventreceipts.replay;
+
+import dev.eventreceipts.cloudevent.CloudEvent;
+import dev.eventreceipts.cloudevent.CloudEventWriter;
+import dev.eventreceipts.cloudevent.Delivery;
+import dev.eventreceipts.contract.ConsumerContract;
+import dev.eventreceipts.contract.Contracts;
+import dev.eventreceipts.delivery.DeliveryService.Result;
+import dev.eventreceipts.ledger.Candidate;
+import dev.eventreceipts.ledger.Ledger;
+import dev.eventreceipts.ledger.Outcome;
+import dev.eventreceipts.ledger.RecordedEvent;
+import dev.eventreceipts.ledger.RefusedInput;
+import dev.eventreceipts.ledger.RejectionStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.springframework.stereotype.Service;
+
+/**
+ * Replays recorded events into one more consumer. The consumer judges each event as it was recorded: it is not
+ * validated again, so settings that have changed since cannot change it.
+ */
+@Service
+class EventReplays {
+
+    private final Ledger ledger;
+    private final RejectionStore store;
+
+    EventReplays(Ledger ledger, RejectionStore store) {
+        this.ledger = ledger;
+        this.store = store;
+    }
+
+    /**
+     * @param results one for each event
+     * @param isEachRefusalKept false if there was no space for a rejection
+     */
+    record Replayed(List<Result> results, boolean isEachRefusalKept) {}
+
+    /**
+     * Records the events in the caller's transaction, and keeps those that the consumer refuses as rejections.
+     *
+     * @param deliver whether the consumer's target gets the events
+     */
+    Replayed replay(List<RecordedEvent> events, ConsumerContract consumer, Contracts snapshot, boolean deliver) {
+        List<Candidate.Valid> candidates =
+                events.stream().map(event -> toCandidate(event, consumer)).toList();
+        List<Outcome> outcomes = ledger.replay(candidates, deliver);
+        List<RefusedInput> refused = new ArrayList<>();
+        for (int i = 0; i < events.size(); i++) {
+            RecordedEvent event = events.get(i);
+            for (Outcome.Refusal refusal : outcomes.get(i).refusals()) {
+                // with all consumers named, a replay of this rejection reaches none of the others
+                List<String> offeredTo = consumersOf(event.type(), snapshot);
+                refused.add(RefusedInput.fromValid(candidates.get(i), refusal, offeredTo, event.receivedAt()));
+            }
+        }
+        Set<UUID> kept = store.keepFromReplay(refused);
+        return new Replayed(
+                outcomes.stream()
+                        .map(outcome -> new Result(List.of(outcome), false))
+                        .toList(),
+                refused.stream().allMatch(input -> kept.contains(input.id())));
+    }
+
+    /** The delivery is only what a rejection would keep. */
+    private static Candidate.Valid toCandidate(RecordedEvent recorded, ConsumerContract consumer) {
+        CloudEvent event = recorded.toCloudEvent();
+        Delivery delivery = CloudEventWriter.toReadableDelivery(event, recorded.producer());
+        return new Candidate.Valid(event, delivery, List.of(consumer.verdict(event)));
+    }
+
+    private static List<String> consumersOf(String type, Contracts snapshot) {
+        return snapshot.all().stream()
+                .filter(contract -> contract.takes(type))
+                .map(ConsumerContract::id)
+                .toList();
+    }
+}

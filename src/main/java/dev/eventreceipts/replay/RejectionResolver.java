@@ -1,0 +1,102 @@
+package dev.eventreceipts.replay;
+
+import dev.eventreceipts.ledger.Ledger;
+import dev.eventreceipts.ledger.Rejection;
+import dev.eventreceipts.ledger.RejectionStore;
+import dev.eventreceipts.ledger.Rejections;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.dao.DataAccessException;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.stereotype.Component;
+import org.springframework.transaction.TransactionException;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/**
+ * Closes rejections that have become {@linkplain DryRun#isSettled settled} without a replay, because the producer has
+ * sent their events again. It goes round all open rejections in the background, so that deliveries pay nothing for it.
+ */
+@Component
+public class RejectionResolver {
+
+    /** Reading on costs time, and most rejections stay open until somebody acts. */
+    private static final int MAX_PAGES_WITHOUT_WORK = 4;
+
+    private static final Duration MAX_RUN = Duration.ofSeconds(1);
+
+    /** An input may have a megabyte, and is in memory several times during its dry run. */
+    private static final int INPUTS_AT_ONCE = 10;
+
+    private static final UUID START = new UUID(0, 0);
+
+    private static final Logger log = LoggerFactory.getLogger(RejectionResolver.class);
+
+    private final RejectionStore store;
+    private final Rejections rejections;
+    private final DryRuns dryRuns;
+    private final Ledger ledger;
+    private final TransactionTemplate transactions;
+
+    private UUID lastChecked = START;
+
+    RejectionResolver(
+            RejectionStore store,
+            Rejections rejections,
+            DryRuns dryRuns,
+            Ledger ledger,
+            TransactionTemplate transactions) {
+        this.store = store;
+        this.rejections = rejections;
+        this.dryRuns = dryRuns;
+        this.ledger = ledger;
+        this.transactions = transactions;
+    }
+
+    /** Checks the next open rejections, for about a second at most. */
+    @Scheduled(fixedDelay = 5, timeUnit = TimeUnit.SECONDS)
+    public synchronized void run() {
+        long deadline = System.nanoTime() + MAX_RUN.toNanos();
+        try {
+            int pagesWithoutWork = 0;
+            while (pagesWithoutWork < MAX_PAGES_WITHOUT_WORK && System.nanoTime() - deadline < 0) {
+                List<RejectionStore.Open> page = store.findOpenAfter(lastChecked);
+                if (page.isEmpty()) {
+                    lastChecked = START;
+                    return;
+                }
+                lastChecked = page.get(page.size() - 1).id();
+                List<UUID> candidates = page.stream()
+                        .filter(RejectionStore.Open::hasLaterReceipt)
+                        .map(RejectionStore.Open::id)
+                        .toList();
+                pagesWithoutWork += candidates.isEmpty() ? 1 : 0;
+                for (int i = 0; i < candidates.size(); i += INPUTS_AT_ONCE) {
+                    resolveSettled(candidates.subList(i, Math.min(i + INPUTS_AT_ONCE, candidates.size())));
+                }
+            }
+        } catch (DataAccessException | TransactionException e) {
+            log.debug("Resolving rejections failed; retrying in 5 s", e);
+        }
+    }
+
+    private void resolveSettled(List<UUID> candidates) {
+        Map<Rejection, List<UUID>> settled = new HashMap<>();
+        for (DryRun run : dryRuns.run(dryRuns.readForOwnConsumer(rejections.findByIdInOrderById(candidates)))) {
+            if (run.isSettled()) {
+                settled.put(run.input().rejection(), run.receipts());
+            }
+        }
+        if (!settled.isEmpty()) {
+            transactions.executeWithoutResult(status -> {
+                ledger.takeTurn();
+                store.resolve(settled);
+            });
+        }
+    }
+}

@@ -1,0 +1,28 @@
+package dev.eventreceipts.replay;
+
+import dev.eventreceipts.cloudevent.EventSummary;
+import dev.eventreceipts.cloudevent.ReadResult;
+import dev.eventreceipts.ledger.Candidate;
+import dev.eventreceipts.ledger.Rejection;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The input of a rejection, read with today's settings and contracts.
+ *
+ * @param read the input as a whole
+ * @param validEvents with the verdicts of the consumers that they are for; an invalid batch may have some too
+ * @param invalidEvents as far as they can be read
+ */
+record StoredInput(
+        Rejection rejection, ReadResult read, List<Candidate.Valid> validEvents, List<EventSummary> invalidEvents) {
+
+    /** A replay records nothing of an invalid input, just as its delivery did. */
+    boolean isValid() {
+        return read instanceof ReadResult.Valid;
+    }
+
+    Stream<EventSummary> allEvents() {
+        return Stream.concat(validEvents.stream().map(valid -> valid.event().summary()), invalidEvents.stream());
+    }
+}
