@@ -1,0 +1,52 @@
+package dev.eventreceipts.promise;
+
+import dev.eventreceipts.OnH2;
+import dev.eventreceipts.PostgresServer;
+import java.util.Random;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Does random things to a receiver, and checks the promise after each. {@code -Dpromise.seed} repeats a run, and
+ * {@code -Dpromise.steps} makes it longer.
+ */
+class PromiseIntegrationTests {
+
+    private static final int STEPS = Integer.getInteger("promise.steps", 300);
+
+    @Nested
+    class OnH2Tests {
+
+        @Test
+        void everyEventIsAccountedFor() {
+            run(OnH2.Database.newDatabase());
+        }
+    }
+
+    @Nested
+    class OnPostgresTests {
+
+        @Test
+        void everyEventIsAccountedFor() {
+            run(PostgresServer.newDatabase());
+        }
+    }
+
+    private static void run(String database) {
+        long seed = Long.getLong("promise.seed", new Random().nextLong());
+        System.out.println("Repeat this run with -Dpromise.seed=" + seed);
+        try (Scenario scenario = new Scenario(database, new Random(seed))) {
+            try {
+                for (int step = 1; step <= STEPS; step++) {
+                    if (step % 100 == 50) {
+                        scenario.restart();
+                    }
+                    scenario.step();
+                }
+            } catch (AssertionError e) {
+                System.out.println(scenario.history());
+                throw new AssertionError("Failed with -Dpromise.seed=" + seed + "; the output has the steps", e);
+            }
+        }
+    }
+}

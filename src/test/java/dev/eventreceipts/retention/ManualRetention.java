@@ -1,0 +1,31 @@
+package dev.eventreceipts.retention;
+
+import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.ledger.DatabaseClock;
+import dev.eventreceipts.ledger.Ledger;
+import java.time.Duration;
+import java.time.Instant;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Runs retention as if everything had expired. */
+public final class ManualRetention {
+
+    private ManualRetention() {}
+
+    /** Removes the data of all events, all closed rejections and, if asked, all receipts. */
+    public static void removeAll(RunningReceiver running, boolean receiptsToo) {
+        Duration day = Duration.ofDays(1);
+        RetentionJob job = new RetentionJob(
+                new RetentionJob.Limits(day, receiptsToo ? day : null, null),
+                running.bean(Ledger.class),
+                running.bean(JdbcTemplate.class),
+                running.bean(TransactionTemplate.class),
+                running.bean(DatabaseClock.class));
+        Instant later = Instant.now().plus(day.multipliedBy(2));
+        boolean hasMore = true;
+        while (hasMore) {
+            hasMore = job.removeBatch(later);
+        }
+    }
+}
