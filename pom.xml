@@ -67,6 +67,7 @@
     <spotless.version>3.11.0</spotless.version>
     <palantir-java-format.version>2.89.0</palantir-java-format.version>
     <axe.version>4.10.1</axe.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <jmh.version>1.37</jmh.version>
     <exec.version>3.6.2</exec.version>
     <!-- for the JVMs of tests, which end before a second compiler would pay -->
@@ -799,6 +800,88 @@
                   <executable>${java.home}/bin/java</executable>
                   <classpathScope>test</classpathScope>
                   <commandlineArgs>${bench.options} -cp %classpath ${bench.main}</commandlineArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- lets Jazzer look for inputs that make a reader throw, hang or run out of memory: ./mvnw -Pfuzz test -->
+      <id>fuzz</id>
+      <properties>
+        <skipTests>true</skipTests>
+        <fuzz.seconds>120</fuzz.seconds>
+        <fuzz.command>-Xmx256m -cp %classpath${path.separator}target/test-classes com.code_intelligence.jazzer.Jazzer
+          --instrumentation_includes=dev.eventreceipts.**:tools.jackson.core.**:tools.jackson.dataformat.**:org.snakeyaml.**:org.apache.avro.io.**
+          --reproducer_path=target/fuzz -artifact_prefix=target/fuzz/ -max_len=262144 -timeout=10
+          -max_total_time=${fuzz.seconds}</fuzz.command>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>com.code-intelligence</groupId>
+          <artifactId>jazzer</artifactId>
+          <version>${jazzer.version}</version>
+          <scope>runtime</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>add-test-source</goal>
+                </goals>
+                <configuration>
+                  <sources>
+                    <source>src/fuzz/java</source>
+                  </sources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <version>${exec.version}</version>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <!-- Jazzer reads the whole class path, and with the libraries of the tests that exhausts the heap -->
+              <classpathScope>runtime</classpathScope>
+            </configuration>
+            <executions>
+              <execution>
+                <id>events</id>
+                <phase>test</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <commandlineArgs>${fuzz.command} --target_class=dev.eventreceipts.contract.EventFuzzer target/fuzz/events</commandlineArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>webhooks</id>
+                <phase>test</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <commandlineArgs>${fuzz.command} --target_class=dev.eventreceipts.webhook.WebhookFuzzer target/fuzz/webhooks</commandlineArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>contracts</id>
+                <phase>test</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <commandlineArgs>${fuzz.command} --target_class=dev.eventreceipts.contract.ContractFuzzer target/fuzz/contracts</commandlineArgs>
                 </configuration>
               </execution>
             </executions>
