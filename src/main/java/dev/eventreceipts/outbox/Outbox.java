@@ -3,6 +3,7 @@ package dev.eventreceipts.outbox;
 import static dev.eventreceipts.outbox.OutboxMessages.MAX_COUNT;
 
 import dev.eventreceipts.host.Host;
+import dev.eventreceipts.host.VitalThreads;
 import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.outbox.OutboxMessages.Cause;
 import dev.eventreceipts.outbox.OutboxMessages.Group;
@@ -67,6 +68,7 @@ public class Outbox implements SmartLifecycle, DisposableBean, HealthIndicator {
     private final OutboxStore store;
     private final MessageRoutes routes;
     private final OutboxMessages messages;
+    private final VitalThreads vital;
     private final Clock clock;
     private final MultiGauge unfinished;
     private final MultiGauge oldest;
@@ -93,7 +95,9 @@ public class Outbox implements SmartLifecycle, DisposableBean, HealthIndicator {
             OutboxMessages messages,
             JsonMapper json,
             Clock clock,
+            VitalThreads vital,
             MeterRegistry registry) {
+        this.vital = vital;
         this.store = store;
         this.routes = routes;
         this.messages = messages;
@@ -268,7 +272,7 @@ public class Outbox implements SmartLifecycle, DisposableBean, HealthIndicator {
         if (running && isApplicationReady && workers.isEmpty()) {
             senders.forEach((target, sender) ->
                     workers.put(target.name(), new TargetWorker(target, sender, store, messages, threads)));
-            workers.values().forEach(TargetWorker::start);
+            workers.values().forEach(worker -> worker.start(vital));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbox;
 
+import dev.eventreceipts.host.VitalThreads;
 import dev.eventreceipts.outbox.Attempt.Outcome;
 import dev.eventreceipts.outbox.OutboxStore.Queue;
 import dev.eventreceipts.outbox.OutboxStore.Result;
@@ -121,7 +122,8 @@ final class TargetWorker {
         thread.setDaemon(true);
     }
 
-    void start() {
+    void start(VitalThreads vital) {
+        vital.watch(thread);
         thread.start();
     }
 
