@@ -26,7 +26,8 @@ public final class ContractFuzzer {
                 "contracts",
                 List.of(
                         EventFuzzer.CONTRACT,
-                        Files.readString(Path.of("src/main/resources/dev/eventreceipts/contract/orders-projection.yaml")),
+                        Files.readString(
+                                Path.of("src/main/resources/dev/eventreceipts/contract/orders-projection.yaml")),
                         """
                         { id: &a a, types: [!!str 1], result-version: 0x1, accepts: [{ version: 2 }], reads: [
                           { field: a, type: object, default: { b: !!binary AA==, c: [.inf, 1e9, !!float 1, 0o7] } }] }"""));
