@@ -22,6 +22,9 @@ receiver:
         time: "{/at}"
         schema-version: "{X-Acme-Version}"
       secrets: [made-up-token]
+    - name: lists
+      webhook: { events: "/", signature: { from: "{?token}", value: "{secret}" } }
+      secrets: [made-up-token]
     - name: shop
       sources: ["urn:shop", "urn:till:"]
       tokens: [88cc4600551e64b7cb97dd7f63ebad405255e5d17bdd71ee9fe1ed5cc20d0b3b]

@@ -37,6 +37,9 @@ final class BodyReader {
     /** The same for Avro, which needs no byte for names: each may become a record of its own. */
     private static final int PARSED_AVRO = 250;
 
+    /** Bytes that each event of a list counts for at least. */
+    private static final int SMALLEST_EVENT = 64;
+
     private static final int UNIT = 1024;
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -137,6 +140,20 @@ final class BodyReader {
             Thread.currentThread().interrupt();
         }
         throw new ProblemException(ProblemType.OVERLOADED, "Too many large events at once; send it again.");
+    }
+
+    /**
+     * A list of tiny items takes far more memory than its bytes, because each becomes a delivery.
+     *
+     * @throws ProblemException with 413 if a body has more events than the largest one is expected to hold
+     */
+    void checkNumberOfEvents(int events) {
+        int most = limit / SMALLEST_EVENT;
+        if (events > most) {
+            throw refusal(
+                    ProblemType.EVENT_TOO_LARGE,
+                    "The body has more events than receiver.max-event-size allows, which is %s.".formatted(most));
+        }
     }
 
     private ProblemException tooLarge() {

@@ -86,6 +86,7 @@ record WebhookController(
         ProblemType.MALFORMED_EVENT.throwIf(
                 webhook.isVerification("POST", received),
                 "This verification request has a wrong token, or lacks a value that its answer needs.");
+        bodies.checkNumberOfEvents(webhook.countEvents(received));
         List<Delivery> events =
                 webhook.toDeliveries(producer.name(), received, Collections.list(request.getHeaderNames()));
         authentication.countEvents(producer.name(), events.size());

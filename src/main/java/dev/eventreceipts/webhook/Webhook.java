@@ -60,6 +60,9 @@ public record Webhook(
     private static final Pattern LIKELY_ATTRIBUTE = Pattern.compile(
             "(?i)(?!.*(auth|token|secret|sign|session|content|key|pass|cookie|cred))[\\w-]*(-id|uuid|delivery|event|topic|type)");
 
+    /** Each event of a list would get its own copy of such headers, which may have 64 KB. */
+    private static final int MAX_COPIES_OF_HEADERS = 100;
+
     private static final MapConfigurationPropertySource PROVIDERS = readProviders();
 
     public Webhook {
@@ -179,6 +182,12 @@ public record Webhook(
         return events == null ? MissingNode.getInstance() : request.json().at(events.equals("/") ? "" : events);
     }
 
+    /** How many deliveries {@link #toDeliveries} makes of a request. */
+    public int countEvents(WebhookRequest request) {
+        JsonNode found = eventsIn(request);
+        return found.isArray() ? found.size() : 1;
+    }
+
     private Stream<WebhookRequest> split(WebhookRequest request) {
         JsonNode found = eventsIn(request);
         return found.isArray()
@@ -194,8 +203,9 @@ public record Webhook(
     public List<Delivery> toDeliveries(String producer, WebhookRequest request, Collection<String> headerNames) {
         List<String> named = WebhookRequest.headerNames(id + type + time + subject + schemaVersion)
                 .toList();
-        List<String> likely =
-                headerNames.stream().filter(this::isLikelyAttribute).toList();
+        List<String> likely = countEvents(request) > MAX_COPIES_OF_HEADERS
+                ? List.of()
+                : headerNames.stream().filter(this::isLikelyAttribute).toList();
         String credentials = schemes()
                 .filter(scheme -> scheme.sendsSecret() || scheme.outsideEvents())
                 .map(SignatureScheme::from)

@@ -384,6 +384,14 @@ class WebhookIntegrationTests {
                 .isEqualTo("dismissed");
     }
 
+    @Test
+    void listOfTooManyEventsIsKeptAsAWebhookThatIsTooLarge() {
+        Response response = post("/webhooks/lists?token=made-up-token", "[" + "1,".repeat(4_096) + "1]");
+
+        assertThat(response.line()).isEqualTo("413 rejected event-too-large");
+        assertThat(ada.get("/rejections?producer=lists").body().path("items")).hasSize(1);
+    }
+
     private static String consolePage(String path) throws IOException {
         try (WebClient browser = new WebClient()) {
             browser.getOptions().setJavaScriptEnabled(false);

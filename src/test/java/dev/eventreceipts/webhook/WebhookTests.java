@@ -163,4 +163,16 @@ class WebhookTests {
                 .isNotEqualTo(
                         deliveries(webhook, Map.of(), "id=%FF&type=a").get(0).body());
     }
+
+    @Test
+    void likelyHeadersAreNotCopiedToEachEventOfALongList() {
+        Webhook webhook = describe(Map.of("events", "/"));
+        Map<String, String> headers = Map.of("X-Event", "paid");
+
+        assertThat(deliveries(webhook, headers, "[1,1]").get(0).headers("X-Event"))
+                .containsExactly("paid");
+        assertThat(deliveries(webhook, headers, "[" + "1,".repeat(100) + "1]"))
+                .hasSize(101)
+                .allMatch(delivery -> delivery.headers("X-Event").isEmpty());
+    }
 }
