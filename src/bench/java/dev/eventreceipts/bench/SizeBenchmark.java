@@ -83,8 +83,7 @@ final class SizeBenchmark {
         }
     }
 
-    private static void measureRequests(Receiver receiver) throws InterruptedException {
-        Thread.sleep(15_000); // the console warms itself up
+    private static void measureRequests(Receiver receiver) {
         measure(receiver, "/console", 1); // first, because requests() also loads this page
         LargeDatabase.requests(receiver).forEach(request -> measure(receiver, request, 5));
     }
