@@ -10,7 +10,6 @@ import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
 import dev.eventreceipts.traffic.Traffic;
-import dev.eventreceipts.web.Client;
 import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Links;
 import dev.eventreceipts.web.Page;
@@ -87,7 +86,6 @@ public record CompatibilityCheck(
         Set<Long> tried = new HashSet<>(); // several consumers record one event
         CompletableFuture<List<Receipt>> ahead = readPage(ids, 0);
         for (int i = 0; i < ids.size(); i += PAGE) {
-            Client.stopIfGone();
             CompletableFuture<List<Receipt>> read = ahead;
             ahead = readPage(ids, i + PAGE);
             List<Receipt> page = read.join().stream()
@@ -117,7 +115,6 @@ public record CompatibilityCheck(
         Specification<Rejection> open = solvable.and(ofConcernedTypes(comparison));
         String cursor = null;
         for (int i = 0; i == 0 || (cursor != null && i < MAX_REJECTIONS); i += PAGE) {
-            Client.stopIfGone();
             Page<Rejection> page = new Paging(PAGE, cursor).newestFirst(rejections, open, "firstSeenAt", "input");
             page.items().forEach(each -> comparison.addRefused(each.read(reader, next), each.href()));
             cursor = page.next();

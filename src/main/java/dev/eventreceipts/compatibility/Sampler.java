@@ -4,7 +4,6 @@ import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.traffic.Kind;
 import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.traffic.Traffic.Row;
-import dev.eventreceipts.web.Client;
 import dev.eventreceipts.web.Position;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -69,7 +68,6 @@ final class Sampler {
 
         Map<Kind, List<Row>> counted = new HashMap<>();
         for (Part part : parts) {
-            Client.stopIfGone();
             List<Row> larger = counted.computeIfAbsent(part.row.kind().withoutConsumer(), kind -> new ArrayList<>());
             List<Position> newest = traffic.newest(part.row, from, end, each + 1);
             newest.forEach(position -> weights.put(position.id(), ONE));
@@ -122,7 +120,6 @@ final class Sampler {
         Map<Row, Part> parts = new HashMap<>();
         int left = MAX_COUNTED;
         for (Row row : cut) {
-            Client.stopIfGone();
             int most = Math.max(MAX_OF_KIND, left / (cut.size() - parts.size()));
             List<Position> found = traffic.newest(row, from, end, most);
             left -= found.size();

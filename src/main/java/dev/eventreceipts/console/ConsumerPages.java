@@ -13,7 +13,6 @@ import dev.eventreceipts.query.Usages;
 import dev.eventreceipts.query.Usages.Usage;
 import dev.eventreceipts.security.Operators;
 import dev.eventreceipts.traffic.Traffic;
-import dev.eventreceipts.web.Client;
 import dev.eventreceipts.web.ProblemException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -93,7 +92,6 @@ record ConsumerPages(
         } catch (ProblemException e) {
             model.addAttribute("mistake", e.getBody().getDetail());
         }
-        Client.stopIfGone();
         model.addAttribute("yaml", yaml);
         return contract(id, false, model);
     }

@@ -30,7 +30,6 @@ import dev.eventreceipts.replay.Selection;
 import dev.eventreceipts.security.Operators;
 import dev.eventreceipts.web.BulkActions;
 import dev.eventreceipts.web.Changed;
-import dev.eventreceipts.web.Client;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
@@ -199,7 +198,6 @@ record IncidentPages(
     }
 
     private String show(Cause cause, Map<String, String> parameters, @Nullable String yaml, Model model) {
-        Client.stopIfGone(); // the browser cancels a check when it sends the next one
         Optional<Incident> open = find(cause, "open");
         Incident incident = open.or(() -> find(cause, "resolved", "dismissed"))
                 .orElseThrow(() ->

@@ -81,8 +81,6 @@ public record Paging(
     /**
      * Reads the page in slices of time, newest first, for a filter that no index may serve. After half a second, it
      * returns what it has found and a cursor.
-     *
-     * @throws ProblemException with 408 if the client of the current request has gone
      */
     public <T> Page<T> search(
             JpaSpecificationExecutor<T> table, Specification<T> filter, Slices slices, String time, String... fetch) {
@@ -100,7 +98,6 @@ public record Paging(
             if (found.size() == size() || isLarge(found) || System.nanoTime() - deadline > 0) {
                 return new Page<>(found, next);
             }
-            Client.stopIfGone();
             rest = new Paging(size() - found.size(), next);
         }
     }
@@ -156,17 +153,11 @@ public record Paging(
                 : new Page<>(page.items(), rows.get(most - 1).toString());
     }
 
-    /**
-     * Reads all rows, oldest first, in constant memory and without a transaction that stays open.
-     *
-     * @throws ProblemException with 408 if the client of the current request has gone
-     */
+    /** Reads all rows, oldest first, in constant memory and without a transaction that stays open. */
     public static <T> Stream<T> all(
             JpaSpecificationExecutor<T> table, Specification<T> filter, String time, String... fetch) {
-        Function<@Nullable String, Page<T>> read = cursor -> {
-            Client.stopIfGone();
-            return new Paging(ROWS_IN_MEMORY, cursor).oldestFirst(table, filter, time, fetch);
-        };
+        Function<@Nullable String, Page<T>> read =
+                cursor -> new Paging(ROWS_IN_MEMORY, cursor).oldestFirst(table, filter, time, fetch);
         return Stream.iterate(
                         Optional.of(read.apply(null)),
                         Optional::isPresent,

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import dev.eventreceipts.LargeDatabase;
 import dev.eventreceipts.LargeDatabase.Form;
 import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.RawHttp;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebServer;
@@ -434,68 +433,15 @@ class LargeDatabaseIntegrationTests {
         }
     }
 
-    /**
-     * The client closes only its own direction, which looks the same to the receiver, so that it can read how the
-     * request ended.
-     */
     @Test
-    void checkSearchAndExportEndWhenTheirClientHasGone() throws Exception {
-        try (RunningReceiver running = RunningReceiver.start(url);
-                Connection lock = database.getConnection()) {
+    void checkThatCannotReadItsSamplesIsAnswered503() throws IOException {
+        try (RunningReceiver running = RunningReceiver.start(url)) {
             LargeDatabase.fill(jdbc, 11_000);
-            jdbc.sql("update event_receipts_traffic set source = '', type = ''").update(); // no index helps
-            lock.setAutoCommit(false);
-            String contract = LargeDatabase.CHECK.split(" ", 3)[2];
             Form form = Form.of(running.client());
-            Map<String, String> bodies = Map.of(
-                    "POST /contracts/check",
-                    contract,
-                    "POST /console/incident/check" + CAUSE,
-                    form.body(LargeDatabase.CONTRACT_FIELD),
-                    "POST /console/consumer/check?id=orders-projection@1",
-                    form.body(LargeDatabase.CONTRACT_FIELD),
-                    "GET /receipts?type=unknown",
-                    "",
-                    "GET /events.jsonl?type=unknown",
-                    "");
-            for (String address : bodies.keySet()) {
-                String body = bodies.get(address);
-                String request =
-                        "%s HTTP/1.1\r\nHost: localhost\r\nCookie: %s\r\nContent-Type: %s\r\nContent-Length: %s\r\n\r\n%s"
-                                .formatted(
-                                        address,
-                                        form.cookie(),
-                                        address.contains("/console") ? Form.TYPE : "application/yaml",
-                                        body.length(),
-                                        body);
-                try (RawHttp stays = new RawHttp(running.port());
-                        RawHttp leaves = new RawHttp(running.port())) {
-                    lock.createStatement().execute("lock table event_receipts_traffic");
-                    stays.send(request);
-                    leaves.send(request);
-                    await().until(() -> jdbc.sql(
-                                    "select count(*) >= 2 from pg_stat_activity where datname = current_database() and wait_event = 'relation'")
-                            .query(Boolean.class)
-                            .single());
-                    stays.send("GET /consumers HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"); // pipelined
-                    leaves.endRequest();
-                    lock.commit();
-
-                    assertThat(leaves.response())
-                            .as(address)
-                            .startsWith("HTTP/1.1 408")
-                            .contains("The client has closed the connection.");
-                    assertThat(stays.response() + stays.response())
-                            .as(address)
-                            .matches("(?s)HTTP/1.1 200.*HTTP/1.1 200.*");
-                }
-            }
-
             jdbc.sql("alter table event_receipts_event rename column data to hidden")
                     .update();
             assertThat(form.send(running.client(), "/console/incident/check" + CAUSE, LargeDatabase.CONTRACT_FIELD)
                             .status())
-                    .as("a check that cannot read its samples")
                     .isEqualTo(503);
         }
     }
