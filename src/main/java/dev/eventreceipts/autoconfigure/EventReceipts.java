@@ -1,6 +1,5 @@
 package dev.eventreceipts.autoconfigure;
 
-import dev.eventreceipts.delivery.DeliveryController;
 import dev.eventreceipts.host.Host;
 import dev.eventreceipts.host.HostProperties;
 import dev.eventreceipts.security.ProducerAuthentication;
@@ -15,7 +14,6 @@ import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
-import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -43,14 +41,9 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.web.context.WebApplicationContext;
-import org.springframework.web.context.request.RequestAttributes;
-import org.springframework.web.context.request.RequestContextHolder;
-import org.springframework.web.context.request.ServletRequestAttributes;
 import org.springframework.web.filter.CompositeFilter;
 import org.springframework.web.filter.RequestContextFilter;
-import org.springframework.web.filter.ServerHttpObservationFilter;
 import org.springframework.web.servlet.DispatcherServlet;
-import org.springframework.web.servlet.HandlerExceptionResolver;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
 
 /**
@@ -67,7 +60,6 @@ public final class EventReceipts implements SmartLifecycle, BeanNameAware, AutoC
             new AnnotationConfigServletWebApplicationContext();
     private final DispatcherServlet endpoints = new DispatcherServlet(context);
     private final CompositeFilter security = new CompositeFilter();
-    private final DeliveryController deliveries;
     private final String path;
 
     /** The receiver owns these addresses, and all below them. */
@@ -89,7 +81,6 @@ public final class EventReceipts implements SmartLifecycle, BeanNameAware, AutoC
         context.register(ReceiverConfiguration.class);
         settings.explainingFailures(context::refresh);
 
-        deliveries = context.getBean(DeliveryController.class);
         endpoints.setPublishEvents(false);
         endpoints.onApplicationEvent(new ContextRefreshedEvent(context));
         security.setFilters(List.of(
@@ -167,29 +158,10 @@ public final class EventReceipts implements SmartLifecycle, BeanNameAware, AutoC
     public void answer(HttpServletRequest request, ServletResponse response) throws IOException, ServletException {
         request.setCharacterEncoding(StandardCharsets.UTF_8); // Spring MVC fails on an unknown charset
         HttpServletRequest below = new BelowPath(request, request.getContextPath() + path);
-        if (request.getMethod().equals("POST") && below.getRequestURI().equals(below.getContextPath() + "/events")) {
-            deliver(below, (HttpServletResponse) response);
-        } else if (ProducerAuthentication.isDelivery(below) || request.getDispatcherType() == DispatcherType.ERROR) {
+        if (ProducerAuthentication.isDelivery(below) || request.getDispatcherType() == DispatcherType.ERROR) {
             endpoints.service(below, response);
         } else {
             security.doFilter(below, response, endpoints::service);
-        }
-    }
-
-    /** Calls the controller directly. Measured: 9 % more deliveries a second than through the dispatcher. */
-    private void deliver(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        ServerHttpObservationFilter.findObservationContext(request).ifPresent(each -> each.setPathPattern("/events"));
-        RequestAttributes ofHost = RequestContextHolder.getRequestAttributes();
-        RequestContextHolder.setRequestAttributes(new ServletRequestAttributes(request));
-        try {
-            deliveries.receive(request, response);
-        } catch (IOException | RuntimeException e) {
-            var errors = context.getBean("handlerExceptionResolver", HandlerExceptionResolver.class);
-            if (errors.resolveException(request, response, null, e) == null) {
-                throw e;
-            }
-        } finally {
-            RequestContextHolder.setRequestAttributes(ofHost);
         }
     }
 

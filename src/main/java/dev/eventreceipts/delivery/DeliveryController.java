@@ -6,8 +6,6 @@ import dev.eventreceipts.security.ProducerAuthentication;
 import dev.eventreceipts.security.SecurityProperties.Producer;
 import io.swagger.v3.oas.annotations.Operation;
 import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,46 +25,39 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Receives events in binary, structured and batched mode. Reads the raw request: message converters would refuse media
- * types on their own and negotiate by {@code Accept}. Deliveries pass no {@code HandlerInterceptor}:
- * {@code EventReceipts} calls {@link #receive} itself.
+ * types on their own and negotiate by {@code Accept}.
  */
 @RestController
-public record DeliveryController(
+record DeliveryController(
         ProducerAuthentication producers, DeliveryService deliveries, BodyReader bodies, JsonMapper mapper) {
 
     private static final Logger log = LoggerFactory.getLogger(DeliveryController.class);
 
     @DeliveryOperation
     @PostMapping("/events")
-    @SuppressWarnings("ThreadPriorityCheck") // only speed depends on the yield
-    public void receive(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    ResponseEntity<byte[]> receive(HttpServletRequest request) {
         Function<byte[], @Nullable String> producer = producers.authenticate(request);
         DeliveryResponses.Response result = bodies.read(
                 request,
                 body -> DeliveryResponses.respond(
                         deliveries.process(new Delivery(producer.apply(body), eventHeaders(request), body))));
-        String location = result.location();
-        if (location != null) {
-            response.setHeader(HttpHeaders.LOCATION, location);
+        HttpHeaders headers = new HttpHeaders();
+        if (result.location() != null) {
+            headers.set(HttpHeaders.LOCATION, result.location());
         }
-        int status = result.status();
         Preferences preferences = Preferences.from(request);
-        if (preferences.wantsNoBody() && (status == 200 || status == 201)) {
+        if (preferences.wantsNoBody() && (result.status() == 200 || result.status() == 201)) {
             if (preferences.wantsMinimalResponse()) {
-                response.setHeader("Preference-Applied", "return=minimal");
+                headers.set("Preference-Applied", "return=minimal");
             }
             // a 200 without a body is no success for senders (CloudEvents webhooks 1.0.2 section 2.2), a 204 is
-            response.setStatus(location == null ? 204 : 201);
-            return;
+            return ResponseEntity.status(result.status() == 200 ? 204 : 201)
+                    .headers(headers)
+                    .build();
         }
-        // Spring MVC would send the response in two parts, which takes a tenth more of a delivery's processor time
-        byte[] json = mapper.writeValueAsBytes(result.body());
-        response.setStatus(status);
-        response.setHeader(HttpHeaders.CONTENT_TYPE, result.contentType());
-        response.setContentLength(json.length);
-        response.getOutputStream().write(json);
-        // On a busy machine, the connection's next request may arrive meanwhile. Then Tomcat keeps this thread for it.
-        Thread.yield();
+        headers.set(HttpHeaders.CONTENT_TYPE, result.contentType());
+        // bytes have a known length, so the response is sent in one piece
+        return ResponseEntity.status(result.status()).headers(headers).body(mapper.writeValueAsBytes(result.body()));
     }
 
     /** @param callback where an operator can give permission in a browser; it is logged and never called */

@@ -8,6 +8,7 @@ import java.util.List;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.format.FormatterRegistry;
+import org.springframework.http.HttpMethod;
 import org.springframework.http.MediaType;
 import org.springframework.http.converter.HttpMessageConverters;
 import org.springframework.validation.Validator;
@@ -29,8 +30,10 @@ class WebConfiguration implements WebMvcConfigurer {
     @Override
     public void addInterceptors(InterceptorRegistry registry) {
         registry.addInterceptor(new StrictParameters());
-        registry.addInterceptor(new ConcurrencyLimit(Runtime.getRuntime().maxMemory(), Duration.ofSeconds(10)))
-                .excludePathPatterns("/webhooks/**", "/error");
+        // only operators' requests are limited: GET /events is one, POST /events is a delivery
+        var limit = new ConcurrencyLimit(Runtime.getRuntime().maxMemory(), Duration.ofSeconds(10));
+        registry.addInterceptor(limit).excludePathPatterns("/events", "/webhooks/**", "/error");
+        registry.addInterceptor(limit).addPathPatterns("/events").includeHttpMethods(HttpMethod.GET, HttpMethod.HEAD);
     }
 
     /** Nothing is validated by annotations. The default would start Hibernate Validator, which only springdoc needs. */
