@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets deliveries that wait at the same moment share a transaction. One writer takes all that wait, group after group:
- * larger groups are cheaper. Another takes over when it is held up by a lock or a distant database, or when many
- * virtual threads wait. A delivery that comes alone waits for nobody.
+ * larger groups are cheaper. Another takes over when it is held up by a lock or a distant database. A delivery that
+ * comes alone waits for nobody.
  */
 final class GroupCommit implements AutoCloseable {
 
@@ -43,20 +43,6 @@ final class GroupCommit implements AutoCloseable {
 
     /** How often threads without work look for some, in nanoseconds. */
     private static final long TICK = TimeUnit.MILLISECONDS.toNanos(50);
-
-    /**
-     * Before a platform thread sleeps, it yields once for each other one that waits, up to this limit. On a busy
-     * machine its commit often comes first, and nobody has to wake it. Measured on two processors with Java 17: a tenth
-     * more deliveries a second.
-     */
-    private static final int MAX_YIELDS = 32;
-
-    /**
-     * When so many wait on virtual threads, another writer takes them. Measured on two processors with Java 25, where
-     * one writer leaves a quarter of their time unused: a tenth more deliveries a second. With platform threads on Java
-     * 17, it gained nothing.
-     */
-    private static final int ENOUGH_FOR_A_GROUP = 12;
 
     private static final long NOT_WRITING = Long.MIN_VALUE;
 
@@ -111,7 +97,6 @@ final class GroupCommit implements AutoCloseable {
      *
      * @throws LedgerUnavailableException if it failed, if too many wait, or if it takes too long
      */
-    @SuppressWarnings("ThreadPriorityCheck") // only speed depends on the yield
     List<Outcome> record(List<? extends Candidate> candidates, Duration timeout) {
         Pending pending = new Pending(candidates, timeout);
         unanswered.add(pending);
@@ -122,24 +107,12 @@ final class GroupCommit implements AutoCloseable {
             if (!open || !waiting.offer(pending)) {
                 throw new LedgerUnavailableException(true, null);
             }
-            if (!isOnVirtualThread()) {
-                for (int turns = Math.min(unanswered.size() - 1, MAX_YIELDS); turns > 0 && !pending.isDone(); turns--) {
-                    Thread.yield();
-                }
-            } else if (waiting.size() >= ENOUGH_FOR_A_GROUP) {
-                passLead(writingSince.get());
-            }
             return pending.join();
         } catch (CompletionException e) {
             throw new LedgerUnavailableException(!pending.begun, e.getCause());
         } finally {
             unanswered.remove(pending);
         }
-    }
-
-    /** Java 17 has no {@code Thread.isVirtual}. */
-    private static boolean isOnVirtualThread() {
-        return Thread.currentThread().getClass().getName().equals("java.lang.VirtualThread");
     }
 
     /** Lets another writer take the next group, if the group that began at this time is still being written. */

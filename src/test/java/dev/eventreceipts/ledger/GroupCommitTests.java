@@ -44,7 +44,7 @@ class GroupCommitTests {
         }
     }
 
-    /** From Java 21 on, the senders are virtual threads, which may pass the lead to further writers. */
+    /** From Java 21 on, the senders are virtual threads. */
     @Test
     void eachOfManyDeliveriesIsWrittenOnce() {
         Queue<GroupCommit.Pending> written = new ConcurrentLinkedQueue<>();
