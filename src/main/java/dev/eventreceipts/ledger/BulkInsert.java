@@ -51,19 +51,15 @@ record BulkInsert<T>(String table, List<Column<T, ?>> columns) {
         return insert(input, isNew.formatted(table, columns.get(0).name));
     }
 
-    /** @param condition which rows to insert; may be empty */
-    String sql(String condition) {
-        return sqlForNewRows(condition) + " on conflict do nothing";
-    }
-
     /**
-     * Fails if a row exists. The arrays are unnested in {@code select}: in {@code from}, PostgreSQL would copy each
-     * first. Measured: 11 % more deliveries a second.
+     * For PostgreSQL. The arrays are unnested in {@code select}: in {@code from}, it would copy each first. Measured:
+     * 11 % more deliveries a second.
+     *
+     * @param condition which rows to insert; may be empty
      */
-    String sqlForNewRows(String condition) {
-        return insert(
-                "(select %s)".formatted(join(arrays(), column -> "unnest(" + column.placeholder() + " array)")),
-                condition);
+    String sql(String condition) {
+        String input = "(select %s)".formatted(join(arrays(), column -> "unnest(" + column.placeholder() + " array)"));
+        return insert(input, condition) + " on conflict do nothing";
     }
 
     private String insert(String input, String condition) {

@@ -53,6 +53,8 @@ final class GroupTransaction {
     /** Characters of a receipt that may stay in memory for each event of a group. */
     private static final int SMALL_RECEIPT = 2_000;
 
+    private static final int MAX_CLAIMS = 5;
+
     private final LedgerSql sql;
     private final TrafficCounter traffic;
     private final @Nullable RejectionStore store;
@@ -86,14 +88,13 @@ final class GroupTransaction {
     /**
      * Writes all that the candidates cause.
      *
-     * @param expectDuplicates whether to look for receipts before claiming them: faster if most are there
      * @return the outcome of each candidate, in their order
      */
-    List<Outcome> record(List<? extends Candidate> candidates, boolean expectDuplicates) {
+    List<Outcome> record(List<? extends Candidate> candidates) {
         receipts.clear();
         duplicates.clear();
         missingMessages.clear();
-        claim(candidates, expectDuplicates);
+        claim(candidates);
         List<Outcome> outcomes = candidates.stream().map(this::decide).toList();
         if (!duplicates.isEmpty()) {
             sql.count(duplicates.values(), now);
@@ -146,30 +147,24 @@ final class GroupTransaction {
     }
 
     /** Claims the receipts that are free, and finds the others. */
-    private void claim(List<? extends Candidate> candidates, boolean expectDuplicates) {
+    private void claim(List<? extends Candidate> candidates) {
         Claims claims = prepareClaims(candidates);
-        SortedMap<UUID, Receipt> free = claims.free;
-        Map<UUID, Candidate.Valid> claimants = claims.claimants;
-        Set<UUID> wanted = claims.wanted;
-        // One claim and one search are enough, unless retention removes a receipt in between: then it is claimed again.
-        boolean search = expectDuplicates;
-        for (int i = 0; !free.isEmpty() || !wanted.isEmpty(); i++) {
-            if (i == 10) {
+        // One round is enough, unless retention removes a receipt between the claim and the search.
+        for (int round = 0; !claims.free.isEmpty() || !claims.wanted.isEmpty(); round++) {
+            if (round == MAX_CLAIMS) {
                 throw new ConcurrencyFailureException("A receipt can neither be claimed nor found");
             }
-            if (search) {
-                wanted.addAll(free.keySet());
-                find(wanted, candidates);
-                wanted.clear();
-                free.keySet().removeAll(receipts.keySet());
-            } else if (!free.isEmpty()) {
-                assignKinds(free.values(), claimants);
-                for (UUID id : sql.claim(free.values())) {
-                    receipts.put(id, Objects.requireNonNull(free.remove(id)));
-                    first.put(id, Objects.requireNonNull(claimants.get(id)));
+            if (!claims.free.isEmpty()) {
+                assignKinds(claims.free.values(), claims.claimants);
+                for (UUID id : sql.claim(claims.free.values())) {
+                    receipts.put(id, Objects.requireNonNull(claims.free.remove(id)));
+                    first.put(id, Objects.requireNonNull(claims.claimants.get(id)));
                 }
             }
-            search = !search;
+            claims.wanted.addAll(claims.free.keySet());
+            find(claims.wanted, candidates);
+            claims.wanted.clear();
+            claims.free.keySet().removeAll(receipts.keySet());
         }
     }
 

@@ -49,9 +49,6 @@ public class Ledger implements AutoCloseable {
     private final ApplicationEventPublisher events;
     private final GroupCommit groups;
 
-    /** Whether the last group had nothing but duplicates: a producer rarely sends just one event again. */
-    private volatile boolean expectDuplicates;
-
     private volatile boolean available = true;
 
     /** Published after the commit when new outbox messages wait for their targets. */
@@ -92,9 +89,7 @@ public class Ledger implements AutoCloseable {
         List<Candidate> candidates = new ArrayList<>();
         group.forEach(delivery -> candidates.addAll(delivery.candidates));
         try {
-            List<Outcome> outcomes = transaction.count(
-                    database.deliveries.write(() -> transaction.record(candidates, expectDuplicates)));
-            expectDuplicates = outcomes.stream().noneMatch(Outcome::hasEffect);
+            List<Outcome> outcomes = transaction.count(database.deliveries.write(() -> transaction.record(candidates)));
             int next = 0;
             for (Pending delivery : group) {
                 int end = next + delivery.candidates.size();
@@ -137,7 +132,7 @@ public class Ledger implements AutoCloseable {
     private Outcome writeAlone(Candidate candidate, GroupTransaction transaction) {
         try {
             return transaction
-                    .count(database.deliveries.writeWithoutWaiting(() -> transaction.record(List.of(candidate), false)))
+                    .count(database.deliveries.writeWithoutWaiting(() -> transaction.record(List.of(candidate))))
                     .get(0);
         } catch (DataIntegrityViolationException e) { // would fail again if it were sent again
             return candidate instanceof Candidate.Invalid invalid
@@ -184,7 +179,7 @@ public class Ledger implements AutoCloseable {
      */
     public List<Outcome> replay(List<Candidate.Valid> events, boolean deliver) {
         var transaction = new GroupTransaction(database.background, traffic, null, clock.instant(), deliver);
-        List<Outcome> outcomes = transaction.record(events, false);
+        List<Outcome> outcomes = transaction.record(events);
         database.background.orderMessages(outcomes.stream()
                 .flatMap(outcome -> outcome.receipts().stream())
                 .map(Outcome.Entry::receipt)

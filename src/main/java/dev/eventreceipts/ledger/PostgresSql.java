@@ -12,11 +12,9 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessResourceFailureException;
-import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * On PostgreSQL a group of first deliveries is one statement over arrays, a column each, and needs no transaction
@@ -38,23 +36,18 @@ sealed class PostgresSql extends LedgerSql {
     /** With {@code is true}, PostgreSQL always hashes what was claimed, whatever size of group it has planned for. */
     private static final String IF_CLAIMED = "where (id in (select event from claimed)) is true order by id";
 
-    private static final Claim CLAIM = Claim.with(EVENTS.sql(IF_CLAIMED));
+    private static final String INSERT_CLAIMED = "with claimed as (%s returning id, event), recorded as (%s)"
+            .formatted(RECEIPTS.sql(""), EVENTS.sql(IF_CLAIMED));
 
-    /** Does not look for the events first. Measured: 5 to 10 % less of PostgreSQL's time. */
-    private static final Claim CLAIM_WITH_NEW_EVENTS = Claim.with(EVENTS.sqlForNewRows(IF_CLAIMED));
+    private static final String INSERT_MESSAGES = ", messages as (%s)"
+            .formatted(MESSAGES.sql("where target is not null and (receipt in (select id from claimed)) is true"));
 
-    /** The claim statement, without and with outbox messages. */
-    private record Claim(String withoutMessages, String withMessages) {
+    private static final String SELECT_CLAIMED = " select id from claimed where " + DURABLE;
 
-        static Claim with(String insertEvents) {
-            String inserts = "with claimed as (%s returning id, event), recorded as (%s)"
-                    .formatted(RECEIPTS.sql(""), insertEvents);
-            String messages =
-                    MESSAGES.sql("where target is not null and (receipt in (select id from claimed)) is true");
-            String select = " select id from claimed where " + DURABLE;
-            return new Claim(inserts + select, inserts + ", messages as (" + messages + ")" + select);
-        }
-    }
+    /** Inserts the receipts that are free, and their events. Returns the ids of those receipts. */
+    private static final String CLAIM = INSERT_CLAIMED + SELECT_CLAIMED;
+
+    private static final String CLAIM_WITH_MESSAGES = INSERT_CLAIMED + INSERT_MESSAGES + SELECT_CLAIMED;
 
     /**
      * Locks the rows in the order of their ids: an UPDATE alone would lock them in the order of its plan. Has no join:
@@ -177,25 +170,13 @@ sealed class PostgresSql extends LedgerSql {
 
     @Override
     Collection<UUID> claim(Collection<Receipt> receipts) {
-        boolean canTryAgain = !TransactionSynchronizationManager.isActualTransactionActive();
-        try {
-            return claim(
-                    receipts,
-                    canTryAgain && receipts.stream().allMatch(Receipt::hasNewEvent) ? CLAIM_WITH_NEW_EVENTS : CLAIM);
-        } catch (DuplicateKeyException e) { // another writer has stored the same event in the same microsecond
-            return claim(receipts, CLAIM);
-        }
-    }
-
-    private Collection<UUID> claim(Collection<Receipt> receipts, Claim sql) {
         List<@Nullable Object> parameters = RECEIPTS.parameters(receipts);
         parameters.addAll(EVENTS.parameters(events(receipts)));
         boolean hasMessages = receipts.stream().anyMatch(receipt -> receipt.target() != null);
         if (hasMessages) {
             parameters.addAll(MESSAGES.parameters(receipts));
         }
-        return jdbc.queryForList(
-                hasMessages ? sql.withMessages : sql.withoutMessages, UUID.class, parameters.toArray());
+        return jdbc.queryForList(hasMessages ? CLAIM_WITH_MESSAGES : CLAIM, UUID.class, parameters.toArray());
     }
 
     /** The subqueries hide the number of events, and the limit that of receipts: both would start the JIT compiler. */

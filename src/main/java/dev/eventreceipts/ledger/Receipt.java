@@ -109,11 +109,6 @@ public class Receipt implements Sized {
         }
     }
 
-    /** False if it shares an event that another consumer has recorded before. */
-    boolean hasNewEvent() {
-        return RecordedEvent.timeOf(event.id()).equals(recordedAt);
-    }
-
     /** Its row in the table of traffic. */
     long kind() {
         return kind;

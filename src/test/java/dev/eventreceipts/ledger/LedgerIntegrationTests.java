@@ -68,8 +68,7 @@ class LedgerIntegrationTests {
             var group =
                     IntStream.range(0, 1_900).mapToObj(n -> with(paid(id + n))).toList();
 
-            List<Outcome> outcomes =
-                    new GroupTransaction(sql, traffic, null, Instant.now(), false).record(group, false);
+            List<Outcome> outcomes = new GroupTransaction(sql, traffic, null, Instant.now(), false).record(group);
 
             assertThat(outcomes).hasSize(1_900).extracting(Outcome::state).containsOnly(State.CONTRACT_UPDATE_REQUIRED);
             assertThat(statements).hasValue(1);
@@ -82,7 +81,7 @@ class LedgerIntegrationTests {
 
             List<Outcome> outcomes = Stream.of("orders@1", "billing@1")
                     .map(consumer -> new GroupTransaction(database.deliveries, traffic, store, now, false)
-                            .record(List.of(with(paid(id), accepted(consumer, "paid"))), false)
+                            .record(List.of(with(paid(id), accepted(consumer, "paid"))))
                             .get(0))
                     .toList();
 
