@@ -6,9 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.LocalDateTime;
 import java.time.YearMonth;
 import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -36,18 +33,7 @@ public final class AttributeSyntax {
 
     private static final Pattern QUOTED = Pattern.compile("\"((?:[^\"\\\\]|\\\\.)*+)\"");
 
-    private static final Map<String, URI> URIS = new ConcurrentHashMap<>();
-    private static final Map<String, String> MEDIA_TYPES = new ConcurrentHashMap<>();
-
     private AttributeSyntax() {}
-
-    /** Producers send the same few URIs and media types, and parsing them takes 4 % of a delivery's processor time. */
-    private static <T> @Nullable T cached(Map<String, T> cache, String text, Function<String, @Nullable T> parse) {
-        if (cache.size() > 1_000) {
-            cache.clear();
-        }
-        return text.length() > 200 ? parse.apply(text) : cache.computeIfAbsent(text, parse);
-    }
 
     /** Whether an attribute may have this name: lower-case ASCII letters and digits, and not {@code data}. */
     static boolean isName(String name) {
@@ -86,12 +72,12 @@ public final class AttributeSyntax {
      * Whether a text is a URI-reference (RFC 3986 section 4.1) that {@link URI} can hold, as the CloudEvents SDK does.
      */
     public static boolean isUriReference(String text) {
-        return cached(URIS, text, AttributeSyntax::parseUri) != null;
+        return parseUri(text) != null;
     }
 
     /** Whether a text is a URI-reference with a scheme. */
     public static boolean isAbsoluteUri(String text) {
-        URI uri = cached(URIS, text, AttributeSyntax::parseUri);
+        URI uri = parseUri(text);
         return uri != null && uri.isAbsolute();
     }
 
@@ -129,10 +115,8 @@ public final class AttributeSyntax {
      * nothing here, since JSON is always UTF-8. Null if the text is not one media type.
      */
     static @Nullable String parseMediaType(String text) {
-        return cached(MEDIA_TYPES, text, unknown -> {
-            Matcher matcher = MEDIA_TYPE.matcher(text);
-            return matcher.matches() ? matcher.group(1).toLowerCase(Locale.ROOT) : null;
-        });
+        Matcher matcher = MEDIA_TYPE.matcher(text);
+        return matcher.matches() ? matcher.group(1).toLowerCase(Locale.ROOT) : null;
     }
 
     /**

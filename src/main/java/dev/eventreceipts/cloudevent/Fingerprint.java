@@ -19,9 +19,7 @@ import tools.jackson.databind.JsonNode;
  */
 public final class Fingerprint {
 
-    private static final MessageDigest SHA_256 = sha256();
-
-    private final MessageDigest digest = copy(SHA_256);
+    private final MessageDigest digest = sha256();
 
     /** Collects small parts: MessageDigest is slow with single bytes. */
     private final byte[] buffer = new byte[256];
@@ -38,10 +36,10 @@ public final class Fingerprint {
 
     /** The plain SHA-256 of bytes, in hexadecimal digits. */
     public static String sha256(byte[] bytes) {
-        return HexFormat.of().formatHex(copy(SHA_256).digest(bytes));
+        return HexFormat.of().formatHex(sha256().digest(bytes));
     }
 
-    /** Cheaper than {@link MessageDigest#getInstance}. */
+    /** Computing a digest resets it, so this is done on a copy. */
     private static MessageDigest copy(MessageDigest digest) {
         try {
             return (MessageDigest) digest.clone();

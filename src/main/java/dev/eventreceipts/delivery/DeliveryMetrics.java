@@ -8,8 +8,6 @@ import dev.eventreceipts.web.ProblemType;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
@@ -26,10 +24,7 @@ class DeliveryMetrics {
 
     private static final String NONE = "none";
 
-    private record Key(String consumer, String state, String reason) {}
-
     private final MeterRegistry registry;
-    private final Map<Key, Counter> deliveries = new ConcurrentHashMap<>(); // the registry takes 0.2 µs longer
 
     DeliveryMetrics(MeterRegistry registry) {
         this.registry = registry;
@@ -62,15 +57,10 @@ class DeliveryMetrics {
     }
 
     private void count(@Nullable String consumer, String state, String reason) {
-        deliveries
-                .computeIfAbsent(new Key(consumer == null ? NONE : consumer, state, reason), this::counter)
-                .increment();
-    }
-
-    private Counter counter(Key key) {
-        return Counter.builder("receiver.deliveries")
+        Counter.builder("receiver.deliveries")
                 .description("Deliveries by result")
-                .tags("consumer", key.consumer(), "state", key.state(), "reason", key.reason())
-                .register(registry);
+                .tags("consumer", consumer == null ? NONE : consumer, "state", state, "reason", reason)
+                .register(registry)
+                .increment();
     }
 }

@@ -80,11 +80,6 @@ public record Outcome(EventSummary event, List<Entry> receipts, List<Refusal> re
 
     /** Whether a receipt was recorded by this delivery. */
     public boolean hasEffect() {
-        for (Entry entry : receipts) { // called often: a stream takes several times as long
-            if (!entry.duplicate()) {
-                return true;
-            }
-        }
-        return false;
+        return receipts.stream().anyMatch(entry -> !entry.duplicate());
     }
 }
