@@ -12,15 +12,11 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.config.ConfigDef;
@@ -35,7 +31,6 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.NestedExceptionUtils;
-import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.kafka.core.ConsumerFactory;
 import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
 import org.springframework.kafka.core.MicrometerConsumerListener;
@@ -60,28 +55,14 @@ import org.springframework.util.backoff.ExponentialBackOff;
 @ConditionalOnProperty("receiver.topics[0].name")
 class TopicDeliveries implements SmartLifecycle, HealthIndicator {
 
-    /** The records of a poll are processed in so many parts at once. With one, reading and writing take turns. */
-    private static final int LANES = 3;
-
-    /** Records that a lane hands to the ledger at once. */
-    private static final int STEP = 500;
-
-    /**
-     * Processors are idle at the end of each poll, when the last lane writes. But a larger poll takes more memory, and
-     * is repeated as a whole after a failure.
-     */
-    private static final Map<String, Object> DEFAULTS = Map.ofEntries(
-            Map.entry("auto.offset.reset", "earliest"),
-            Map.entry("max.poll.records", 6_000),
-            Map.entry("max.partition.fetch.bytes", 3 << 20),
-            Map.entry("fetch.max.bytes", 16 << 20));
+    /** Records that the ledger gets at once. They are in memory several times, and share one timeout. */
+    private static final int RECORDS_AT_ONCE = 500;
 
     private static final Logger log = LoggerFactory.getLogger(TopicDeliveries.class);
 
     private final DeliveryService deliveries;
     private final List<ConcurrentMessageListenerContainer<byte[], byte[]>> containers;
     private final ConsumerFactory<byte[], byte[]> consumers;
-    private final Executor lanes = new SimpleAsyncTaskExecutor("topic-lane-");
 
     /** Why a container does not read. */
     private final Map<MessageListenerContainer, String> failures = new ConcurrentHashMap<>();
@@ -90,7 +71,7 @@ class TopicDeliveries implements SmartLifecycle, HealthIndicator {
 
     TopicDeliveries(SecurityProperties properties, DeliveryService deliveries, Host host) {
         ConsumerFactory<?, ?> configured = host.find(ConsumerFactory.class).orElseThrow(Topic::missingKafka);
-        var settings = new HashMap<>(DEFAULTS);
+        Map<String, Object> settings = new HashMap<>(Map.of("auto.offset.reset", "earliest"));
         settings.putAll(configured.getConfigurationProperties());
         settings.putAll(Map.of("isolation.level", "read_committed", "enable.auto.commit", false));
         if (!"consumer".equalsIgnoreCase(String.valueOf(settings.get("group.protocol")))) {
@@ -110,7 +91,7 @@ class TopicDeliveries implements SmartLifecycle, HealthIndicator {
         container.setBeanName("topic-" + topic.name());
         container.getContainerProperties().setGroupId(topic.group());
         container.getContainerProperties().setMessageListener((BatchMessageListener<byte[], byte[]>)
-                records -> receiveInLanes(topic, records));
+                records -> receive(topic, records));
 
         container.setApplicationEventPublisher(event -> {
             if (event instanceof ConsumerStoppedEvent stopped
@@ -137,24 +118,11 @@ class TopicDeliveries implements SmartLifecycle, HealthIndicator {
         return container;
     }
 
-    /** Returns when all records are committed. Those with the same id, or else key, keep their order. */
-    void receiveInLanes(Topic topic, List<ConsumerRecord<byte[], byte[]>> records) {
-        var parts = records.stream().collect(Collectors.groupingBy(record -> {
-            var id = record.headers().lastHeader("ce_id");
-            return records.size() < 100 * LANES
-                    ? 0
-                    : Math.floorMod(Arrays.hashCode(id == null ? record.key() : id.value()), LANES);
-        }));
-        CompletableFuture.allOf(parts.values().stream()
-                        .map(part -> CompletableFuture.runAsync(() -> receive(topic, part), lanes))
-                        .toArray(CompletableFuture[]::new))
-                .join();
-    }
-
-    private void receive(Topic topic, List<ConsumerRecord<byte[], byte[]>> records) {
+    /** Records a poll in its order, and returns when all of it is committed. */
+    void receive(Topic topic, List<ConsumerRecord<byte[], byte[]>> records) {
         try {
-            for (int i = 0; i < records.size(); i += STEP) {
-                var step = records.subList(i, Math.min(i + STEP, records.size())).stream()
+            for (int i = 0; i < records.size(); i += RECORDS_AT_ONCE) {
+                var step = records.subList(i, Math.min(i + RECORDS_AT_ONCE, records.size())).stream()
                         .map(record -> toDelivery(topic, record));
                 deliveries.keepAll(step.toList(), Ledger.TIMEOUT);
             }

@@ -133,7 +133,7 @@ class TopicIntegrationTests {
         }
 
         running.bean(TopicDeliveries.class)
-                .receiveInLanes(running.bean(SecurityProperties.class).topics().get(0), poll);
+                .receive(running.bean(SecurityProperties.class).topics().get(0), poll);
 
         for (int i = 0; i < 20; i++) {
             Response receipt =
