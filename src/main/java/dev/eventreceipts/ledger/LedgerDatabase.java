@@ -11,12 +11,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
-import org.aopalliance.intercept.MethodInterceptor;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.aop.target.SingletonTargetSource;
 import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.boot.jdbc.DataSourceBuilder;
 import org.springframework.boot.jdbc.DataSourceUnwrapper;
@@ -150,24 +147,9 @@ class LedgerDatabase implements AutoCloseable {
             public Connection getConnection() throws SQLException {
                 Connection connection = super.getConnection();
                 connection.setNetworkTimeout(Runnable::run, 0); // a new index on a large table takes minutes
-                return withLocalSearchPath(connection);
+                return connection;
             }
         };
-    }
-
-    /**
-     * Flyway sets the search path for the session, and resets it later. Behind pgbouncer, the reset may reach another
-     * connection, and other clients inherit the path. This limits it to the transaction.
-     */
-    private static Connection withLocalSearchPath(Connection connection) {
-        ProxyFactory proxy = new ProxyFactory(Connection.class, new SingletonTargetSource(connection));
-        proxy.addAdvice((MethodInterceptor) call -> {
-            if (call.getMethod().getName().equals("prepareStatement") && call.getArguments()[0] instanceof String sql) {
-                call.getArguments()[0] = sql.replace("('search_path', ?, false)", "('search_path', ?, true)");
-            }
-            return call.proceed();
-        });
-        return (Connection) proxy.getProxy();
     }
 
     /**

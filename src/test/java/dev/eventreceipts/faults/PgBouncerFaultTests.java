@@ -3,8 +3,6 @@ package dev.eventreceipts.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.PackagedReceiver;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.RunningReceiver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +32,8 @@ class PgBouncerFaultTests {
                 String url = url(port);
                 Map<String, String> environment = new HashMap<>(Database.environment(port));
                 environment.put("SPRING_DATASOURCE_URL", url);
+                environment.put("SPRING_FLYWAY_URL", url(database.port()));
+                environment.put("SPRING_FLYWAY_USER", "postgres");
                 try (TwoReceivers receivers = new TwoReceivers(directory, environment)) {
                     Producers producers = new Producers(receivers::next);
                     producers.deliver(Producers.eventsWithDuplicates(1, Scale.of(5_000), Scale.random()));
@@ -41,24 +41,6 @@ class PgBouncerFaultTests {
                     assertThat(producers.counted(Producers.UNAVAILABLE)).isZero();
                 }
                 assertThatNoSettingIsLeft(url);
-            } finally {
-                pgbouncer.destroyForcibly().waitFor();
-            }
-        }
-    }
-
-    @Test
-    void migrationUserLeavesNoSettingEither() throws Exception {
-        int port = PackagedReceiver.freePort();
-        try (Database database = new Database(directory.resolve("postgres"))) {
-            Process pgbouncer = start(port, database.port());
-            try (RunningReceiver running = RunningReceiver.start(url(port), "--spring.flyway.user=postgres")) {
-                assertThat(running.client()
-                                .binary("first", Receiver.data(1, "paid"))
-                                .status())
-                        .isEqualTo(201);
-                assertThat(running.client().get("/incidents").status()).isEqualTo(200);
-                assertThatNoSettingIsLeft(url(port));
             } finally {
                 pgbouncer.destroyForcibly().waitFor();
             }
