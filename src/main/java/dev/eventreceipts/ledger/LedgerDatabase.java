@@ -9,7 +9,6 @@ import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
@@ -19,13 +18,11 @@ import org.springframework.boot.jdbc.DataSourceBuilder;
 import org.springframework.boot.jdbc.DataSourceUnwrapper;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.Environment;
-import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.jdbc.support.MetaDataAccessException;
-import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 import org.springframework.util.Assert;
 
@@ -43,7 +40,6 @@ class LedgerDatabase implements AutoCloseable {
     private static final int SOCKET_TIMEOUT = 5;
 
     private final boolean postgres;
-    private final @Nullable HikariDataSource original;
     private final HikariDataSource pool;
 
     /** The schema of the tables, quoted for SQL. */
@@ -62,7 +58,7 @@ class LedgerDatabase implements AutoCloseable {
         migrate(dataSource, host.context().getEnvironment());
         String name = new JdbcTemplate(dataSource).queryForObject("select current_schema", String.class);
         schema = '"' + String.valueOf(name).replace("\"", "\"\"") + '"';
-        original = findPool(dataSource);
+        HikariDataSource original = findPool(dataSource);
         HikariConfig config = new HikariConfig();
         if (original == null) {
             config.setDataSource(dataSource);
@@ -150,24 +146,6 @@ class LedgerDatabase implements AutoCloseable {
                 return connection;
             }
         };
-    }
-
-    /**
-     * H2 closes its file on a full disk, and still reports its connections as valid. It opens the file again only when
-     * all of them are replaced.
-     */
-    @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS)
-    void reopenH2() {
-        if (postgres || original == null) {
-            return;
-        }
-        try {
-            deliveries.jdbc.queryForList("select id from event_receipts_turn");
-            background.jdbc.queryForList("select id from event_receipts_turn");
-        } catch (DataAccessException e) {
-            pool.getHikariPoolMXBean().softEvictConnections();
-            original.getHikariPoolMXBean().softEvictConnections();
-        }
     }
 
     private void checkPostgres() {

@@ -1,23 +1,18 @@
 package dev.eventreceipts.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.PackagedReceiver;
 import dev.eventreceipts.faults.Producers.Event;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.jdbc.core.simple.JdbcClient;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** The database's disk is full: a small file system in memory. Mounting it needs root. */
 class DiskFaultTests {
@@ -50,27 +45,6 @@ class DiskFaultTests {
             producers.assertThatTablesAgree("full disk", database.jdbc());
             assertThat(producers.counted(Producers.CUT)).isZero();
         }
-    }
-
-    @Test
-    void embeddedDatabaseWorksAgainWithoutARestart() throws Exception {
-        String url =
-                "jdbc:h2:file:" + disk.resolve("receiver") + ";MODE=PostgreSQL;WRITE_DELAY=0;DB_CLOSE_ON_EXIT=FALSE";
-        Producers producers;
-        try (PackagedReceiver receiver = PackagedReceiver.start(directory, Map.of("SPRING_DATASOURCE_URL", url))) {
-            producers = new Producers(attempt -> receiver.client());
-            producers.deliver(Producers.events("before", 200, Scale.random()));
-
-            deliverWhileTheDiskFills(producers);
-
-            await().until(() ->
-                    receiver.client().get("/actuator/health/readiness").status() == 200);
-            await().until(() -> receiver.client().get("/receipts").status() == 200);
-            assertThat(receiver.log().lines()).hasSizeLessThan(100);
-            assertThat(disk.resolve("receiver.trace.db")).doesNotExist();
-        }
-        producers.assertThatTablesAgree(
-                "full disk, H2", JdbcClient.create(new DriverManagerDataSource(url, "receiver", "")));
     }
 
     /** Frees the space after 200 deliveries have been refused. */
