@@ -146,7 +146,7 @@ public record CompatibilityCheck(
                         "select distinct type from event_receipts_rejection where resolution = 'open' and type is not null limit ?")
                 .param(MAX_TYPES)
                 .query((row, number) -> row.getString(1));
-        List<String> types = ledger.preferIndexes(refusedTypes::list);
+        List<String> types = refusedTypes.list();
         List<String> concerned = types.stream().filter(comparison::isConcerned).toList();
         return (rejection, query, criteria) ->
                 types.size() == MAX_TYPES ? null : rejection.get("type").in(concerned);

@@ -6,7 +6,6 @@ import dev.eventreceipts.contract.AcceptedVersion;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractFiles;
 import dev.eventreceipts.contract.Field;
-import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.query.EventTypes;
 import dev.eventreceipts.query.Incidents;
 import dev.eventreceipts.query.Usages;
@@ -37,7 +36,6 @@ record ConsumerPages(
         ContractFiles contracts,
         Usages usages,
         Traffic traffic,
-        Ledger ledger,
         Incidents incidents,
         ContractEditor editor,
         CompatibilityCheck check,
@@ -146,7 +144,7 @@ record ConsumerPages(
         Set<String> versions = new LinkedHashSet<>();
         contract.accepts().forEach(version -> versions.add(Long.toString(version.version())));
         Map<String, Map<String, Counts>> sources = new TreeMap<>();
-        for (Usage usage : usages.find(traffic, ledger, contract.id(), null)) {
+        for (Usage usage : usages.find(traffic, contract.id(), null)) {
             String version = usage.schemaVersion() == null ? "none" : usage.schemaVersion();
             if (versions.size() < MAX_VERSIONS) {
                 versions.add(version);

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -242,16 +241,6 @@ public class Ledger implements AutoCloseable {
     /** The schema of the receiver's tables, quoted for SQL. */
     public String schema() {
         return database.schema;
-    }
-
-    /**
-     * Runs a query that counts or searches many rejections, and makes it read an index. After many have changed,
-     * PostgreSQL would scan the whole table, stored bodies included, until the next vacuum. Measured with 400,000, of
-     * which a third were just dismissed: 0.08 s instead of 0.28 s for the incidents. Call it outside a transaction,
-     * which would keep the settings.
-     */
-    public <T> T preferIndexes(Supplier<T> query) {
-        return rejections.preferIndexes(query);
     }
 
     /** How much of the space for rejections is taken, in percent: of all, or of the producer that has least left. */

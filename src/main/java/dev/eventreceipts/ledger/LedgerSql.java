@@ -132,9 +132,6 @@ class LedgerSql {
         jdbc.queryForList("select id from event_receipts_turn for update");
     }
 
-    /** Until the transaction ends, statements read indexes wherever they can. H2 does that anyway. */
-    void preferIndexes() {}
-
     /** Writes a group of deliveries. */
     <T> T write(Supplier<T> work) {
         return transactions.execute(status -> {

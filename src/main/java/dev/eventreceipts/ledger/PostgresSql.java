@@ -129,17 +129,6 @@ sealed class PostgresSql extends LedgerSql {
         jdbc.execute(lockTimeoutSql(2000) + "; select " + DURABLE);
     }
 
-    /**
-     * Reads a table, so that Citus runs it on the node of the schema. Forbidden scans inflate estimates, which would
-     * start the JIT compiler.
-     */
-    @Override
-    void preferIndexes() {
-        jdbc.execute("""
-                select set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true),
-                    set_config('jit', 'off', true) from event_receipts_turn""");
-    }
-
     @Override
     String sql(BulkInsert<?> table) {
         return table.sql("");

@@ -17,7 +17,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +26,6 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.TransactionException;
-import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -89,7 +87,6 @@ public class RejectionStore {
 
     private final Limits limits;
     private final LedgerSql sql;
-    private final TransactionTemplate transactions;
     private final DatabaseClock clock;
     private final Counter unkept;
 
@@ -111,15 +108,9 @@ public class RejectionStore {
             @DefaultValue("1GB") DataSize maxSize,
             @DefaultValue("256MB") DataSize maxSizePerProducer) {}
 
-    RejectionStore(
-            Limits limits,
-            LedgerDatabase database,
-            TransactionTemplate transactions,
-            DatabaseClock clock,
-            MeterRegistry registry) {
+    RejectionStore(Limits limits, LedgerDatabase database, DatabaseClock clock, MeterRegistry registry) {
         this.limits = limits;
         this.sql = database.background;
-        this.transactions = transactions;
         this.clock = clock;
         this.unkept = Counter.builder("receiver.rejections.unkept")
                 .description("Refused inputs for which there was no space")
@@ -283,21 +274,13 @@ public class RejectionStore {
         return 2_048L + input.body().length;
     }
 
-    /** See {@link Ledger#preferIndexes}. */
-    <T> T preferIndexes(Supplier<T> query) {
-        return transactions.execute(status -> {
-            sql.preferIndexes();
-            return query.get();
-        });
-    }
-
     @Scheduled(fixedDelay = 5, timeUnit = TimeUnit.SECONDS)
     void maintain() {
         try {
             boolean isDue = clock.instant().isAfter(measuredAt.plusSeconds(60));
             if (isDue || open < BATCH * BATCHES_PER_RUN) { // many are counted less often
                 String select = "select count(*) from event_receipts_rejection where resolution = 'open'";
-                open = preferIndexes(() -> Objects.requireNonNull(sql.jdbc.queryForObject(select, Long.class)));
+                open = Objects.requireNonNull(sql.jdbc.queryForObject(select, Long.class));
             }
             if (isDue) {
                 makeSpace();
@@ -315,7 +298,7 @@ public class RejectionStore {
     private void measure() {
         String select = "select coalesce(producer, ''), sum(size) from event_receipts_rejection group by producer";
         Map<String, Long> measured = new HashMap<>();
-        preferIndexes(() -> sql.jdbc.query(select, (row, number) -> measured.put(row.getString(1), row.getLong(2))));
+        sql.jdbc.query(select, (row, number) -> measured.put(row.getString(1), row.getLong(2)));
         measured.put(ALL, measured.values().stream().mapToLong(Long::longValue).sum());
         sizes.keySet().retainAll(measured.keySet());
         sizes.putAll(measured);
@@ -337,7 +320,7 @@ public class RejectionStore {
     private boolean hasClosed(String producer) {
         String select =
                 "select count(*) > 0 from event_receipts_rejection where resolution in ('resolved', 'dismissed') and ? in ('', producer)";
-        return preferIndexes(() -> Objects.requireNonNull(sql.jdbc.queryForObject(select, Boolean.class, producer)));
+        return Objects.requireNonNull(sql.jdbc.queryForObject(select, Boolean.class, producer));
     }
 
     /** Removes about so many bytes, or a limited number of batches. Returns whether it has removed anything. */

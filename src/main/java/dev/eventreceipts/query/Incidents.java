@@ -1,6 +1,5 @@
 package dev.eventreceipts.query;
 
-import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.security.ProducerAuthentication;
 import dev.eventreceipts.security.SecurityProperties;
 import dev.eventreceipts.web.ProblemType;
@@ -20,7 +19,7 @@ import org.springframework.stereotype.Service;
 
 /** Groups rejections by their cause. Counts in an index, and reads one row for each cause. */
 @Service
-public record Incidents(JdbcClient jdbc, Ledger ledger, SecurityProperties security) {
+public record Incidents(JdbcClient jdbc, SecurityProperties security) {
 
     /** The trend has this many numbers, one for each five minutes. */
     private static final int TREND = 24;
@@ -138,9 +137,7 @@ public record Incidents(JdbcClient jdbc, Ledger ledger, SecurityProperties secur
                 having count(*) <= %s""".formatted(MAX_COMPARED + 1, MAX_COMPARED)).query(Long.class);
         return inputs > MAX_COMPARED
                 ? OptionalLong.empty()
-                : ledger.preferIndexes(events::list).stream()
-                        .mapToLong(Long::longValue)
-                        .findAny();
+                : events.list().stream().mapToLong(Long::longValue).findAny();
     }
 
     /** The open incidents, the largest first, and then the failed authentications. */
@@ -175,6 +172,6 @@ public record Incidents(JdbcClient jdbc, Ledger ledger, SecurityProperties secur
         var incidents = query.param("resolutions", resolutions)
                 .param("cause", cause)
                 .query((row, number) -> Incident.fromRow(row, this));
-        return ledger.preferIndexes(incidents::list);
+        return incidents.list();
     }
 }

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.eventreceipts.cloudevent.CloudEventWriter;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractFiles;
-import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.ledger.Receipts;
 import dev.eventreceipts.ledger.RecordedEvent;
@@ -39,7 +38,6 @@ record QueryController(
         Receipts receipts,
         ReceiptSearch search,
         Traffic traffic,
-        Ledger ledger,
         Rejections rejections,
         RejectionSearch rejectionSearch,
         Incidents incidents,
@@ -168,7 +166,7 @@ record QueryController(
     /** Who sends what to a consumer, by source and schema version. */
     @GetMapping("/consumers/{id}/usage")
     Page<Usages.Usage> listUsage(@PathVariable String id, @RequestParam(required = false) @Nullable String source) {
-        return new Page<>(usages.find(traffic, ledger, findContract(id).id(), source), null);
+        return new Page<>(usages.find(traffic, findContract(id).id(), source), null);
     }
 
     /** @param problem why the contract files on disk are not in force; absent if they are */

@@ -1,6 +1,5 @@
 package dev.eventreceipts.query;
 
-import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
 import dev.eventreceipts.web.Page;
@@ -14,7 +13,7 @@ import org.springframework.stereotype.Service;
 
 /** Finds rejections within a second, also where each filter matches many and all of them together match few. */
 @Service
-public record RejectionSearch(Rejections rejections, Ledger ledger) {
+public record RejectionSearch(Rejections rejections) {
 
     /** Rejections that one statement reads where no index helps. Measured from the disk: up to 0.35 s. */
     private static final int SLICE = 50_000;
@@ -30,14 +29,12 @@ public record RejectionSearch(Rejections rejections, Ledger ledger) {
         if (filter.id() != null || filter.subject() != null || filter.hasOnlyTimes()) {
             return paging.newestFirst(rejections, filter.conditions(), "firstSeenAt");
         }
-        List<Match> matches = ledger.preferIndexes(() -> rejections.findBy(
+        List<Match> matches = rejections.findBy(
                 filter.conditionsWithoutTimes(),
-                query -> query.as(Match.class).limit(FEW).all()));
+                query -> query.as(Match.class).limit(FEW).all());
         if (matches.size() == FEW) {
-            var slices = new Paging.Slices(
-                    filter.from(),
-                    filter.to(),
-                    start -> ledger.preferIndexes(() -> rejections.findTimeBefore(start, SLICE)));
+            var slices =
+                    new Paging.Slices(filter.from(), filter.to(), start -> rejections.findTimeBefore(start, SLICE));
             return paging.search(rejections, filter.conditions(), slices, "firstSeenAt");
         }
         Position start = paging.start().before(filter.to());

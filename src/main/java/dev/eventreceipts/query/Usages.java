@@ -1,6 +1,5 @@
 package dev.eventreceipts.query;
 
-import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.traffic.Kind;
 import dev.eventreceipts.traffic.Traffic;
@@ -48,7 +47,7 @@ public interface Usages extends Repository<Receipt, UUID> {
      *
      * @param source null for all sources
      */
-    default List<Usage> find(Traffic traffic, Ledger ledger, String consumer, @Nullable String source) {
+    default List<Usage> find(Traffic traffic, String consumer, @Nullable String source) {
         Map<List<Object>, Usage> recorded = new HashMap<>();
         for (Traffic.Row row : traffic.count(new Traffic.Filter(consumer, null, source, null, null, null, null))) {
             Kind kind = row.kind();
@@ -60,7 +59,7 @@ public interface Usages extends Repository<Receipt, UUID> {
         Stream<Usage> mostFrequent = recorded.values().stream()
                 .sorted(Comparator.comparing(Usage::count).reversed())
                 .limit(MAX_ROWS.max());
-        List<Usage> refused = ledger.preferIndexes(() -> countRefused(consumer, source, MAX_ROWS));
+        List<Usage> refused = countRefused(consumer, source, MAX_ROWS);
         return Stream.concat(mostFrequent, refused.stream())
                 .sorted(Comparator.comparing(Usage::source))
                 .toList();

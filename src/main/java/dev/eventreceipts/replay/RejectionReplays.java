@@ -76,7 +76,7 @@ public class RejectionReplays {
         var criteria = entities.getCriteriaBuilder();
         var query = criteria.createQuery(Long.class).select(criteria.count(criteria.literal(1)));
         query.where(which.toPredicate(query.from(Rejection.class), query, criteria));
-        return ledger.preferIndexes(() -> entities.createQuery(query).getSingleResult());
+        return entities.createQuery(query).getSingleResult();
     }
 
     /** Closes a rejection without an effect. */

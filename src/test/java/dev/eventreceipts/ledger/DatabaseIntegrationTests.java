@@ -31,7 +31,6 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.unit.DataSize;
 
 /** One receiver whose operator has configured the connections, and changes the database and the contracts. */
@@ -195,7 +194,6 @@ class DatabaseIntegrationTests {
         return new RejectionStore(
                 new RejectionStore.Limits(all, perProducer),
                 running.bean(LedgerDatabase.class),
-                running.bean(TransactionTemplate.class),
                 running.bean(DatabaseClock.class),
                 new SimpleMeterRegistry());
     }

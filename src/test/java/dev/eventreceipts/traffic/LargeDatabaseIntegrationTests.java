@@ -149,7 +149,7 @@ class LargeDatabaseIntegrationTests {
                     .isEmpty();
         }
 
-        assertThat(scannedRows()).hasSize(5).isEqualTo(before);
+        assertThat(scannedRows()).hasSize(4).isEqualTo(before);
         assertThat(indexEntriesRead(HISTORY) - entriesBefore)
                 .as("a replay skips other sources")
                 .isLessThan(150_000);
@@ -160,22 +160,12 @@ class LargeDatabaseIntegrationTests {
                 .as("searches that use the index of refused subjects")
                 .isGreaterThanOrEqualTo(6);
 
-        // Until the next vacuum, an index alone cannot tell which of the changed rows still exist.
-        jdbc.sql("""
-                alter table event_receipts_rejection set (autovacuum_enabled = false);
-                update event_receipts_rejection set tries = tries + 1;
-                analyze event_receipts_rejection""").update();
-        before = scannedRows();
         try (RunningReceiver running = RunningReceiver.start(url, "--receiver.rejections.max-size=10MB")) {
-            LargeDatabase.requests(running.client()).stream()
-                    .map(request -> request.replace("old-77", "old-177777")) // retention has removed the oldest
-                    .forEach(request -> LargeDatabase.send(running.client(), request));
             decideInSteps(running.client());
             ReflectionTestUtils.invokeMethod(
                     running.bean(Class.forName("dev.eventreceipts.ledger.RejectionStore")), "makeSpace");
         }
 
-        assertThat(scannedRows()).isEqualTo(before);
         assertThat(jdbc.sql("select count(*) from event_receipts_rejection")
                         .query(Integer.class)
                         .single())
@@ -461,7 +451,10 @@ class LargeDatabaseIntegrationTests {
                 .text();
     }
 
-    /** A connection reports its counts when it ends, and PostgreSQL 13 shows them up to half a second later. */
+    /**
+     * Leaves out the rejections, whose size has a limit. A connection reports its counts when it ends, and PostgreSQL
+     * 13 shows them up to half a second later.
+     */
     private List<String> scannedRows() {
         await().atMost(Duration.ofMinutes(1))
                 .pollInterval(Duration.ofMillis(300))
@@ -471,7 +464,7 @@ class LargeDatabaseIntegrationTests {
                         .query(Boolean.class)
                         .single());
         return jdbc.sql(
-                        "select relname || ' ' || seq_tup_read from pg_stat_user_tables where relname ~ '^event_receipts_(event|receipt|rejection|outbox|audit_entry)$' order by 1")
+                        "select relname || ' ' || seq_tup_read from pg_stat_user_tables where relname ~ '^event_receipts_(event|receipt|outbox|audit_entry)$' order by 1")
                 .query(String.class)
                 .list();
     }
