@@ -3,6 +3,7 @@ package dev.eventreceipts.ledger;
 import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.cloudevent.ReadResult;
 import dev.eventreceipts.cloudevent.Violation;
+import dev.eventreceipts.contract.Verdict;
 import dev.eventreceipts.host.VitalThreads;
 import dev.eventreceipts.ledger.GroupCommit.Pending;
 import dev.eventreceipts.traffic.TrafficCounter;
@@ -12,6 +13,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -236,6 +239,25 @@ public class Ledger implements AutoCloseable {
      */
     public void takeTurn() {
         database.background.takeTurn();
+    }
+
+    /**
+     * Makes the messages of these events pending again if they went to another target than their consumer has now.
+     * Works in the caller's transaction, before {@link #replay}. Call it only when an operator has asked for the
+     * delivery of recorded events: a target that was only renamed gets them a second time.
+     */
+    public void resendToPresentTargets(List<Candidate.Valid> events) {
+        Map<String, List<UUID>> receiptsByTarget = new TreeMap<>();
+        for (Candidate.Valid event : events) {
+            for (int i = 0; i < event.verdicts().size(); i++) {
+                if (event.verdicts().get(i) instanceof Verdict.Accepted accepted && accepted.deliverTo() != null) {
+                    receiptsByTarget
+                            .computeIfAbsent(accepted.deliverTo(), target -> new ArrayList<>())
+                            .add(event.receiptIds().get(i));
+                }
+            }
+        }
+        receiptsByTarget.forEach(database.background::resendMessages);
     }
 
     /** The schema of the receiver's tables, quoted for SQL. */

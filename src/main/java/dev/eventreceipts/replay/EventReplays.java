@@ -47,6 +47,9 @@ class EventReplays {
     Replayed replay(List<RecordedEvent> events, ConsumerContract consumer, Contracts snapshot, boolean deliver) {
         List<Candidate.Valid> candidates =
                 events.stream().map(event -> toCandidate(event, consumer)).toList();
+        if (deliver) {
+            ledger.resendToPresentTargets(candidates);
+        }
         List<Outcome> outcomes = ledger.replay(candidates, deliver);
         List<RefusedInput> refused = new ArrayList<>();
         for (int i = 0; i < events.size(); i++) {

@@ -7,6 +7,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.contract.ContractFiles;
 import dev.eventreceipts.outbox.EventHandler;
 import dev.eventreceipts.outbox.Outbox;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -61,7 +63,7 @@ class HostApplicationIntegrationTests {
 
     private static final List<String> HANDLERS = List.of("first", "second", "third");
 
-    /** Handlers of events with the subject {@code held} or {@code nested} wait for a permit. */
+    /** Handlers of events with the subject {@code held}, {@code nested} or {@code hangs} wait for a permit. */
     private static final Semaphore GATE = new Semaphore(0);
 
     @TempDir
@@ -155,6 +157,9 @@ class HostApplicationIntegrationTests {
                     default -> {}
                 }
                 jdbc.update("insert into handled values (?, ?, ?)", event.getId(), name, mailer.isRunning());
+                if ("hangs".equals(event.getSubject())) {
+                    GATE.acquireUninterruptibly();
+                }
             };
         }
 
@@ -176,6 +181,8 @@ class HostApplicationIntegrationTests {
         for (String handler : HANDLERS) {
             writeContract(handler, handler);
         }
+        writeContract("hasty", "hasty");
+        writeContract("moving", "second");
         application = new SpringApplicationBuilder(Application.class)
                 .properties("spring.config.name=none", "server.port=0")
                 .properties("logging.level.root=warn", "logging.level.dev.eventreceipts=info")
@@ -183,6 +190,9 @@ class HostApplicationIntegrationTests {
                         "spring.jpa.open-in-view=false",
                         "spring.jpa.properties.jakarta.persistence.validation.mode=none")
                 .properties("receiver.trust-localhost=true", "receiver.contracts=" + contracts)
+                .properties("receiver.targets[0].name=third", "receiver.targets[0].handler=third")
+                .properties("receiver.targets[1].name=hasty", "receiver.targets[1].handler=third")
+                .properties("receiver.targets[1].timeout=2s")
                 .run();
         int port = application.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
         receiver = new Receiver(port).below("/event-receipts");
@@ -257,6 +267,55 @@ class HostApplicationIntegrationTests {
         for (int i = 0; i < 12; i++) {
             awaitHandlers(events.get(i), HANDLERS.get(i % 3));
         }
+    }
+
+    @Test
+    void handlersThatHangLoseTheirConnectionsToOtherHandlers() {
+        List<String> events =
+                Stream.generate(() -> deliver("hasty", "hangs")).limit(4).toList();
+        await().until(() -> GATE.getQueueLength() == 4);
+
+        awaitHandlers(deliver("first", "order"), "first");
+        var pool = application.getBean(HikariDataSource.class).getHikariPoolMXBean();
+        await().until(() -> pool.getActiveConnections() == 0);
+        await().untilAsserted(() -> assertThat(
+                        database.queryForList(
+                                "select pid from pg_stat_activity where datname = current_database() and state = 'idle in transaction'"))
+                .isEmpty());
+
+        GATE.release(8); // for these calls, and for the next attempts
+        events.forEach(event -> awaitHandlers(event, "third"));
+    }
+
+    @Test
+    void replayDeliversOnceMoreAfterTheTargetHasChanged() throws IOException {
+        String event = deliver("moving", "order");
+        awaitHandlers(event, "second");
+        changeTarget("moving", "first");
+
+        replayWithDelivery();
+        awaitHandlers(event, "second", "first");
+
+        replayWithDelivery();
+        await().until(() ->
+                receiver.get("/outbox?consumer=moving").body().path("items").isEmpty());
+        assertThat(handlersOf(event)).hasSize(2);
+    }
+
+    private static void changeTarget(String consumer, String target) throws IOException {
+        writeContract(consumer, target);
+        var files = application.getBean(EventReceipts.class).context().getBean(ContractFiles.class);
+        await().until(() ->
+                target.equals(files.current().find(consumer).orElseThrow().deliverTo()));
+    }
+
+    private static void replayWithDelivery() {
+        Response started = receiver.post(
+                "/replays",
+                Map.of("Content-Type", "application/json"),
+                "{\"events\": {\"consumer\": \"moving\"}, \"deliver\": true}");
+        await().until(() ->
+                receiver.get("/replays/" + started.at("/id")).state().equals("finished"));
     }
 
     @Test

@@ -786,6 +786,7 @@ class OutboxIntegrationTests {
 
         @Test
         void replayDeliversOnlyOnRequestAndOnce() {
+            Instant start = Instant.now();
             String id = Receiver.newId();
             String message = deliver(id, "billing", "200");
             awaitState(message, "confirmed");
@@ -793,19 +794,36 @@ class OutboxIntegrationTests {
                     "delete from event_receipts_outbox where receipt = ?",
                     UUID.fromString(message)); // as if there was no target
 
-            replay("\"deliver\": false");
+            replay(start, false);
             assertThat(receiver.get("/outbox/" + message).status()).isEqualTo(404);
-            replay("\"deliver\": true");
-            replay("\"deliver\": true");
+            replay(start, true);
+            replay(start, true);
             awaitState(message, "confirmed");
             assertThat(REQUESTS.get(id)).hasSize(2);
         }
 
-        private void replay(String deliver) {
+        @Test
+        void replayDeliversWhatAFormerTargetHasConfirmed() {
+            Instant start = Instant.now();
+            String id = Receiver.newId();
+            String message =
+                    awaitState(deliver(id, "billing", "200"), "confirmed").at("/id");
+            leaveBehind(message, "target = 'former'");
+
+            replay(start, false);
+            assertThat(receiver.get("/outbox/" + message).at("/target")).isEqualTo("former");
+            replay(start, true);
+
+            assertThat(awaitState(message, "confirmed").at("/target")).isEqualTo("billing");
+            assertThat(REQUESTS.get(id)).hasSize(2);
+        }
+
+        private void replay(Instant from, boolean deliver) {
             Response started = receiver.post(
                     "/replays",
                     Map.of("Content-Type", "application/json"),
-                    "{\"events\": {\"consumer\": \"billing@1\"}, %s}".formatted(deliver));
+                    "{\"events\": {\"consumer\": \"billing@1\", \"from\": \"%s\"}, \"deliver\": %s}"
+                            .formatted(from, deliver));
             await().until(() -> receiver.get(started.at("/href")).state().equals("finished"));
         }
 
