@@ -40,6 +40,10 @@ class NginxFaultTests {
                         .isEqualTo("201 effect-recorded");
                 headers.put("ce-trace_id", "1");
                 assertThat(client.post("/events", headers, data).reason()).isEqualTo("invalid-attribute-name");
+                assertThat(client.post("/webhooks/nobody", Map.of(), "a".repeat(1_100_000))
+                                .text())
+                        .as("the receiver answers a large webhook, not nginx")
+                        .contains("urn:event-receipts:problem:");
                 // only X-Forwarded-For tells these two apart
                 assertThat(receiver.client().get("/receipts").status()).isEqualTo(200);
                 assertThat(client.get("/receipts").status()).isEqualTo(403);
