@@ -3,6 +3,7 @@ package dev.eventreceipts.outbox;
 import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
+import dev.eventreceipts.web.ProblemType;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
@@ -32,6 +33,9 @@ public record MessageFilter(
     private static final int MAX_SEARCHED = 500;
 
     public List<String> stateOr(List<String> states) {
+        ProblemType.INVALID_PARAMETER.throwIf(
+                state != null && !state.matches("pending|sending|refused|uncertain|confirmed|dismissed"),
+                "state must be pending, sending, refused, uncertain, confirmed or dismissed.");
         return state == null ? states : List.of(state);
     }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.web.Conditions;
+import dev.eventreceipts.web.ProblemType;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -14,6 +15,7 @@ import org.springframework.data.jpa.domain.Specification;
 /**
  * Which rejections to list.
  *
+ * @param state {@code rejected} or {@code contract-update-required}
  * @param resolution {@code open}, {@code resolved} or {@code dismissed}
  * @param id the event's id
  * @param schemaVersion what the data name as their schema version
@@ -45,6 +47,12 @@ public record RejectionFilter(
     }
 
     Specification<Rejection> conditionsWithoutTimes() {
+        ProblemType.INVALID_PARAMETER.throwIf(
+                state != null && !state.matches("rejected|contract-update-required"),
+                "state must be rejected or contract-update-required. For open rejections, use resolution.");
+        ProblemType.INVALID_PARAMETER.throwIf(
+                resolution != null && !resolution.matches("open|resolved|dismissed"),
+                "resolution must be open, resolved or dismissed.");
         return Specification.allOf(
                 source != null && id != null ? RecordedEvent.isAbout("", source, id) : Conditions.equal("eventId", id),
                 Rejection.hasSource(source),

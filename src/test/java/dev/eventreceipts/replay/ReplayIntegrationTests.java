@@ -510,6 +510,7 @@ class ReplayIntegrationTests {
                 strings = {
                     "{}",
                     "{\"rejections\":{\"unknown\":\"x\"}}",
+                    "{\"rejections\":{\"state\":\"open\"}}",
                     "{\"rejections\":{},\"unknown\":1}",
                     "{\"rejections\":{},\"events\":{\"consumer\":\"orders\"}}",
                     "{\"events\":{}}",
