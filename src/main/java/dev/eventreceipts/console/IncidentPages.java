@@ -248,6 +248,8 @@ record IncidentPages(
     private void addEvents(
             Cause cause, List<Rejection> newest, Map<String, String> parameters, @Nullable String yaml, Model model) {
         model.addAttribute("newest", newest.get(0)).addAttribute("why", texts.firstViolation(newest.get(0)));
+        model.addAttribute(
+                "isBatch", reader.splitBatch(newest.get(0).delivery()).size() > 1);
         // parsed events take many times their size, so only the newest may be large
         var older = newest.stream().skip(1).filter(rejection -> rejection.length() <= SMALL_SAMPLE);
         List<CloudEvent> samples = Stream.concat(Stream.of(newest.get(0)), older)

@@ -108,6 +108,23 @@ class ConsoleIntegrationTests {
     }
 
     @Test
+    void producerIsAskedForAllEventsOfARefusedBatch() throws IOException {
+        String batch = """
+                [{"specversion": "1.0", "id": "good", "source": "urn:checkout:orders", "type": "box.packed",
+                  "subject": "box-1", "data": {"schemaVersion": 1}},
+                 {"specversion": "1.0", "id": "bad", "source": "urn:checkout:orders", "type": "box.packed",
+                  "subject": "box-2", "data": {}}]""";
+        receiver.post("/shop/events", Map.of("Content-Type", "application/cloudevents-batch+json"), batch);
+        try (WebClient browser = browser()) {
+            HtmlPage incident = open(browser, "/console/incident?reason=missing-schema-version&type=box.packed");
+
+            assertThat(incident.asNormalizedText())
+                    .contains("Your event bad was refused")
+                    .contains("The other events of its batch were refused with it, so send them again too.");
+        }
+    }
+
+    @Test
     void refusedEventIsReplayedOnceTheContractAcceptsIt() throws IOException {
         String id = Receiver.newId();
         deliver(REFUND, id, Receiver.data(7, "paid"), 422);
@@ -208,7 +225,7 @@ class ConsoleIntegrationTests {
             HtmlInput why = dismiss.getEnclosingForm().getInputByName("why");
             why.type("nobody reads letters");
             assertThat(dismiss.<HtmlPage>click().asNormalizedText())
-                    .contains("Every event of it is accepted or dismissed.");
+                    .contains("Every event of it is accepted, dismissed, or kept in another incident.");
             assertThat(open(browser, "/console/activity").asNormalizedText()).contains("“nobody reads letters”");
         }
     }

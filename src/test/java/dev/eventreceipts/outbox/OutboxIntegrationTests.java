@@ -604,7 +604,8 @@ class OutboxIntegrationTests {
             leaveBehind(message, "consumer = 'gone@1', target = 'gone', state = 'pending', due_at = changed_at");
 
             assertThat(receiver.get("/outages").text()).contains("the consumer gone@1 has no target");
-            assertThat(open("/console").asNormalizedText()).contains("the consumer gone@1 has no target");
+            assertThat(open("/console").asNormalizedText())
+                    .contains("the consumer gone@1 has no target", "add deliver-to");
             await().untilAsserted(() -> assertThat(log).contains("Events of the consumer gone@1 wait"));
             assertThat(decide(message, "retry").at("/detail")).contains("gone@1 has no target");
             Response retried = receiver.post(
