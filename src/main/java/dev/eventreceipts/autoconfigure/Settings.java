@@ -79,6 +79,10 @@ public final class Settings {
         prefixes.forEach(this::addKeys);
         keys().filter(key -> key.getElement(0, Form.DASHED).equals("receiver")).forEach(this::requireKnown);
         sources().forEach(this::requireSecretsAsText);
+        // Spring ignores a text in place of a group if another source has keys of that group, as the program's has
+        if (!environment.getProperty("receiver.boundary", "").isEmpty()) {
+            throw mistake("receiver.boundary must be a group of keys");
+        }
         explainingFailures(() -> prefixes.forEach(
                 (type, prefix) -> values.put(type, Binder.get(environment).bindOrCreate(prefix, type))));
     }
