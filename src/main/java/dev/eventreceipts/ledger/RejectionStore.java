@@ -271,7 +271,7 @@ public class RejectionStore {
 
     /** About how many bytes a row takes. */
     static long size(Delivery input) {
-        return 2_048L + input.body().length;
+        return 2_048L + input.size();
     }
 
     @Scheduled(fixedDelay = 5, timeUnit = TimeUnit.SECONDS)

@@ -11,6 +11,7 @@ import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.Together;
 import dev.eventreceipts.cloudevent.Delivery;
+import dev.eventreceipts.cloudevent.Header;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -188,6 +189,15 @@ class DatabaseIntegrationTests {
         assertThat(store.takeSpace(fromShop())).isFalse();
         assertThat(store.spaceTaken()).isEqualTo(100);
         assertThat(store(DataSize.ofBytes(0), perProducer).spaceTaken()).isEqualTo(100);
+    }
+
+    @Test
+    void headersOfARefusedInputTakeSpace() {
+        RejectionStore store = store(DataSize.ofKilobytes(50), DataSize.ofKilobytes(50));
+        Header subject = new Header("ce-subject", "s".repeat(60_000));
+
+        assertThat(store.takeSpace(new Delivery("shop", List.of(subject), new byte[0])))
+                .isFalse();
     }
 
     private static RejectionStore store(DataSize all, DataSize perProducer) {
