@@ -105,12 +105,24 @@ final class GroupTransaction {
         return store == null ? outcomes : keepRefused(store, candidates, outcomes);
     }
 
-    /** Tells what a replay of the events would result in. Writes nothing. */
+    /**
+     * Tells what a replay of the events would result in. Writes nothing, so only a stored receipt makes a duplicate.
+     */
     List<Outcome> dryRun(List<Candidate.Valid> events) {
         Claims claims = prepareClaims(events);
         receipts.putAll(claims.free);
         first.putAll(claims.claimants);
-        return events.stream().map(this::decide).toList();
+        return events.stream()
+                .map(event -> withEffects(decide(event), claims.free.keySet()))
+                .toList();
+    }
+
+    private static Outcome withEffects(Outcome outcome, Set<UUID> missingReceipts) {
+        List<Outcome.Entry> entries = outcome.receipts().stream()
+                .map(Outcome.Entry::receipt)
+                .map(receipt -> new Outcome.Entry(receipt, !missingReceipts.contains(receipt.id())))
+                .toList();
+        return new Outcome(outcome.event(), entries, outcome.refusals());
     }
 
     /**

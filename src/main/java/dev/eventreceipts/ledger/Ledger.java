@@ -198,7 +198,7 @@ public class Ledger implements AutoCloseable {
         return outcomes;
     }
 
-    /** Tells what {@link #replay} would return, and writes nothing. */
+    /** Tells what {@link #replay} would return, and writes nothing. Only stored receipts count as duplicates. */
     public List<Outcome> dryRun(List<Candidate.Valid> events) {
         return new GroupTransaction(database.background, traffic, null, clock.instant(), false).dryRun(events);
     }

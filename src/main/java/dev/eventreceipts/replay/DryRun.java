@@ -65,7 +65,8 @@ public final class DryRun {
         this.rejection = input.rejection();
         this.recordings = recordings;
         ledgerOutcomes.forEach(outcome -> outcomes.add(withoutCorrectedRefusals(outcome)));
-        this.areInvalidEventsCorrected = input.invalidEvents().stream().allMatch(event -> addCorrections(event, null));
+        this.areInvalidEventsCorrected =
+                input.invalidEvents().stream().allMatch(event -> addCorrections(event, rejection.consumer()));
         this.otherRejections = findKept.apply(refusedByOthers());
     }
 

@@ -96,14 +96,19 @@ public class DryRuns {
         ReadResult whole = deliveries.read(rejection, snapshot);
         List<Delivery> batch =
                 whole instanceof ReadResult.Invalid ? reader.splitBatch(rejection.delivery()) : List.of();
-        List<ReadResult> parts = batch.isEmpty()
-                ? List.of(whole)
-                : batch.stream().map(event -> deliveries.read(event, snapshot)).toList();
+        // one at a time: the violations of thousands of tiny events take far more memory than their batch
+        Iterator<ReadResult> parts = batch.isEmpty()
+                ? List.of(whole).iterator()
+                : batch.stream().map(event -> deliveries.read(event, snapshot)).iterator();
         List<Candidate.Valid> validEvents = new ArrayList<>();
         List<EventSummary> invalidEvents = new ArrayList<>();
-        for (ReadResult part : parts) {
+        while (parts.hasNext()) {
+            ReadResult part = parts.next();
             if (part instanceof ReadResult.Invalid invalid) {
                 invalidEvents.add(invalid.event());
+                if (invalid.event().source() == null || invalid.event().id() == null) {
+                    break; // nothing can correct this event, so the rejection stays open whatever follows
+                }
             }
             for (ReadResult.Item item : part.events()) {
                 validEvents.add(new Candidate.Valid(item.event(), item.delivery(), verdicts.apply(item.event())));

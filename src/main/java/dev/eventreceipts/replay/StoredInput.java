@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  *
  * @param read the input as a whole
  * @param validEvents with the verdicts of the consumers that they are for; an invalid batch may have some too
- * @param invalidEvents as far as they can be read
+ * @param invalidEvents as far as they can be read; a batch is read up to its first event without a source or id
  */
 record StoredInput(
         Rejection rejection, ReadResult read, List<Candidate.Valid> validEvents, List<EventSummary> invalidEvents) {

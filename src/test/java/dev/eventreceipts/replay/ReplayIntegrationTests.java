@@ -13,6 +13,7 @@ import dev.eventreceipts.Together;
 import dev.eventreceipts.WebServer;
 import dev.eventreceipts.contract.ContractDirectory;
 import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.ledger.Rejections;
 import dev.eventreceipts.web.Changed;
 import dev.eventreceipts.web.Conditions;
 import java.io.IOException;
@@ -171,6 +172,12 @@ class ReplayIntegrationTests {
 
         @Autowired
         private RejectionResolver resolver;
+
+        @Autowired
+        private DryRuns dryRuns;
+
+        @Autowired
+        private Rejections rejections;
 
         Receiver receiver;
         private String source;
@@ -345,6 +352,55 @@ class ReplayIntegrationTests {
 
             awaitOpenRejections();
             assertThat(receiver.get(rejection).body().path("receipts")).hasSize(2);
+        }
+
+        @Test
+        void batchesWithTheSameMissingEventAllStayOpen() {
+            for (String badData : List.of("{}", "[]")) {
+                List<String> batch = List.of(json("good", Receiver.data(1, "paid")), json("bad", badData));
+                receiver.post(
+                        "/events", Map.of("Content-Type", "application/cloudevents-batch+json"), batch.toString());
+            }
+
+            deliver("bad", Receiver.TYPE, Receiver.data(1, "paid"));
+            resolver.run();
+            resolver.run(); // the first run may have begun behind them
+
+            assertThat(openRejections()).hasSize(2);
+            deliver("good", Receiver.TYPE, Receiver.data(1, "paid"));
+            awaitOpenRejections();
+        }
+
+        @Test
+        void dryRunOfABatchEndsAtAnEventThatCannotBeCorrected() {
+            String batch = "[" + json("bad", "{}") + ",{}".repeat(40_000) + "]";
+            String id = receiver.post("/events", Map.of("Content-Type", "application/cloudevents-batch+json"), batch)
+                    .at("/rejection")
+                    .replace("/rejections/", "");
+
+            DryRun run = dryRuns.tryReplay(rejections.findByIdInOrderById(List.of(UUID.fromString(id))))
+                    .get(0);
+
+            assertThat(run.isSettled()).isFalse();
+            assertThat(run.input().invalidEvents().size()).isEqualTo(2);
+            rejectionReplays.dismiss(UUID.fromString(id), "ada", "not needed");
+        }
+
+        /** The input is invalid once no contract declares names for versions. */
+        @Test
+        void receiptOfAnotherConsumerDoesNotResolveAnInputThatHasBecomeInvalid() {
+            String contract =
+                    "{ id: mail, types: [%s], result-version: 1, accepts: [{ version: 1, name: may }], reads: [] }";
+            CONTRACTS.write("mail", contract.formatted(Receiver.TYPE));
+            acceptVersions(1);
+            deliver("a", Receiver.TYPE, "{\"schemaVersion\":\"june\"}");
+            String rejection = openRejections("&consumer=orders").at("/0/href").stringValue();
+            writeContract("mail", 2);
+            acceptVersions(1);
+            deliver("a", Receiver.TYPE, Receiver.data(2, "paid"));
+
+            assertThat(act(rejection + "/replay", "").status()).isEqualTo(400);
+            assertThat(receiver.get(rejection).at("/resolution")).isEqualTo("open");
         }
 
         @Test
