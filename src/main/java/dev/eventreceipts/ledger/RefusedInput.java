@@ -8,6 +8,7 @@ import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.ledger.Outcome.Refusal;
 import dev.eventreceipts.ledger.Outcome.State;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,15 @@ public record RefusedInput(
         EventSummary event = invalid.result().event();
         return new RefusedInput(
                 invalid.rejectionId(), refusal, event, null, invalid.delivery(), List.of(), firstSeenAt);
+    }
+
+    /** A consumer whose refusal of this event found no space has not had its turn, so a replay must reach it. */
+    RefusedInput withoutConsumersOf(List<RefusedInput> unkept) {
+        List<String> others = new ArrayList<>(offeredTo);
+        unkept.stream()
+                .filter(input -> input.event.equals(event))
+                .forEach(input -> others.remove(input.refusal.consumer()));
+        return new RefusedInput(id, refusal, event, schemaVersion, delivery, others, firstSeenAt);
     }
 
     /** The refusal, with the rejection that keeps its input. */

@@ -153,7 +153,12 @@ public class RejectionStore {
             }
         }
         if (!kept.isEmpty()) {
-            writer.keep(inLockOrder(unknown, kept), inLockOrder(inputs, kept), now);
+            List<RefusedInput> withoutSpace =
+                    inputs.stream().filter(input -> !kept.contains(input.id())).toList();
+            List<RefusedInput> seen = inLockOrder(inputs, kept).stream()
+                    .map(input -> input.withoutConsumersOf(withoutSpace))
+                    .toList();
+            writer.keep(inLockOrder(unknown, kept), seen, now);
         }
         return kept;
     }

@@ -121,6 +121,28 @@ class ReplayIntegrationTests {
         }
     }
 
+    @Test
+    void replayReachesAConsumerWhoseRefusalFoundNoSpace() {
+        ContractDirectory directory = new ContractDirectory();
+        String contract = "{ id: %s, types: ['*'], result-version: 1, accepts: [{ version: %d }], reads: [] }";
+        List<String> consumers = List.of("mail", "orders");
+        consumers.forEach(consumer -> directory.write(consumer, contract.formatted(consumer, 1)));
+        try (RunningReceiver running = RunningReceiver.start(
+                OnH2.Database.newDatabase(),
+                "--receiver.contracts=" + directory.path(),
+                "--receiver.rejections.max-size=3KB")) {
+            Receiver receiver = running.client();
+            String rejection = receiver.binary("a", Receiver.data(2, "paid")).at("/rejection");
+            assertThat(receiver.get("/rejections").body().path("items")).hasSize(1);
+            consumers.forEach(consumer -> directory.write(consumer, contract.formatted(consumer, 2)));
+            ContractDirectory.reload(running.bean(ContractFiles.class));
+
+            JsonNode replayed = receiver.post(rejection + "/replay", JSON, "").body();
+
+            assertThat(replayed.findValuesAsString("consumer")).isEqualTo(consumers);
+        }
+    }
+
     @Nested
     @OnH2
     class OnH2Tests extends Replays {}
