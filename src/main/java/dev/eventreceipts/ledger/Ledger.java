@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -243,10 +244,12 @@ public class Ledger implements AutoCloseable {
 
     /**
      * Makes the messages of these events pending again if they went to another target than their consumer has now.
-     * Works in the caller's transaction, before {@link #replay}. Call it only when an operator has asked for the
-     * delivery of recorded events: a target that was only renamed gets them a second time.
+     * Works in the caller's transaction, before {@link #replay}.
+     *
+     * @param targets all that exist. One that does not may only have been renamed, so what it has confirmed or may have
+     *     processed is not sent again
      */
-    public void resendToPresentTargets(List<Candidate.Valid> events) {
+    public void resendToPresentTargets(List<Candidate.Valid> events, Set<String> targets) {
         Map<String, List<UUID>> receiptsByTarget = new TreeMap<>();
         for (Candidate.Valid event : events) {
             for (int i = 0; i < event.verdicts().size(); i++) {
@@ -257,7 +260,7 @@ public class Ledger implements AutoCloseable {
                 }
             }
         }
-        receiptsByTarget.forEach(database.background::resendMessages);
+        receiptsByTarget.forEach((target, receipts) -> database.background.resendMessages(target, receipts, targets));
     }
 
     /** The schema of the receiver's tables, quoted for SQL. */

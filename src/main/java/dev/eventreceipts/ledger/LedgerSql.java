@@ -182,13 +182,15 @@ class LedgerSql {
         return all.filter(event -> seen.add(event.id())).toList();
     }
 
-    /** Gives the messages of these receipts to a target, unless it has them already or they are being sent. */
-    void resendMessages(String target, List<UUID> receipts) {
+    /** See {@link Ledger#resendToPresentTargets}. */
+    void resendMessages(String target, List<UUID> receipts, Set<String> targets) {
+        SqlArrayValue existing = BulkInsert.array(String.class, targets, name -> name);
         jdbc.update("""
                 update event_receipts_outbox set target = ?, state = 'pending', due_at = current_timestamp, attempts = 0,
                     retry = false, claim = null, result = null, failed_at = null, changed_at = current_timestamp,
                     consumer = (select r.consumer from event_receipts_receipt r where r.id = receipt)
-                where receipt = any(?) and target <> ? and state <> 'sending'""", target, ids(receipts, id -> id), target);
+                where receipt = any(?) and target <> ? and state <> 'sending'
+                    and (state in ('pending', 'refused') or target = any(?))""", target, ids(receipts, id -> id), target, existing);
     }
 
     /** Inserts outbox messages for receipts that have a target and no message. */

@@ -4,6 +4,7 @@ import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.CloudEventWriter;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.contract.ConsumerContract;
+import dev.eventreceipts.contract.ContractFiles.TargetNames;
 import dev.eventreceipts.contract.Contracts;
 import dev.eventreceipts.delivery.DeliveryService.Result;
 import dev.eventreceipts.ledger.Candidate;
@@ -27,10 +28,12 @@ class EventReplays {
 
     private final Ledger ledger;
     private final RejectionStore store;
+    private final TargetNames targets;
 
-    EventReplays(Ledger ledger, RejectionStore store) {
+    EventReplays(Ledger ledger, RejectionStore store, TargetNames targets) {
         this.ledger = ledger;
         this.store = store;
+        this.targets = targets;
     }
 
     /**
@@ -48,7 +51,7 @@ class EventReplays {
         List<Candidate.Valid> candidates =
                 events.stream().map(event -> toCandidate(event, consumer)).toList();
         if (deliver) {
-            ledger.resendToPresentTargets(candidates);
+            ledger.resendToPresentTargets(candidates, targets.names());
         }
         List<Outcome> outcomes = ledger.replay(candidates, deliver);
         List<RefusedInput> refused = new ArrayList<>();

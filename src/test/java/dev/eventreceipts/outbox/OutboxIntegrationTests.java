@@ -804,19 +804,33 @@ class OutboxIntegrationTests {
         }
 
         @Test
-        void replayDeliversWhatAFormerTargetHasConfirmed() {
+        void replayDeliversWhatAnotherTargetHasConfirmed() {
             Instant start = Instant.now();
             String id = Receiver.newId();
             String message =
                     awaitState(deliver(id, "billing", "200"), "confirmed").at("/id");
-            leaveBehind(message, "target = 'former'");
+            leaveBehind(message, "target = 'mail'");
 
             replay(start, false);
-            assertThat(receiver.get("/outbox/" + message).at("/target")).isEqualTo("former");
+            assertThat(receiver.get("/outbox/" + message).at("/target")).isEqualTo("mail");
             replay(start, true);
 
             assertThat(awaitState(message, "confirmed").at("/target")).isEqualTo("billing");
             assertThat(REQUESTS.get(id)).hasSize(2);
+        }
+
+        @ParameterizedTest
+        @CsvSource({"confirmed, renamed", "uncertain, renamed", "dismissed, renamed", "refused, billing"})
+        void replayRepeatsNothingThatARenamedTargetMayHaveProcessed(String state, String targetAfterwards) {
+            Instant start = Instant.now();
+            String message = awaitState(deliver(Receiver.newId(), "billing", "200"), "confirmed")
+                    .at("/id");
+            leaveBehind(message, "target = 'renamed', state = '%s'".formatted(state));
+
+            replay(start, true);
+
+            assertThat(receiver.get("/outbox/" + message).at("/target")).isEqualTo(targetAfterwards);
+            leaveBehind(message, "state = 'confirmed'");
         }
 
         private void replay(Instant from, boolean deliver) {
