@@ -11,10 +11,16 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 @RestController
-record AuditController(AuditLog entries) {
+class AuditController {
 
     /** Entries that one statement reads at most, whichever index the database chooses. */
     private static final int SLICE = 50_000;
+
+    private final AuditLog entries;
+
+    AuditController(AuditLog entries) {
+        this.entries = entries;
+    }
 
     /** What operators did, newest first. A short or empty page may have a next one. */
     @GetMapping("/audit")

@@ -36,13 +36,7 @@ import org.springframework.stereotype.Component;
  * Tries a contract on recorded events and open rejections: on all of them, or on a sample of each kind. Writes nothing.
  */
 @Component
-public record CompatibilityCheck(
-        ContractFiles contracts,
-        CloudEventReader reader,
-        Ledger ledger,
-        Rejections rejections,
-        Traffic traffic,
-        JdbcClient jdbc) {
+public class CompatibilityCheck {
 
     private static final int MAX_TYPES = 1_000;
     private static final int MAX_REJECTIONS = 1_000;
@@ -50,6 +44,28 @@ public record CompatibilityCheck(
     private static final int PAGE = Paging.ROWS_IN_MEMORY;
 
     private static final Executor READER = new SimpleAsyncTaskExecutor("contract-check-");
+
+    private final ContractFiles contracts;
+    private final CloudEventReader reader;
+    private final Ledger ledger;
+    private final Rejections rejections;
+    private final Traffic traffic;
+    private final JdbcClient jdbc;
+
+    CompatibilityCheck(
+            ContractFiles contracts,
+            CloudEventReader reader,
+            Ledger ledger,
+            Rejections rejections,
+            Traffic traffic,
+            JdbcClient jdbc) {
+        this.contracts = contracts;
+        this.reader = reader;
+        this.ledger = ledger;
+        this.rejections = rejections;
+        this.traffic = traffic;
+        this.jdbc = jdbc;
+    }
 
     /** Reports what the candidate would change. */
     public CompatibilityReport check(ConsumerContract candidate, Filter filter) {

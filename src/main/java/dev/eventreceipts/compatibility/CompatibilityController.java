@@ -32,8 +32,20 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 @RestController
-record CompatibilityController(
-        ContractFiles contracts, CompatibilityCheck check, ContractDraft draft, ContractEditor editor) {
+class CompatibilityController {
+
+    private final ContractFiles contracts;
+    private final CompatibilityCheck check;
+    private final ContractDraft draft;
+    private final ContractEditor editor;
+
+    CompatibilityController(
+            ContractFiles contracts, CompatibilityCheck check, ContractDraft draft, ContractEditor editor) {
+        this.contracts = contracts;
+        this.check = check;
+        this.draft = draft;
+        this.editor = editor;
+    }
 
     /**
      * What a contract would change for the events that are kept. The body is the text of a contract file.

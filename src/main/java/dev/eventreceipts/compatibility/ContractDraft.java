@@ -39,7 +39,7 @@ import tools.jackson.databind.node.StringNode;
 
 /** Writes proposals for contract files from sample events. Nothing is guessed: what is uncertain is a comment. */
 @Component
-public record ContractDraft(CloudEventReader reader, ContractFiles contracts, Receipts receipts, Traffic traffic) {
+public class ContractDraft {
 
     private static final int MAX_FIELDS = 100;
     private static final int MAX_POINTER = 500;
@@ -54,6 +54,18 @@ public record ContractDraft(CloudEventReader reader, ContractFiles contracts, Re
     /** The list of accepted versions in block style, and the indentation of its items. */
     private static final Pattern ACCEPTS =
             Pattern.compile("(?m)^accepts:[^\\S\\n]*(#.*)?\\n( *)- .*\\n(( +| *- |#).*\\n)*");
+
+    private final CloudEventReader reader;
+    private final ContractFiles contracts;
+    private final Receipts receipts;
+    private final Traffic traffic;
+
+    ContractDraft(CloudEventReader reader, ContractFiles contracts, Receipts receipts, Traffic traffic) {
+        this.reader = reader;
+        this.contracts = contracts;
+        this.receipts = receipts;
+        this.traffic = traffic;
+    }
 
     /**
      * A field that an event does not have where the contract reads it.

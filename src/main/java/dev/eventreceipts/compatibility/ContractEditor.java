@@ -22,10 +22,22 @@ import org.springframework.stereotype.Component;
 
 /** Reads contracts that operators write, and puts them in force. */
 @Component
-public record ContractEditor(ContractFiles contracts, AuditLog audit, Properties properties, Host host) {
+public class ContractEditor {
 
     /** The id becomes the name of a file, and a key in the audit log. */
     private static final int MAX_ID_LENGTH = 200;
+
+    private final ContractFiles contracts;
+    private final AuditLog audit;
+    private final Properties properties;
+    private final Host host;
+
+    ContractEditor(ContractFiles contracts, AuditLog audit, Properties properties, Host host) {
+        this.contracts = contracts;
+        this.audit = audit;
+        this.properties = properties;
+        this.host = host;
+    }
 
     /**
      * Who may change contracts.

@@ -41,8 +41,17 @@ import tools.jackson.databind.json.JsonMapper;
 /** What all pages have in common: the files they load, who looks at them, how forms are read, how errors are shown. */
 @ControllerAdvice(basePackageClasses = ConsoleModel.class)
 @Order(0) // before the advice that answers errors of the REST API
-record ConsoleModel(ContractFiles contracts, ApplicationContext beans, JsonMapper json)
-        implements WebMvcConfigurer, HandlerInterceptor {
+class ConsoleModel implements WebMvcConfigurer, HandlerInterceptor {
+
+    private final ContractFiles contracts;
+    private final ApplicationContext beans;
+    private final JsonMapper json;
+
+    ConsoleModel(ContractFiles contracts, ApplicationContext beans, JsonMapper json) {
+        this.contracts = contracts;
+        this.beans = beans;
+        this.json = json;
+    }
 
     @Override
     public void addInterceptors(InterceptorRegistry registry) {

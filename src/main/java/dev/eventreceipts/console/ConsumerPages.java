@@ -32,19 +32,37 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
 /** The consumers with their contracts, and who sends them what. */
 @Controller
-record ConsumerPages(
-        ContractFiles contracts,
-        Usages usages,
-        Traffic traffic,
-        Incidents incidents,
-        ContractEditor editor,
-        CompatibilityCheck check,
-        EventTypes types) {
+class ConsumerPages {
 
     /** Producers can name any number of versions that no contract accepts. */
     private static final int MAX_VERSIONS = 6;
 
     private static final int MAX_INCIDENTS = 50;
+
+    private final ContractFiles contracts;
+    private final Usages usages;
+    private final Traffic traffic;
+    private final Incidents incidents;
+    private final ContractEditor editor;
+    private final CompatibilityCheck check;
+    private final EventTypes types;
+
+    ConsumerPages(
+            ContractFiles contracts,
+            Usages usages,
+            Traffic traffic,
+            Incidents incidents,
+            ContractEditor editor,
+            CompatibilityCheck check,
+            EventTypes types) {
+        this.contracts = contracts;
+        this.usages = usages;
+        this.traffic = traffic;
+        this.incidents = incidents;
+        this.editor = editor;
+        this.check = check;
+        this.types = types;
+    }
 
     @GetMapping("/console/consumers")
     String list(Model model) {

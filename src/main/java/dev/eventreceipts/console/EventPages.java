@@ -49,20 +49,42 @@ import org.springframework.web.servlet.support.ServletUriComponentsBuilder;
 
 /** Lists of accepted and refused events, one event with its history, and what an operator can do about a refusal. */
 @Controller
-record EventPages(
-        ReceiptSearch search,
-        Rejections rejections,
-        RejectionSearch rejectionSearch,
-        EventHistories histories,
-        OutboxMessages messages,
-        AuditLog audit,
-        RejectionReplays replays,
-        Texts texts,
-        Receipts receipts) {
+class EventPages {
 
     private static final Limit MAX_ACTIONS = Limit.of(50);
     private static final Paging FOUND = new Paging(50, null);
     private static final String EVENT = "event/source,event/id,event/type,event/subject,producer,consumer";
+
+    private final ReceiptSearch search;
+    private final Rejections rejections;
+    private final RejectionSearch rejectionSearch;
+    private final EventHistories histories;
+    private final OutboxMessages messages;
+    private final AuditLog audit;
+    private final RejectionReplays replays;
+    private final Texts texts;
+    private final Receipts receipts;
+
+    EventPages(
+            ReceiptSearch search,
+            Rejections rejections,
+            RejectionSearch rejectionSearch,
+            EventHistories histories,
+            OutboxMessages messages,
+            AuditLog audit,
+            RejectionReplays replays,
+            Texts texts,
+            Receipts receipts) {
+        this.search = search;
+        this.rejections = rejections;
+        this.rejectionSearch = rejectionSearch;
+        this.histories = histories;
+        this.messages = messages;
+        this.audit = audit;
+        this.replays = replays;
+        this.texts = texts;
+        this.receipts = receipts;
+    }
 
     @GetMapping("/console/events")
     String accepted(ReceiptFilter filter, Paging paging, WebRequest request, Model model) {

@@ -61,25 +61,55 @@ import tools.jackson.databind.node.MissingNode;
 /** One incident: what changed, the contract that would accept it, and the replay of what was refused. */
 @Controller
 @RequestMapping("/console/incident")
-record IncidentPages(
-        Incidents incidents,
-        Rejections rejections,
-        ContractFiles contracts,
-        ContractDraft draft,
-        ContractEditor editor,
-        CompatibilityCheck check,
-        BulkReplays bulk,
-        BulkActions actions,
-        RejectionReplays single,
-        Replays replays,
-        Texts texts,
-        CloudEventReader reader,
-        Refusals refusals) {
+class IncidentPages {
 
     private static final Paging NEWEST = new Paging(10, null);
     private static final int MAX_PREVIEW = 1000;
     private static final int SMALL_SAMPLE = 50_000;
     private static final int REPLAY_RATE = 500;
+
+    private final Incidents incidents;
+    private final Rejections rejections;
+    private final ContractFiles contracts;
+    private final ContractDraft draft;
+    private final ContractEditor editor;
+    private final CompatibilityCheck check;
+    private final BulkReplays bulk;
+    private final BulkActions actions;
+    private final RejectionReplays single;
+    private final Replays replays;
+    private final Texts texts;
+    private final CloudEventReader reader;
+    private final Refusals refusals;
+
+    IncidentPages(
+            Incidents incidents,
+            Rejections rejections,
+            ContractFiles contracts,
+            ContractDraft draft,
+            ContractEditor editor,
+            CompatibilityCheck check,
+            BulkReplays bulk,
+            BulkActions actions,
+            RejectionReplays single,
+            Replays replays,
+            Texts texts,
+            CloudEventReader reader,
+            Refusals refusals) {
+        this.incidents = incidents;
+        this.rejections = rejections;
+        this.contracts = contracts;
+        this.draft = draft;
+        this.editor = editor;
+        this.check = check;
+        this.bulk = bulk;
+        this.actions = actions;
+        this.single = single;
+        this.replays = replays;
+        this.texts = texts;
+        this.reader = reader;
+        this.refusals = refusals;
+    }
 
     /** What the rejections of an incident have in common. */
     record Cause(String reason, String consumer, String type, String schemaVersion, String producer) {

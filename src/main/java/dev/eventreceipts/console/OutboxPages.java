@@ -27,13 +27,27 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
 /** Outages, the messages to targets, and what operators did. */
 @Controller
-record OutboxPages(Outbox outbox, OutboxMessages messages, OutboxStore store, AuditLog audit, BulkActions actions) {
+class OutboxPages {
 
     private static final List<String> UNDECIDED = List.of("refused", "uncertain");
     private static final Map<String, List<String>> STATES = Map.of(
             "undecided", UNDECIDED,
             "waiting", List.of("pending", "sending"),
             "done", List.of("confirmed", "dismissed"));
+
+    private final Outbox outbox;
+    private final OutboxMessages messages;
+    private final OutboxStore store;
+    private final AuditLog audit;
+    private final BulkActions actions;
+
+    OutboxPages(Outbox outbox, OutboxMessages messages, OutboxStore store, AuditLog audit, BulkActions actions) {
+        this.outbox = outbox;
+        this.messages = messages;
+        this.store = store;
+        this.audit = audit;
+        this.actions = actions;
+    }
 
     /** @param show {@code undecided}, {@code waiting} or {@code done} */
     @GetMapping("/console/outbox")

@@ -24,14 +24,7 @@ import org.springframework.web.bind.annotation.RequestParam;
 
 /** The first page: what is refused and why, and the latest events. */
 @Controller
-record OverviewPage(
-        Incidents incidents,
-        Receipts receipts,
-        @Qualifier("ledgerHealthIndicator") HealthIndicator database,
-        Ledger ledger,
-        Outbox outbox,
-        ProducerAuthentication producers,
-        Traffic traffic) {
+class OverviewPage {
 
     private static final int MAX_INCIDENTS = 50;
     private static final int BARS = 60;
@@ -39,6 +32,31 @@ record OverviewPage(
 
     /** Messages that wait no longer than this are as usual. */
     private static final Duration LATE = Duration.ofMinutes(1);
+
+    private final Incidents incidents;
+    private final Receipts receipts;
+    private final HealthIndicator database;
+    private final Ledger ledger;
+    private final Outbox outbox;
+    private final ProducerAuthentication producers;
+    private final Traffic traffic;
+
+    OverviewPage(
+            Incidents incidents,
+            Receipts receipts,
+            @Qualifier("ledgerHealthIndicator") HealthIndicator database,
+            Ledger ledger,
+            Outbox outbox,
+            ProducerAuthentication producers,
+            Traffic traffic) {
+        this.incidents = incidents;
+        this.receipts = receipts;
+        this.database = database;
+        this.ledger = ledger;
+        this.outbox = outbox;
+        this.producers = producers;
+        this.traffic = traffic;
+    }
 
     @GetMapping("/console")
     String overview(Model model) {

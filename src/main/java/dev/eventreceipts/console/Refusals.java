@@ -29,10 +29,22 @@ import tools.jackson.databind.JsonNode;
 
 /** Reads refused inputs again, with today's contracts and configuration. Templates call it {@code @refusals}. */
 @Component
-record Refusals(DeliveryService deliveries, ContractFiles contracts, Rejections rejections, DryRuns dryRuns) {
+class Refusals {
 
     /** An input may have a megabyte, and is in memory several times during its dry run. */
     private static final int INPUTS_AT_ONCE = 10;
+
+    private final DeliveryService deliveries;
+    private final ContractFiles contracts;
+    private final Rejections rejections;
+    private final DryRuns dryRuns;
+
+    Refusals(DeliveryService deliveries, ContractFiles contracts, Rejections rejections, DryRuns dryRuns) {
+        this.deliveries = deliveries;
+        this.contracts = contracts;
+        this.rejections = rejections;
+        this.dryRuns = dryRuns;
+    }
 
     /**
      * What a replay would answer.

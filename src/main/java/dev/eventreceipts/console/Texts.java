@@ -33,7 +33,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Turns what the ledger keeps into text for people. Templates call it {@code @texts}. */
 @Component
-record Texts(JsonMapper json, Incidents incidents, Replays replays, HostDatabase database, LocalAccess local) {
+class Texts {
 
     /** By default, Tomcat and nginx take 8 KB for the address and the headers. */
     private static final int MAX_QUERY_LENGTH = 4_000;
@@ -47,6 +47,20 @@ record Texts(JsonMapper json, Incidents incidents, Replays replays, HostDatabase
     private static final DefaultPrettyPrinter LINES = new DefaultPrettyPrinter(
                     Separators.createDefaultInstance().withObjectNameValueSpacing(Separators.Spacing.AFTER))
             .withArrayIndenter(DefaultIndenter.SYSTEM_LINEFEED_INSTANCE);
+
+    private final JsonMapper json;
+    private final Incidents incidents;
+    private final Replays replays;
+    private final HostDatabase database;
+    private final LocalAccess local;
+
+    Texts(JsonMapper json, Incidents incidents, Replays replays, HostDatabase database, LocalAccess local) {
+        this.json = json;
+        this.incidents = incidents;
+        this.replays = replays;
+        this.database = database;
+        this.local = local;
+    }
 
     /** What every page says about the database; null if there is nothing to warn of. */
     public @Nullable String databaseWarning() {

@@ -28,10 +28,22 @@ import tools.jackson.databind.json.JsonMapper;
  * types on their own and negotiate by {@code Accept}.
  */
 @RestController
-record DeliveryController(
-        ProducerAuthentication producers, DeliveryService deliveries, BodyReader bodies, JsonMapper mapper) {
+class DeliveryController {
 
     private static final Logger log = LoggerFactory.getLogger(DeliveryController.class);
+
+    private final ProducerAuthentication producers;
+    private final DeliveryService deliveries;
+    private final BodyReader bodies;
+    private final JsonMapper mapper;
+
+    DeliveryController(
+            ProducerAuthentication producers, DeliveryService deliveries, BodyReader bodies, JsonMapper mapper) {
+        this.producers = producers;
+        this.deliveries = deliveries;
+        this.bodies = bodies;
+        this.mapper = mapper;
+    }
 
     @DeliveryOperation
     @PostMapping("/events")

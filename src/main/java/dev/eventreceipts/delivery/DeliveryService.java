@@ -23,12 +23,26 @@ import org.springframework.stereotype.Component;
 
 /** The path of a delivery: validate the event, ask the consumers' contracts, record the result. */
 @Component
-public record DeliveryService(
-        CloudEventReader reader,
-        ContractFiles contracts,
-        Ledger ledger,
-        ProducerAuthentication producers,
-        DeliveryMetrics metrics) {
+public class DeliveryService {
+
+    private final CloudEventReader reader;
+    private final ContractFiles contracts;
+    private final Ledger ledger;
+    private final ProducerAuthentication producers;
+    private final DeliveryMetrics metrics;
+
+    DeliveryService(
+            CloudEventReader reader,
+            ContractFiles contracts,
+            Ledger ledger,
+            ProducerAuthentication producers,
+            DeliveryMetrics metrics) {
+        this.reader = reader;
+        this.contracts = contracts;
+        this.ledger = ledger;
+        this.producers = producers;
+        this.metrics = metrics;
+    }
 
     /**
      * The committed result of a delivery.

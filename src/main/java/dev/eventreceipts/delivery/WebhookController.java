@@ -28,16 +28,32 @@ import org.springframework.web.bind.annotation.RestController;
  * and switches an address off after errors.
  */
 @RestController
-record WebhookController(
-        SecurityProperties security,
-        ProducerAuthentication authentication,
-        DeliveryService deliveries,
-        BodyReader bodies,
-        OversizedWebhooks oversized,
-        Clock clock) {
+class WebhookController {
 
     /** Slack and Zoom wait three seconds for the answer. */
     private static final Duration TIMEOUT = Duration.ofMillis(2_500);
+
+    private final SecurityProperties security;
+    private final ProducerAuthentication authentication;
+    private final DeliveryService deliveries;
+    private final BodyReader bodies;
+    private final OversizedWebhooks oversized;
+    private final Clock clock;
+
+    WebhookController(
+            SecurityProperties security,
+            ProducerAuthentication authentication,
+            DeliveryService deliveries,
+            BodyReader bodies,
+            OversizedWebhooks oversized,
+            Clock clock) {
+        this.security = security;
+        this.authentication = authentication;
+        this.deliveries = deliveries;
+        this.bodies = bodies;
+        this.oversized = oversized;
+        this.clock = clock;
+    }
 
     @Operation(
             summary = "Receives a provider's webhook, or answers its verification request",

@@ -22,10 +22,24 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Shows messages, and lets people decide about those whose outcome is unknown. */
 @RestController
-record OutboxController(
-        OutboxMessages messages, OutboxStore store, Outbox outbox, MessageRoutes routes, BulkActions actions) {
+class OutboxController {
 
     private static final String DECISION = "{decision:retry|confirm|dismiss}";
+
+    private final OutboxMessages messages;
+    private final OutboxStore store;
+    private final Outbox outbox;
+    private final MessageRoutes routes;
+    private final BulkActions actions;
+
+    OutboxController(
+            OutboxMessages messages, OutboxStore store, Outbox outbox, MessageRoutes routes, BulkActions actions) {
+        this.messages = messages;
+        this.store = store;
+        this.outbox = outbox;
+        this.routes = routes;
+        this.actions = actions;
+    }
 
     /**
      * Who decides, and why.

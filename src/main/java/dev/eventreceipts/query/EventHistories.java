@@ -19,10 +19,18 @@ import org.springframework.stereotype.Service;
 
 /** Finds everything about one event. */
 @Service
-public record EventHistories(Receipts receipts, Rejections rejections) {
+public class EventHistories {
 
     /** A producer can have thousands of contents refused under one id. */
     private static final Paging MOST = new Paging(200, null);
+
+    private final Receipts receipts;
+    private final Rejections rejections;
+
+    EventHistories(Receipts receipts, Rejections rejections) {
+        this.receipts = receipts;
+        this.rejections = rejections;
+    }
 
     /**
      * What is known of an event, each list oldest first.

@@ -40,7 +40,7 @@ import tools.jackson.databind.JsonNode;
 
 /** What producers send, as far as it was accepted. Reads the traffic, and one event of each shape. */
 @Service
-public record EventTypes(Traffic traffic, Receipts receipts, ContractFiles contracts) {
+public class EventTypes {
 
     private static final int MAX_SHAPES = 120;
     private static final int MAX_FIELDS = 500;
@@ -52,6 +52,16 @@ public record EventTypes(Traffic traffic, Receipts receipts, ContractFiles contr
 
     /** Events that are read of those whose shapes share a row. */
     private static final int MIXED_SAMPLE = 20;
+
+    private final Traffic traffic;
+    private final Receipts receipts;
+    private final ContractFiles contracts;
+
+    EventTypes(Traffic traffic, Receipts receipts, ContractFiles contracts) {
+        this.traffic = traffic;
+        this.receipts = receipts;
+        this.contracts = contracts;
+    }
 
     /** @param type empty for the events beyond the limit of kinds, which may have any type */
     public record EventType(String type, long events, List<String> consumers, List<Sender> senders) {}

@@ -19,7 +19,7 @@ import org.springframework.stereotype.Service;
 
 /** Groups rejections by their cause. Counts in an index, and reads one row for each cause. */
 @Service
-public record Incidents(JdbcClient jdbc, SecurityProperties security) {
+public class Incidents {
 
     /** The trend has this many numbers, one for each five minutes. */
     private static final int TREND = 24;
@@ -32,6 +32,14 @@ public record Incidents(JdbcClient jdbc, SecurityProperties security) {
                     (select count(*) from event_receipts_rejection t where t.resolution in (:resolutions) and t.cause = c.cause
                         and t.first_seen_at >= :time%s and t.first_seen_at < :time%s)""".formatted(part, part + 1))
             .collect(Collectors.joining(", "));
+
+    private final JdbcClient jdbc;
+    private final SecurityProperties security;
+
+    Incidents(JdbcClient jdbc, SecurityProperties security) {
+        this.jdbc = jdbc;
+        this.security = security;
+    }
 
     /**
      * Open rejections with the same cause, or failed authentications.

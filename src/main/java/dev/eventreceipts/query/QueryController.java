@@ -33,20 +33,46 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Read-only endpoints over the ledger and the contracts. */
 @RestController
-record QueryController(
-        EventHistories histories,
-        Receipts receipts,
-        ReceiptSearch search,
-        Traffic traffic,
-        Rejections rejections,
-        RejectionSearch rejectionSearch,
-        Incidents incidents,
-        ProducerAuthentication producers,
-        ContractFiles contracts,
-        Usages usages,
-        EventTypes types) {
+class QueryController {
 
     private static final Limit MAX_INCIDENTS = Limit.of(200);
+
+    private final EventHistories histories;
+    private final Receipts receipts;
+    private final ReceiptSearch search;
+    private final Traffic traffic;
+    private final Rejections rejections;
+    private final RejectionSearch rejectionSearch;
+    private final Incidents incidents;
+    private final ProducerAuthentication producers;
+    private final ContractFiles contracts;
+    private final Usages usages;
+    private final EventTypes types;
+
+    QueryController(
+            EventHistories histories,
+            Receipts receipts,
+            ReceiptSearch search,
+            Traffic traffic,
+            Rejections rejections,
+            RejectionSearch rejectionSearch,
+            Incidents incidents,
+            ProducerAuthentication producers,
+            ContractFiles contracts,
+            Usages usages,
+            EventTypes types) {
+        this.histories = histories;
+        this.receipts = receipts;
+        this.search = search;
+        this.traffic = traffic;
+        this.rejections = rejections;
+        this.rejectionSearch = rejectionSearch;
+        this.incidents = incidents;
+        this.producers = producers;
+        this.contracts = contracts;
+        this.usages = usages;
+        this.types = types;
+    }
 
     /** Receipts, newest first. */
     @GetMapping("/receipts")

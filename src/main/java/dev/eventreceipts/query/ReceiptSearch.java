@@ -30,7 +30,7 @@ import org.springframework.util.function.ThrowingConsumer;
 
 /** Finds receipts in a time that does not grow with their number. */
 @Service
-public record ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, JdbcClient jdbc) {
+public class ReceiptSearch {
 
     /** Each kind takes a query of its own. */
     private static final int MAX_KINDS = 1_000;
@@ -45,6 +45,18 @@ public record ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, J
 
     /** Receipts of each kind whose positions an export keeps in memory. */
     private static final int READ_AHEAD = 100;
+
+    private final Receipts receipts;
+    private final Traffic traffic;
+    private final Ledger ledger;
+    private final JdbcClient jdbc;
+
+    ReceiptSearch(Receipts receipts, Traffic traffic, Ledger ledger, JdbcClient jdbc) {
+        this.receipts = receipts;
+        this.traffic = traffic;
+        this.ledger = ledger;
+        this.jdbc = jdbc;
+    }
 
     /** Receipts with their events, newest first. Where no index helps, a short or empty page may have a next one. */
     public Page<Receipt> find(ReceiptFilter filter, Paging paging) {

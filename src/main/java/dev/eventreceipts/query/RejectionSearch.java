@@ -13,13 +13,19 @@ import org.springframework.stereotype.Service;
 
 /** Finds rejections within a second, also where each filter matches many and all of them together match few. */
 @Service
-public record RejectionSearch(Rejections rejections) {
+public class RejectionSearch {
 
     /** Rejections that one statement reads where no index helps. Measured from the disk: up to 0.35 s. */
     private static final int SLICE = 50_000;
 
     /** Fewer matches are all read and sorted, however old they are. */
     private static final int FEW = 5_000;
+
+    private final Rejections rejections;
+
+    RejectionSearch(Rejections rejections) {
+        this.rejections = rejections;
+    }
 
     /** A rejection's place in the listing. */
     record Match(UUID id, Instant firstSeenAt) {}

@@ -48,19 +48,7 @@ import org.springframework.transaction.support.TransactionTemplate;
  * can process the next one. So a replay continues if a receiver dies, and no input is lost or counted twice.
  */
 @Service
-public record BulkReplays(
-        Replays replays,
-        RejectionReplays rejectionReplays,
-        EventReplays eventReplays,
-        Rejections rejections,
-        Events events,
-        Traffic traffic,
-        ContractFiles contracts,
-        Ledger ledger,
-        AuditLog audit,
-        TransactionTemplate transactions,
-        DatabaseClock clock)
-        implements SchedulingConfigurer {
+public class BulkReplays implements SchedulingConfigurer {
 
     /** Inputs are in memory several times until their page is committed. */
     private static final int MAX_BYTES = 256 * 1024;
@@ -76,6 +64,43 @@ public record BulkReplays(
     private static final Duration PAUSE = Duration.ofMillis(20);
 
     private static final Logger log = LoggerFactory.getLogger(BulkReplays.class);
+
+    private final Replays replays;
+    private final RejectionReplays rejectionReplays;
+    private final EventReplays eventReplays;
+    private final Rejections rejections;
+    private final Events events;
+    private final Traffic traffic;
+    private final ContractFiles contracts;
+    private final Ledger ledger;
+    private final AuditLog audit;
+    private final TransactionTemplate transactions;
+    private final DatabaseClock clock;
+
+    BulkReplays(
+            Replays replays,
+            RejectionReplays rejectionReplays,
+            EventReplays eventReplays,
+            Rejections rejections,
+            Events events,
+            Traffic traffic,
+            ContractFiles contracts,
+            Ledger ledger,
+            AuditLog audit,
+            TransactionTemplate transactions,
+            DatabaseClock clock) {
+        this.replays = replays;
+        this.rejectionReplays = rejectionReplays;
+        this.eventReplays = eventReplays;
+        this.rejections = rejections;
+        this.events = events;
+        this.traffic = traffic;
+        this.contracts = contracts;
+        this.ledger = ledger;
+        this.audit = audit;
+        this.transactions = transactions;
+        this.clock = clock;
+    }
 
     /**
      * How many inputs a replay would process. Of many events, it is an upper estimate from the traffic of whole months

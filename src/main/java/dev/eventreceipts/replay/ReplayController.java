@@ -24,10 +24,20 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
 @RestController
-record ReplayController(RejectionReplays rejections, BulkReplays bulk, Replays replays) {
+class ReplayController {
 
     private static final int DEFAULT_RATE = 500;
     private static final int MAX_RATE = 10_000;
+
+    private final RejectionReplays rejections;
+    private final BulkReplays bulk;
+    private final Replays replays;
+
+    ReplayController(RejectionReplays rejections, BulkReplays bulk, Replays replays) {
+        this.rejections = rejections;
+        this.bulk = bulk;
+        this.replays = replays;
+    }
 
     /**
      * Who acts, and why.

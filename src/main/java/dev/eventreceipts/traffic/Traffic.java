@@ -21,7 +21,15 @@ import org.springframework.stereotype.Component;
 
 /** Tells what producers have sent. Counts of other receivers are a few seconds old; kinds are always complete. */
 @Component
-public record Traffic(JdbcClient jdbc, TrafficCounter counter) {
+public class Traffic {
+
+    private final JdbcClient jdbc;
+    private final TrafficCounter counter;
+
+    Traffic(JdbcClient jdbc, TrafficCounter counter) {
+        this.jdbc = jdbc;
+        this.counter = counter;
+    }
 
     /**
      * Which receipts. What is null matches all.

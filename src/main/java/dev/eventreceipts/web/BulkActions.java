@@ -13,7 +13,7 @@ import org.springframework.transaction.TransactionException;
 
 /** Begins an action on many events in the request, and finishes it in the background: a million take minutes. */
 @Component
-public record BulkActions(TaskScheduler scheduler) {
+public class BulkActions {
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
@@ -21,6 +21,12 @@ public record BulkActions(TaskScheduler scheduler) {
     private static final int MAX_ATTEMPTS = 180;
 
     private static final Logger log = LoggerFactory.getLogger(BulkActions.class);
+
+    private final TaskScheduler scheduler;
+
+    BulkActions(TaskScheduler scheduler) {
+        this.scheduler = scheduler;
+    }
 
     /**
      * Pauses after each step for as long as it took, so that deliveries and pages go first. A shutdown ends the action
