@@ -430,7 +430,7 @@ class OutboxIntegrationTests {
             await().until(() -> count("billing", "state = 'refused'") == 12);
             assertThat(open("/console").asNormalizedText())
                     .containsPattern("billing has been failing since .*: status 404\\s*12 events wait");
-            assertThat(open("/console/outbox").asNormalizedText()).contains("billing: status 404\t12\t12");
+            assertThat(open("/console/outbox").asNormalizedText()).containsPattern("billing: status 404\\s+12\\s+12");
             Response outages = receiver.get("/outages");
             assertThat(outages.at("/items/0/causes/0/events")).isEqualTo("12");
             assertThat(outages.body()
