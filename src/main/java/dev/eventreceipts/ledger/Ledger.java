@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,7 @@ import org.springframework.stereotype.Component;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Records deliveries. Everything that these methods return is committed. */
 @Component
@@ -49,6 +51,7 @@ public class Ledger implements AutoCloseable {
     private final RejectionStore rejections;
     private final TrafficCounter traffic;
     private final DatabaseClock clock;
+    private final TransactionTemplate transactions;
     private final ApplicationEventPublisher events;
     private final GroupCommit groups;
 
@@ -62,12 +65,14 @@ public class Ledger implements AutoCloseable {
             RejectionStore rejections,
             TrafficCounter traffic,
             DatabaseClock clock,
+            TransactionTemplate transactions,
             ApplicationEventPublisher events,
             VitalThreads threads) {
         this.database = database;
         this.rejections = rejections;
         this.traffic = traffic;
         this.clock = clock;
+        this.transactions = transactions;
         this.events = events;
         this.groups = new GroupCommit(database.writers(), this::write, threads::watch);
     }
@@ -175,7 +180,8 @@ public class Ledger implements AutoCloseable {
 
     /**
      * Records the events of stored inputs in the caller's transaction (on Spring's own {@code DataSource}). A replay is
-     * no delivery: duplicates are not counted, and refused inputs are not kept once more. Call {@link #takeTurn} first.
+     * no delivery: duplicates are not counted, and refused inputs are not kept once more. Call it in
+     * {@link #inWriteTransaction}.
      *
      * @param deliver whether targets get messages about receipts that have none yet, in the order of the events
      * @return the outcome of each event, in their order; true once the caller's transaction is committed
@@ -235,10 +241,26 @@ public class Ledger implements AutoCloseable {
     }
 
     /**
-     * To be called first in every transaction that changes events, receipts or rejections: H2 needs one writer at a
-     * time. From then on, the transaction waits two seconds at most for a row that somebody else has locked.
+     * Runs work that changes events, receipts, rejections or messages in one transaction. Its commit is durable, and it
+     * waits two seconds at most for a row that somebody else has locked. On H2, it waits for all other writers.
      */
-    public void takeTurn() {
+    public <T> T inWriteTransaction(Supplier<T> work) {
+        return transactions.execute(status -> {
+            joinAsWriter();
+            return work.get();
+        });
+    }
+
+    /** Like {@link #inWriteTransaction}, for work without a result. */
+    public void runInWriteTransaction(Runnable work) {
+        transactions.executeWithoutResult(status -> {
+            joinAsWriter();
+            work.run();
+        });
+    }
+
+    /** Makes the rest of a transaction that the application has begun work like {@link #inWriteTransaction}. */
+    public void joinAsWriter() {
         database.background.takeTurn();
     }
 

@@ -30,7 +30,7 @@ import org.springframework.util.unit.DataSize;
 
 /**
  * Keeps refused inputs within the space that they may take, and changes what becomes of them. Methods that change a
- * rejection work in the caller's transaction, which must have called {@link Ledger#takeTurn}.
+ * rejection must be called in {@link Ledger#inWriteTransaction}.
  */
 @Component
 public class RejectionStore {

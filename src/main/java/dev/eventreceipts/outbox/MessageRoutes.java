@@ -20,7 +20,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.TransactionException;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Keeps messages with the present target of their consumer. A message names the target that its contract had when the
@@ -47,7 +46,6 @@ class MessageRoutes {
     private final ContractFiles contracts;
     private final Ledger ledger;
     private final JdbcTemplate jdbc;
-    private final TransactionTemplate transactions;
 
     /** The consumers that the log has named as having no target. */
     private Set<String> reported = Set.of();
@@ -55,11 +53,10 @@ class MessageRoutes {
     /** The messages of a consumer that name the same target and have the same state. */
     private record Route(boolean keepsData, String state, String target, String consumer) {}
 
-    MessageRoutes(ContractFiles contracts, Ledger ledger, JdbcTemplate jdbc, TransactionTemplate transactions) {
+    MessageRoutes(ContractFiles contracts, Ledger ledger, JdbcTemplate jdbc) {
         this.contracts = contracts;
         this.ledger = ledger;
         this.jdbc = jdbc;
-        this.transactions = transactions;
     }
 
     /** The consumers whose contracts name this target now. */
@@ -126,11 +123,8 @@ class MessageRoutes {
                 update event_receipts_outbox set target = ? %s
                 where receipt = any(array(select receipt from event_receipts_outbox where %s %s
                     order by %s limit ? for update skip locked))""".formatted(afresh, ON_ROUTE, expired, ROUTE);
-        return transactions.execute(status -> {
-            ledger.takeTurn();
-            return jdbc.update(
-                    sql, target, route.keepsData, route.state, route.target, route.consumer, route.consumer, BATCH);
-        });
+        return ledger.inWriteTransaction(() -> jdbc.update(
+                sql, target, route.keepsData, route.state, route.target, route.consumer, route.consumer, BATCH));
     }
 
     private void reportConsumersWithoutTarget(List<Route> routes) {

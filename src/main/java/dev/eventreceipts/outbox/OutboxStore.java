@@ -25,7 +25,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.SqlArrayValue;
 import org.springframework.stereotype.Component;
-import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.StringUtils;
 
 /**
@@ -53,7 +52,6 @@ public class OutboxStore {
 
     private final Ledger ledger;
     private final JdbcTemplate jdbc;
-    private final TransactionTemplate transactions;
     private final AuditLog audit;
     private final OutboxMessages messages;
     private final MessageRoutes routes;
@@ -62,14 +60,12 @@ public class OutboxStore {
     OutboxStore(
             Ledger ledger,
             JdbcTemplate jdbc,
-            TransactionTemplate transactions,
             AuditLog audit,
             OutboxMessages messages,
             MessageRoutes routes,
             Traffic traffic) {
         this.ledger = ledger;
         this.jdbc = jdbc;
-        this.transactions = transactions;
         this.audit = audit;
         this.messages = messages;
         this.routes = routes;
@@ -107,8 +103,7 @@ public class OutboxStore {
      * @param claim by which {@link OutboxMessages#findClaimed} finds the messages
      */
     void exchange(Target target, Collection<Result> results, int slots, List<Share> shares, UUID claim) {
-        transactions.executeWithoutResult(status -> {
-            ledger.takeTurn();
+        ledger.runInWriteTransaction(() -> {
             store(target, results);
             double lease = seconds(target.timeout().plus(GRACE));
             SqlArrayValue consumers = texts(routes.findConsumersOf(target.name()));
@@ -174,8 +169,7 @@ public class OutboxStore {
      */
     void expire(Target target) {
         Attempt lost = target.handler() == null ? Attempt.LOST : Attempt.HANDLER_LOST;
-        List<OutboxMessage> expired = transactions.execute(status -> {
-            ledger.takeTurn();
+        List<OutboxMessage> expired = ledger.inWriteTransaction(() -> {
             List<UUID> ids = jdbc.query("""
                     select receipt from event_receipts_outbox
                     where target = ? and state = 'sending' and retry = false and due_at < current_timestamp
@@ -219,7 +213,7 @@ public class OutboxStore {
      */
     void confirm(Target target, OutboxMessage message, Instant start) {
         Result handled = new Result(message, Attempt.HANDLED, message.historyWith(Attempt.HANDLED, start));
-        ledger.takeTurn();
+        ledger.joinAsWriter();
         if (store(target, List.of(handled)) == 0) {
             throw new IllegalStateException("The handler took too long, or somebody has decided about the message");
         }
@@ -278,8 +272,7 @@ public class OutboxStore {
     public int decide(List<UUID> messages, Command command) {
         ProblemType.INVALID_PARAMETER.throwIf(!StringUtils.hasText(command.reason), "reason is required.");
         String state = command.decision.state;
-        return transactions.execute(status -> {
-            ledger.takeTurn();
+        return ledger.inWriteTransaction(() -> {
             // In "where", these conditions could lead to an index in which millions match. Other messages become null.
             var states = texts(command.states);
             var consumers = texts(routes.findConsumersWithTarget());

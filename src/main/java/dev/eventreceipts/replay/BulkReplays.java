@@ -198,12 +198,9 @@ public class BulkReplays implements SchedulingConfigurer {
     }
 
     private void changeIfDue(UUID id, Consumer<Replay> change) {
-        transactions.executeWithoutResult(status -> {
-            ledger.takeTurn();
-            replays.findLockedById(id)
-                    .filter(replay -> replay.isDue(clock.instant()))
-                    .ifPresent(change);
-        });
+        ledger.runInWriteTransaction(() -> replays.findLockedById(id)
+                .filter(replay -> replay.isDue(clock.instant()))
+                .ifPresent(change));
     }
 
     private void processPage(Replay replay) {

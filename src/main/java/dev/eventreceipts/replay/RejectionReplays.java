@@ -23,7 +23,6 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.jpa.domain.Specification;
 import org.springframework.stereotype.Service;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Processes stored inputs again, and closes rejections. If several operators close the same rejection at the same time,
@@ -38,7 +37,6 @@ public class RejectionReplays {
     private final Ledger ledger;
     private final AuditLog audit;
     private final EntityManager entities;
-    private final TransactionTemplate transactions;
 
     RejectionReplays(
             Rejections rejections,
@@ -46,15 +44,13 @@ public class RejectionReplays {
             DryRuns dryRuns,
             Ledger ledger,
             AuditLog audit,
-            EntityManager entities,
-            TransactionTemplate transactions) {
+            EntityManager entities) {
         this.rejections = rejections;
         this.store = store;
         this.dryRuns = dryRuns;
         this.ledger = ledger;
         this.audit = audit;
         this.entities = entities;
-        this.transactions = transactions;
     }
 
     /**
@@ -62,8 +58,7 @@ public class RejectionReplays {
      * afterwards; otherwise it stays open and counts one more try.
      */
     public Result replay(UUID rejection, String operator, @Nullable String reason) {
-        return transactions.execute(status -> {
-            ledger.takeTurn();
+        return ledger.inWriteTransaction(() -> {
             Result result =
                     replay(List.of(find(rejection))).stream().findFirst().orElseThrow(RejectionReplays::closed);
             audit.add(operator, "replay", path(rejection), reason, result.summary());
@@ -81,8 +76,7 @@ public class RejectionReplays {
 
     /** Closes a rejection without an effect. */
     public Rejection dismiss(UUID rejection, String operator, String reason) {
-        transactions.executeWithoutResult(status -> {
-            ledger.takeTurn();
+        ledger.runInWriteTransaction(() -> {
             if (store.dismiss(List.of(rejection)) == 0) {
                 find(rejection);
                 throw closed();
@@ -102,8 +96,7 @@ public class RejectionReplays {
         return Paging.change(
                 cursor,
                 paging -> paging.newestFirst(rejections, which, "firstSeenAt"),
-                batch -> transactions.execute(status -> {
-                    ledger.takeTurn();
+                batch -> ledger.inWriteTransaction(() -> {
                     int dismissed =
                             store.dismiss(batch.stream().map(Rejection::id).toList());
                     audit.add(operator, "dismiss", "/rejections", reason, dismissed + " dismissed");

@@ -16,7 +16,6 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.TransactionException;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Closes rejections that have become {@linkplain DryRun#isSettled settled} without a replay, because the producer has
@@ -41,21 +40,14 @@ public class RejectionResolver {
     private final Rejections rejections;
     private final DryRuns dryRuns;
     private final Ledger ledger;
-    private final TransactionTemplate transactions;
 
     private UUID lastChecked = START;
 
-    RejectionResolver(
-            RejectionStore store,
-            Rejections rejections,
-            DryRuns dryRuns,
-            Ledger ledger,
-            TransactionTemplate transactions) {
+    RejectionResolver(RejectionStore store, Rejections rejections, DryRuns dryRuns, Ledger ledger) {
         this.store = store;
         this.rejections = rejections;
         this.dryRuns = dryRuns;
         this.ledger = ledger;
-        this.transactions = transactions;
     }
 
     /** Checks the next open rejections, for about a second at most. */
@@ -93,10 +85,7 @@ public class RejectionResolver {
             }
         }
         if (!settled.isEmpty()) {
-            transactions.executeWithoutResult(status -> {
-                ledger.takeTurn();
-                store.resolve(settled);
-            });
+            ledger.runInWriteTransaction(() -> store.resolve(settled));
         }
     }
 }

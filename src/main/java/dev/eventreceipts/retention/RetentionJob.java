@@ -26,7 +26,6 @@ import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.TransactionException;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Removes old data in small batches, each in a transaction of its own. Deliveries may wait for a batch, so the job
@@ -47,7 +46,6 @@ class RetentionJob implements SchedulingConfigurer {
     private final Limits limits;
     private final Ledger ledger;
     private final JdbcTemplate jdbc;
-    private final TransactionTemplate transactions;
     private final DatabaseClock clock;
 
     private Duration rest = INTERVAL;
@@ -76,12 +74,10 @@ class RetentionJob implements SchedulingConfigurer {
         }
     }
 
-    RetentionJob(
-            Limits limits, Ledger ledger, JdbcTemplate jdbc, TransactionTemplate transactions, DatabaseClock clock) {
+    RetentionJob(Limits limits, Ledger ledger, JdbcTemplate jdbc, DatabaseClock clock) {
         this.limits = limits;
         this.ledger = ledger;
         this.jdbc = jdbc;
-        this.transactions = transactions;
         this.clock = clock;
     }
 
@@ -110,8 +106,7 @@ class RetentionJob implements SchedulingConfigurer {
      * @return whether there is more
      */
     boolean removeBatch(Instant now) {
-        return transactions.execute(status -> {
-            ledger.takeTurn();
+        return ledger.inWriteTransaction(() -> {
             List<Row> last = jdbc.query("""
                     select recorded_at, receipt, receipt from event_receipts_retention
                     where not exists (select 1 from event_receipts_replay where state = 'RUNNING') for update skip locked""", Row::new);

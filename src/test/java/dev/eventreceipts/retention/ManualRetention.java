@@ -6,7 +6,6 @@ import dev.eventreceipts.ledger.Ledger;
 import java.time.Duration;
 import java.time.Instant;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /** Runs retention as if everything had expired. */
 public final class ManualRetention {
@@ -20,7 +19,6 @@ public final class ManualRetention {
                 new RetentionJob.Limits(day, receiptsToo ? day : null, null),
                 running.bean(Ledger.class),
                 running.bean(JdbcTemplate.class),
-                running.bean(TransactionTemplate.class),
                 running.bean(DatabaseClock.class));
         Instant later = Instant.now().plus(day.multipliedBy(2));
         boolean hasMore = true;

@@ -28,7 +28,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.util.ReflectionTestUtils;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /** What is removed when, on both databases. */
 class RetentionIntegrationTests {
@@ -51,14 +50,13 @@ class RetentionIntegrationTests {
                 @LocalServerPort int port,
                 @Autowired Ledger ledger,
                 @Autowired JdbcTemplate jdbc,
-                @Autowired TransactionTemplate transactions,
                 @Autowired DatabaseClock databaseClock) {
             ReflectionTestUtils.setField(databaseClock, "local", wrongClock());
             Receiver receiver = new Receiver(port);
             String receipt =
                     receiver.binary(Receiver.newId(), Receiver.data(1, "paid")).at("/receipts/0/href");
 
-            new RetentionJob(Retention.LIMITS, ledger, jdbc, transactions, databaseClock).run();
+            new RetentionJob(Retention.LIMITS, ledger, jdbc, databaseClock).run();
 
             assertThat(receiver.get(receipt).at("/event/data/status")).isEqualTo("paid");
             assertThat(Instant.parse(receiver.get(receipt).at("/recordedAt")))
@@ -86,9 +84,6 @@ class RetentionIntegrationTests {
 
         @Autowired
         private JdbcTemplate jdbc;
-
-        @Autowired
-        private TransactionTemplate transactions;
 
         @Autowired
         private DatabaseClock clock;
@@ -253,7 +248,7 @@ class RetentionIntegrationTests {
                     select cast(lpad(cast(n as varchar), 32, '0') as uuid), cast(repeat('0', 32) as uuid),
                         current_timestamp - (n + 60) * interval '1' second, current_timestamp + interval '20' day, 0, 1, 1, 'a', '{}'
                     from generate_series(1, 10100) as s (n)""");
-            RetentionJob job = new RetentionJob(LIMITS, ledger, jdbc, transactions, clock);
+            RetentionJob job = new RetentionJob(LIMITS, ledger, jdbc, clock);
             Instant later = Instant.now().plus(Duration.ofDays(31));
 
             job.removeBatch(later);
@@ -305,7 +300,7 @@ class RetentionIntegrationTests {
         }
 
         private boolean removeBatch(int daysLater) {
-            return new RetentionJob(LIMITS, ledger, jdbc, transactions, clock)
+            return new RetentionJob(LIMITS, ledger, jdbc, clock)
                     .removeBatch(Instant.now().plus(Duration.ofDays(daysLater)));
         }
     }
