@@ -92,7 +92,8 @@ public class ProducerAuthentication {
      */
     public static boolean isDelivery(HttpServletRequest request) {
         String path = request.getRequestURI().substring(request.getContextPath().length());
-        return path.equals("/events") ? !SecurityConfiguration.isRead(request) : path.startsWith("/webhooks/");
+        boolean isEvents = path.equals("/events") || path.equals("/events/");
+        return isEvents ? !SecurityConfiguration.isRead(request) : path.startsWith("/webhooks/");
     }
 
     private static Bucket bucket(int eventsPerMinute) {
