@@ -1,11 +1,13 @@
 package dev.eventreceipts.contract;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.eventreceipts.cloudevent.AvroData;
 import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.contract.AcceptedVersion.Adapter;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -56,6 +58,25 @@ public record ConsumerContract(
                 checkAdapter("/accepts/" + i + "/adapt/" + j, accepts.get(i), adapters.get(j), reads);
             }
         }
+    }
+
+    /** A file may leave out {@code result-version} and {@code accepts}. Both are then version 1. */
+    @JsonCreator
+    static ConsumerContract withDefaults(
+            String id,
+            List<String> types,
+            @Nullable Integer resultVersion,
+            @Nullable List<AcceptedVersion> accepts,
+            List<Field> reads,
+            @Nullable String deliverTo) {
+        var firstVersion = new AcceptedVersion(1, null, null, null, null, null, List.of());
+        return new ConsumerContract(
+                id,
+                types,
+                Objects.requireNonNullElse(resultVersion, 1),
+                Objects.requireNonNullElse(accepts, List.of(firstVersion)),
+                reads,
+                deliverTo);
     }
 
     private static void checkAdapter(String place, AcceptedVersion version, Adapter adapter, List<Field> reads) {

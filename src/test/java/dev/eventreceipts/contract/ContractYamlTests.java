@@ -67,7 +67,6 @@ class ContractYamlTests {
             types: [com.example.order.status.changed] | types: [a, null] | line 2, column 12: types must not be empty
             types: [com.example.order.status.changed] | type: [a]    | line 2, column 1: unknown key type; allowed are id, types, result-version, accepts, reads, deliver-to
             types:                  | id:                     | line 2, column 1: the key id appears twice
-            result-version: 1       | # none                  | line 1, column 1: result-version is missing
             result-version: 1       | result-version: 0       | line 3, column 17: result-version must be a whole number from 1
             result-version: 1       | result-version: 2147483648 | line 3, column 17: result-version is a number out of range
             { version: 1 }          | { version: v1 }         | line 5, column 16: version must be a whole number, not v1. For a version with a name, write { version: 1, name: "v1" }
@@ -233,6 +232,14 @@ class ContractYamlTests {
                 "values":[{"from":"PAID","to":"paid"},{"from":7,"to":"void"}]}]}],\
                 "reads":[{"field":"status","type":"string","pointer":"/status","values":["paid","void"]},\
                 {"field":"count","type":"integer","pointer":"/count","default":1,"since":2}]}""");
+    }
+
+    @Test
+    void versionsAreOneUnlessWritten() {
+        String shortest = "{ id: mail, types: [order.paid] }";
+
+        assertThat(read(shortest))
+                .isEqualTo(read("{ id: mail, types: [order.paid], result-version: 1, accepts: [{ version: 1 }] }"));
     }
 
     /** The JSON Schema beside the sample contract, which editors use, accepts what the receiver accepts. */
