@@ -8,6 +8,7 @@ import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.compatibility.ContractDraft;
 import dev.eventreceipts.contract.ContractFiles;
 import dev.eventreceipts.delivery.DeliveryService;
+import dev.eventreceipts.delivery.ValidationService;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
 import dev.eventreceipts.replay.DryRun;
@@ -34,13 +35,13 @@ class Refusals {
     /** An input may have a megabyte, and is in memory several times during its dry run. */
     private static final int INPUTS_AT_ONCE = 10;
 
-    private final DeliveryService deliveries;
+    private final ValidationService validation;
     private final ContractFiles contracts;
     private final Rejections rejections;
     private final DryRuns dryRuns;
 
-    Refusals(DeliveryService deliveries, ContractFiles contracts, Rejections rejections, DryRuns dryRuns) {
-        this.deliveries = deliveries;
+    Refusals(ValidationService validation, ContractFiles contracts, Rejections rejections, DryRuns dryRuns) {
+        this.validation = validation;
         this.contracts = contracts;
         this.rejections = rejections;
         this.dryRuns = dryRuns;
@@ -103,7 +104,7 @@ class Refusals {
         String value = String.join(", ", input.headers(name.startsWith("content-") ? name : "ce-" + name));
         JsonNode body = StrictJson.parse(input.body());
         if ((type == ProblemType.INVALID_DATA_FIELD || type == ProblemType.DATA_VIOLATES_SCHEMA)
-                && deliveries.read(loaded, contracts.current()) instanceof ReadResult.Valid valid) {
+                && validation.validate(loaded, contracts.current()) instanceof ReadResult.Valid valid) {
             CloudEvent event = valid.events().get(0).event();
             Map<String, JsonPointer> places = new HashMap<>(Map.of(location, JsonPointer.compile(location)));
             var consumer = contracts.current().find(String.valueOf(rejection.consumer()));

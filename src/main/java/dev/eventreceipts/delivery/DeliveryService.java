@@ -1,8 +1,6 @@
 package dev.eventreceipts.delivery;
 
-import dev.eventreceipts.cloudevent.CloudEventReader;
 import dev.eventreceipts.cloudevent.Delivery;
-import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.cloudevent.ReadResult;
 import dev.eventreceipts.contract.ContractFiles;
 import dev.eventreceipts.contract.Contracts;
@@ -10,12 +8,10 @@ import dev.eventreceipts.ledger.Candidate;
 import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.ledger.LedgerUnavailableException;
 import dev.eventreceipts.ledger.Outcome;
-import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.security.ProducerAuthentication;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -25,19 +21,19 @@ import org.springframework.stereotype.Component;
 @Component
 public class DeliveryService {
 
-    private final CloudEventReader reader;
+    private final ValidationService validation;
     private final ContractFiles contracts;
     private final Ledger ledger;
     private final ProducerAuthentication producers;
     private final DeliveryMetrics metrics;
 
     DeliveryService(
-            CloudEventReader reader,
+            ValidationService validation,
             ContractFiles contracts,
             Ledger ledger,
             ProducerAuthentication producers,
             DeliveryMetrics metrics) {
-        this.reader = reader;
+        this.validation = validation;
         this.contracts = contracts;
         this.ledger = ledger;
         this.producers = producers;
@@ -73,7 +69,7 @@ public class DeliveryService {
      */
     public Result process(Delivery delivery) {
         Contracts snapshot = contracts.current();
-        ReadResult read = read(delivery, snapshot);
+        ReadResult read = validation.validate(delivery, snapshot);
         producers.countEvents(delivery.producer(), Math.max(1, read.events().size()));
         if (read instanceof ReadResult.Invalid invalid
                 && invalid.violations().get(0).reason().equals(ProblemType.SOURCE_NOT_ALLOWED.code())) {
@@ -83,7 +79,7 @@ public class DeliveryService {
             return new Result(List.of(outcome), false);
         }
         return new Result(
-                record(candidates(delivery, read, snapshot), Ledger.TIMEOUT),
+                record(validation.askConsumers(delivery, read, snapshot), Ledger.TIMEOUT),
                 read instanceof ReadResult.Valid valid && valid.batch());
     }
 
@@ -97,7 +93,10 @@ public class DeliveryService {
         Contracts snapshot = contracts.current();
         List<Outcome> outcomes = record(
                 deliveries.stream()
-                        .flatMap(delivery -> candidates(delivery, read(delivery, snapshot), snapshot).stream())
+                        .flatMap(delivery ->
+                                validation
+                                        .askConsumers(delivery, validation.validate(delivery, snapshot), snapshot)
+                                        .stream())
                         .toList(),
                 timeout);
         if (outcomes.stream().flatMap(each -> each.refusals().stream()).anyMatch(each -> each.rejection() == null)) {
@@ -106,18 +105,6 @@ public class DeliveryService {
                     "There is no space for refused events: dismiss some, or raise receiver.rejections.max-size and max-size-per-producer.");
         }
         return outcomes;
-    }
-
-    /** Step 6: each event gets the verdicts of its consumers. */
-    private static List<? extends Candidate> candidates(Delivery delivery, ReadResult read, Contracts snapshot) {
-        if (read instanceof ReadResult.Invalid invalid) {
-            return List.of(new Candidate.Invalid(delivery, invalid));
-        }
-        List<Candidate> candidates = new ArrayList<>();
-        for (ReadResult.Item item : read.events()) {
-            candidates.add(new Candidate.Valid(item.event(), item.delivery(), snapshot.verdicts(item.event())));
-        }
-        return candidates;
     }
 
     private List<Outcome> record(List<? extends Candidate> candidates, Duration timeout) {
@@ -130,33 +117,5 @@ public class DeliveryService {
                     each instanceof Candidate.Valid request ? request.verdicts() : List.of(), e));
             throw e;
         }
-    }
-
-    /** Steps 1 to 5 of the validation order, and whether the producer may use the source. */
-    public ReadResult read(Delivery delivery, Contracts snapshot) {
-        return checkSources(delivery, reader.read(delivery, snapshot));
-    }
-
-    /** The same for the input of a rejection. */
-    public ReadResult read(Rejection rejection, Contracts snapshot) {
-        return checkSources(rejection.delivery(), rejection.read(reader, snapshot));
-    }
-
-    private ReadResult checkSources(Delivery delivery, ReadResult read) {
-        if (read instanceof ReadResult.Invalid invalid
-                && !producers.maySend(delivery.producer(), invalid.event().source())) {
-            return foreignSource(invalid.event());
-        }
-        for (ReadResult.Item item : read.events()) {
-            if (!producers.maySend(delivery.producer(), item.event().source())) {
-                return foreignSource(item.event().summary());
-            }
-        }
-        return read;
-    }
-
-    private static ReadResult.Invalid foreignSource(EventSummary event) {
-        return new ReadResult.Invalid(
-                ProblemType.SOURCE_NOT_ALLOWED.code(), "This producer may not send events of this source.", event);
     }
 }

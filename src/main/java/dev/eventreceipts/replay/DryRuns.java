@@ -10,7 +10,7 @@ import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.contract.ContractFiles;
 import dev.eventreceipts.contract.Contracts;
 import dev.eventreceipts.contract.Verdict;
-import dev.eventreceipts.delivery.DeliveryService;
+import dev.eventreceipts.delivery.ValidationService;
 import dev.eventreceipts.ledger.Candidate;
 import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.ledger.Ledger.Recording;
@@ -33,19 +33,19 @@ import org.springframework.stereotype.Service;
 @Service
 public class DryRuns {
 
-    private final DeliveryService deliveries;
+    private final ValidationService validation;
     private final CloudEventReader reader;
     private final ContractFiles contracts;
     private final Ledger ledger;
     private final RejectionStore store;
 
     DryRuns(
-            DeliveryService deliveries,
+            ValidationService validation,
             CloudEventReader reader,
             ContractFiles contracts,
             Ledger ledger,
             RejectionStore store) {
-        this.deliveries = deliveries;
+        this.validation = validation;
         this.reader = reader;
         this.contracts = contracts;
         this.ledger = ledger;
@@ -93,13 +93,15 @@ public class DryRuns {
     }
 
     private StoredInput read(Rejection rejection, Contracts snapshot, Function<CloudEvent, List<Verdict>> verdicts) {
-        ReadResult whole = deliveries.read(rejection, snapshot);
+        ReadResult whole = validation.validate(rejection, snapshot);
         List<Delivery> batch =
                 whole instanceof ReadResult.Invalid ? reader.splitBatch(rejection.delivery()) : List.of();
         // one at a time: the violations of thousands of tiny events take far more memory than their batch
         Iterator<ReadResult> parts = batch.isEmpty()
                 ? List.of(whole).iterator()
-                : batch.stream().map(event -> deliveries.read(event, snapshot)).iterator();
+                : batch.stream()
+                        .map(event -> validation.validate(event, snapshot))
+                        .iterator();
         List<Candidate.Valid> validEvents = new ArrayList<>();
         List<EventSummary> invalidEvents = new ArrayList<>();
         while (parts.hasNext()) {
