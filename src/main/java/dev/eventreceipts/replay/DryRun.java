@@ -38,6 +38,7 @@ public final class DryRun {
 
     private final StoredInput input;
     private final Rejection rejection;
+    private final List<Outcome> ledgerOutcomes;
     private final Map<UUID, List<Recording>> recordings;
 
     /** The ids of those {@link #refusedByOthers} that an open or a dismissed rejection keeps. */
@@ -63,6 +64,7 @@ public final class DryRun {
             Function<List<RefusedInput>, Set<UUID>> findKept) {
         this.input = input;
         this.rejection = input.rejection();
+        this.ledgerOutcomes = ledgerOutcomes;
         this.recordings = recordings;
         ledgerOutcomes.forEach(outcome -> outcomes.add(withoutCorrectedRefusals(outcome)));
         this.areInvalidEventsCorrected =
@@ -87,21 +89,21 @@ public final class DryRun {
         return input.isValid() ? isAccepted : isSettled();
     }
 
-    /** What a replay would answer. */
+    /** What a replay would answer: the same as to a delivery, so a corrected input is still refused. */
     public Result result() {
         if (input.read() instanceof ReadResult.Invalid invalid) {
-            Outcome outcome = isSettled() ? new Outcome(invalid.event(), List.of(), List.of()) : new Outcome(invalid);
-            return new Result(List.of(outcome), false);
+            return new Result(List.of(new Outcome(invalid)), false);
         }
         List<Outcome> answers = new ArrayList<>();
-        for (int i = 0; i < outcomes.size(); i++) {
+        for (int i = 0; i < ledgerOutcomes.size(); i++) {
+            Outcome outcome = ledgerOutcomes.get(i);
             List<Refusal> refusals = new ArrayList<>();
-            for (Refusal refusal : outcomes.get(i).refusals()) {
+            for (Refusal refusal : outcome.refusals()) {
                 RefusedInput refused = toRefusedInput(i, refusal);
                 refusals.add(
                         !isOwn(refusal) && otherRejections.contains(refused.id()) ? refused.keptRefusal() : refusal);
             }
-            answers.add(new Outcome(outcomes.get(i).event(), outcomes.get(i).receipts(), refusals));
+            answers.add(new Outcome(outcome.event(), outcome.receipts(), refusals));
         }
         return new Result(answers, ((ReadResult.Valid) input.read()).batch());
     }

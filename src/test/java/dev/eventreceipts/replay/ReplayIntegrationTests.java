@@ -338,6 +338,20 @@ class ReplayIntegrationTests {
         }
 
         @Test
+        void replayOfACorrectedEventIsAnsweredLikeItsDelivery() {
+            String rejection =
+                    deliver("a", Receiver.TYPE, Receiver.data(3, "paid")).at("/rejection");
+
+            synchronized (resolver) { // keeps it from closing the rejection first
+                deliver("a", Receiver.TYPE, Receiver.data(1, "paid"));
+
+                assertThat(act(rejection + "/replay", "").line())
+                        .isEqualTo("422 contract-update-required schema-version-not-accepted");
+                assertThat(receiver.get(rejection).at("/resolution")).isEqualTo("resolved");
+            }
+        }
+
+        @Test
         void correctedEventResolvesItsRejectionsButNoLaterConflict() {
             String refused =
                     deliver("a", Receiver.TYPE, Receiver.data(3, "paid")).at("/rejection");
