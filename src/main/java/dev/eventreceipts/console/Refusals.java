@@ -32,9 +32,6 @@ import tools.jackson.databind.JsonNode;
 @Component
 class Refusals {
 
-    /** An input may have a megabyte, and is in memory several times during its dry run. */
-    private static final int INPUTS_AT_ONCE = 10;
-
     private final ValidationService validation;
     private final ContractFiles contracts;
     private final Rejections rejections;
@@ -72,7 +69,7 @@ class Refusals {
         Iterator<Rejection> rest = refused.iterator();
         while (rest.hasNext()) {
             List<Rejection> some = new ArrayList<>();
-            while (rest.hasNext() && some.size() < INPUTS_AT_ONCE) {
+            while (rest.hasNext() && some.size() < DryRuns.INPUTS_AT_ONCE) {
                 some.add(rest.next());
             }
             for (DryRun run : dryRuns.tryReplay(some)) {

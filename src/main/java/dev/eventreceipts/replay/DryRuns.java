@@ -33,6 +33,9 @@ import org.springframework.stereotype.Service;
 @Service
 public class DryRuns {
 
+    /** An input may have a megabyte, and is in memory several times during its dry run. */
+    public static final int INPUTS_AT_ONCE = 10;
+
     private final ValidationService validation;
     private final CloudEventReader reader;
     private final ContractFiles contracts;

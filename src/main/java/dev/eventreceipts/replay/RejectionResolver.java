@@ -29,9 +29,6 @@ public class RejectionResolver {
 
     private static final Duration MAX_RUN = Duration.ofSeconds(1);
 
-    /** An input may have a megabyte, and is in memory several times during its dry run. */
-    private static final int INPUTS_AT_ONCE = 10;
-
     private static final UUID START = new UUID(0, 0);
 
     private static final Logger log = LoggerFactory.getLogger(RejectionResolver.class);
@@ -68,8 +65,8 @@ public class RejectionResolver {
                         .map(RejectionStore.Open::id)
                         .toList();
                 pagesWithoutWork += candidates.isEmpty() ? 1 : 0;
-                for (int i = 0; i < candidates.size(); i += INPUTS_AT_ONCE) {
-                    resolveSettled(candidates.subList(i, Math.min(i + INPUTS_AT_ONCE, candidates.size())));
+                for (int i = 0; i < candidates.size(); i += DryRuns.INPUTS_AT_ONCE) {
+                    resolveSettled(candidates.subList(i, Math.min(i + DryRuns.INPUTS_AT_ONCE, candidates.size())));
                 }
             }
         } catch (DataAccessException | TransactionException e) {
