@@ -11,7 +11,7 @@
 
   <groupId>dev.eventreceipts</groupId>
   <artifactId>event-receipts</artifactId>
-  <version>1.0.0</version>
+  <version>2.0.0</version>
   <name>Event Receipts</name>
   <description>A CloudEvents webhook receiver that survives redelivery and schema change</description>
   <url>https://eventreceipts.dev</url>
@@ -38,7 +38,7 @@
   <properties>
     <java.version>17</java.version>
     <!-- makes the build reproducible; change it with the version -->
-    <project.build.outputTimestamp>2026-12-25T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2026-12-26T00:00:00Z</project.build.outputTimestamp>
     <avro.version>1.12.2</avro.version>
     <cloudevents.version>4.0.1</cloudevents.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>

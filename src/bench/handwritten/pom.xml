@@ -6,7 +6,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.1.2</version>
+    <version>4.2.0</version>
     <relativePath/>
   </parent>
 
@@ -16,8 +16,6 @@
 
   <properties>
     <java.version>17</java.version>
-    <!-- the same as in the receiver -->
-    <hikaricp.version>7.1.0</hikaricp.version>
   </properties>
 
   <dependencies>
