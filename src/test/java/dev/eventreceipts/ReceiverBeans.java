@@ -1,6 +1,6 @@
 package dev.eventreceipts;
 
-import dev.eventreceipts.autoconfigure.EventReceipts;
+import dev.eventreceipts.autoconfigure.ReceiverContext;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
@@ -14,7 +14,7 @@ public final class ReceiverBeans implements ApplicationListener<ApplicationReady
     @Override
     public void onApplicationEvent(ApplicationReadyEvent event) {
         var host = (DefaultListableBeanFactory) event.getApplicationContext().getBeanFactory();
-        var receiver = host.getBean(EventReceipts.class).context();
+        var receiver = host.getBean(ReceiverContext.class).context();
         host.setAutowireCandidateResolver(new ContextAnnotationAutowireCandidateResolver() {
             @Override
             public Object getSuggestedValue(DependencyDescriptor wanted) {

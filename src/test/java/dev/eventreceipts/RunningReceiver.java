@@ -1,6 +1,6 @@
 package dev.eventreceipts;
 
-import dev.eventreceipts.autoconfigure.EventReceipts;
+import dev.eventreceipts.autoconfigure.ReceiverContext;
 import dev.eventreceipts.standalone.EventReceiptsApplication;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +42,7 @@ public final class RunningReceiver implements AutoCloseable {
     }
 
     public <T> T bean(Class<T> type) {
-        return context.getBean(EventReceipts.class).context().getBean(type);
+        return context.getBean(ReceiverContext.class).context().getBean(type);
     }
 
     @Override

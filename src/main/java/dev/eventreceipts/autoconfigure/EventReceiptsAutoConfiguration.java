@@ -40,18 +40,18 @@ public final class EventReceiptsAutoConfiguration {
     @Bean
     @Lazy(false)
     @DependsOnDatabaseInitialization
-    EventReceipts eventReceipts(
+    ReceiverContext eventReceiptsContext(
             WebApplicationContext host,
             Settings settings,
             DataSource dataSource,
             List<EventHandler> handlers,
             List<PlatformTransactionManager> transactionManagers)
             throws IOException {
-        return new EventReceipts(host, settings, dataSource);
+        return new ReceiverContext(host, settings, dataSource);
     }
 
     @Bean
-    StartupLog eventReceiptsStartupLog(EventReceipts receiver) {
+    StartupLog eventReceiptsStartupLog(ReceiverContext receiver) {
         return new StartupLog(receiver);
     }
 
@@ -68,9 +68,9 @@ public final class EventReceiptsAutoConfiguration {
     @FilterRegistration(
             order = Ordered.HIGHEST_PRECEDENCE + 100,
             dispatcherTypes = {DispatcherType.REQUEST, DispatcherType.ERROR})
-    Filter eventReceiptsFilter(ObjectProvider<EventReceipts> provider) {
+    Filter eventReceiptsFilter(ObjectProvider<ReceiverContext> provider) {
         // filters are created before all other beans
-        SingletonSupplier<EventReceipts> receiver = SingletonSupplier.of(provider::getObject);
+        SingletonSupplier<ReceiverContext> receiver = SingletonSupplier.of(provider::getObject);
         return (request, response, chain) -> {
             if (request instanceof HttpServletRequest http && receiver.obtain().owns(http)) {
                 receiver.obtain().answer(http, response);

@@ -37,7 +37,7 @@ class ReceiverConfiguration {
 
     /**
      * The host has not finished its start when this context is refreshed. So the scheduler is paused until
-     * {@link EventReceipts#start}, and {@code spring.context.exit=onRefresh} is left to the host.
+     * {@link ReceiverContext#start}, and {@code spring.context.exit=onRefresh} is left to the host.
      */
     @Bean
     DefaultLifecycleProcessor lifecycleProcessor() {

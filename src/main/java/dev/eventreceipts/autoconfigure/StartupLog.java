@@ -40,7 +40,7 @@ final class StartupLog {
     private final Boundary boundary;
     private final ContractFiles contracts;
 
-    StartupLog(EventReceipts receiver) {
+    StartupLog(ReceiverContext receiver) {
         this.beans = receiver.context();
         this.path = receiver.path();
         this.host = beans.getBean(Host.class);

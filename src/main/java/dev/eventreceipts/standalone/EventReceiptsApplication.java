@@ -1,6 +1,6 @@
 package dev.eventreceipts.standalone;
 
-import dev.eventreceipts.autoconfigure.EventReceipts;
+import dev.eventreceipts.autoconfigure.ReceiverContext;
 import dev.eventreceipts.autoconfigure.Settings;
 import dev.eventreceipts.host.HostProperties;
 import dev.eventreceipts.host.VitalThreads;
@@ -88,7 +88,7 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
     @FilterRegistration(
             order = -10_000,
             dispatcherTypes = {DispatcherType.REQUEST, DispatcherType.ERROR})
-    Filter springSecurityFilterChain(ObjectProvider<EventReceipts> receiver) {
+    Filter springSecurityFilterChain(ObjectProvider<ReceiverContext> receiver) {
         return (request, response, chain) -> {
             request.setCharacterEncoding(StandardCharsets.UTF_8);
             if (request.getDispatcherType() == DispatcherType.ERROR) {
@@ -119,7 +119,7 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
 
     /** Tomcat does not replace the threads that accept and poll connections, and tells them only by their names. */
     @Bean
-    ApplicationListener<ApplicationReadyEvent> watchTomcat(ObjectProvider<EventReceipts> receiver) {
+    ApplicationListener<ApplicationReadyEvent> watchTomcat(ObjectProvider<ReceiverContext> receiver) {
         return ready -> Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().matches("https?-.*-(Acceptor|Poller)"))
                 .forEach(receiver.getObject().context().getBean(VitalThreads.class)::watch);

@@ -304,7 +304,7 @@ class HostApplicationIntegrationTests {
 
     private static void changeTarget(String consumer, String target) throws IOException {
         writeContract(consumer, target);
-        var files = application.getBean(EventReceipts.class).context().getBean(ContractFiles.class);
+        var files = application.getBean(ReceiverContext.class).context().getBean(ContractFiles.class);
         await().until(() ->
                 target.equals(files.current().find(consumer).orElseThrow().deliverTo()));
     }
@@ -341,7 +341,7 @@ class HostApplicationIntegrationTests {
 
     @Test
     void pausedApplicationRunsNoHandlersAndNoJobsUntilItIsRestarted() {
-        var beans = application.getBean(EventReceipts.class).context();
+        var beans = application.getBean(ReceiverContext.class).context();
         AtomicBoolean hasJobRun = new AtomicBoolean();
         application.pause();
         String event;
@@ -365,7 +365,7 @@ class HostApplicationIntegrationTests {
         await().until(GATE::hasQueuedThreads);
         CompletableFuture<String> late = new CompletableFuture<>();
         application.getBean(Mailer.class).afterStop = () -> late.complete(deliver("first", "order"));
-        Outbox outbox = application.getBean(EventReceipts.class).context().getBean(Outbox.class);
+        Outbox outbox = application.getBean(ReceiverContext.class).context().getBean(Outbox.class);
 
         CompletableFuture<Void> closed = CompletableFuture.runAsync(application::close);
         await().until(() -> !outbox.isRunning());

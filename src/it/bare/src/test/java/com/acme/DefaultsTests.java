@@ -3,7 +3,7 @@ package com.acme;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.eventreceipts.autoconfigure.EventReceipts;
+import dev.eventreceipts.autoconfigure.ReceiverContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -93,7 +93,7 @@ class DefaultsTests {
     @Test
     void disabledReceiverHasNoBeansAndNoTables() {
         start("enabled=false").run(context -> {
-            assertThat(context).doesNotHaveBean(EventReceipts.class).doesNotHaveBean("eventReceiptsFilter");
+            assertThat(context).doesNotHaveBean(ReceiverContext.class).doesNotHaveBean("eventReceiptsFilter");
             assertThat(context.getBean(JdbcTemplate.class).queryForList("show tables"))
                     .extracting("TABLE_NAME")
                     .containsExactly("INVOICE");

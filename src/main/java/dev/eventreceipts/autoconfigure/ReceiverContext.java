@@ -54,7 +54,7 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
  * <p>Its background work starts, pauses and stops with the host: the outbox, the readers of topics and scheduled jobs.
  * Requests are answered and recorded until it is closed, so also during the web server's graceful shutdown.
  */
-public final class EventReceipts implements SmartLifecycle, BeanNameAware, AutoCloseable {
+public final class ReceiverContext implements SmartLifecycle, BeanNameAware, AutoCloseable {
 
     private final AnnotationConfigServletWebApplicationContext context =
             new AnnotationConfigServletWebApplicationContext();
@@ -68,7 +68,7 @@ public final class EventReceipts implements SmartLifecycle, BeanNameAware, AutoC
     private final ConfigurableListableBeanFactory hostBeans;
     private String beanName = "";
 
-    EventReceipts(WebApplicationContext application, Settings settings, DataSource dataSource) throws IOException {
+    ReceiverContext(WebApplicationContext application, Settings settings, DataSource dataSource) throws IOException {
         Host host = new Host(application);
         hostBeans = ((ConfigurableApplicationContext) application).getBeanFactory();
         MeterRegistry metrics = host.find(MeterRegistry.class).orElseGet(CompositeMeterRegistry::new);
