@@ -1,7 +1,7 @@
 # Configuration for the samples in this directory. The credentials are public: do not copy them.
 server:
   address: 127.0.0.1
-receiver:
+event-receipts:
   producers:
     - name: shop
       sources: ["urn:checkout:shop:"]

@@ -2,7 +2,7 @@
 #   java -jar target/event-receipts-*-exec.jar --spring.config.additional-location=http-samples/webhooks/application.yaml
 server:
   address: 127.0.0.1
-receiver:
+event-receipts:
   contracts: http-samples/webhooks/contracts
   producers:
     - { name: stripe, webhook: stripe, secrets: [whsec_sample-secret] }

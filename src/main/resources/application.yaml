@@ -1,5 +1,5 @@
 # Spring Boot's settings for the standalone program. Only the executable jar has this file.
-receiver:
+event-receipts:
   path: ""
   trust-localhost: true # without credentials, the program listens on 127.0.0.1 only
   boundary:

@@ -29,8 +29,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - { series: 'receiver_deliveries_total{job="event-receipts",state="unavailable"}', values: _x20 1+4x30 }
-      - { series: 'receiver_deliveries_total{job="event-receipts",state="effect-recorded"}', values: 1+4x50 }
+      - { series: 'event_receipts_deliveries_total{job="event-receipts",state="unavailable"}', values: _x20 1+4x30 }
+      - { series: 'event_receipts_deliveries_total{job="event-receipts",state="effect-recorded"}', values: 1+4x50 }
     alert_rule_test:
       - { alertname: EventsNotRecorded, eval_time: 19m }
       - alertname: EventsNotRecorded
@@ -43,7 +43,7 @@ tests:
 
   - interval: 1m
     input_series:
-      - { series: 'receiver_rejections_unkept_total{job="event-receipts"}', values: 0x19 1x30 }
+      - { series: 'event_receipts_rejections_unkept_total{job="event-receipts"}', values: 0x19 1x30 }
     alert_rule_test:
       - { alertname: NoSpaceForRefusedEvents, eval_time: 19m }
       - alertname: NoSpaceForRefusedEvents
@@ -51,12 +51,12 @@ tests:
         exp_alerts:
           - exp_labels: { job: event-receipts, severity: critical }
             exp_annotations:
-              summary: Refused events are not kept. Close incidents or increase receiver.rejections.max-size
+              summary: Refused events are not kept. Close incidents or increase event-receipts.rejections.max-size
               console: https://receipts.example/console
 
   - interval: 1m
     input_series:
-      - { series: 'receiver_webhooks_oversized_total{job="event-receipts"}', values: 0x19 1x30 }
+      - { series: 'event_receipts_webhooks_oversized_total{job="event-receipts"}', values: 0x19 1x30 }
     alert_rule_test:
       - { alertname: WebhookTooLarge, eval_time: 19m }
       - alertname: WebhookTooLarge
@@ -64,13 +64,13 @@ tests:
         exp_alerts:
           - exp_labels: { job: event-receipts, severity: critical }
             exp_annotations:
-              summary: A webhook was too large and is not kept. Increase receiver.max-event-size
+              summary: A webhook was too large and is not kept. Increase event-receipts.max-event-size
               console: https://receipts.example/console
 
   - interval: 1m
     input_series:
-      - { series: 'receiver_rejections_open{job="event-receipts",instance="a"}', values: 0x17 3x30 }
-      - { series: 'receiver_rejections_open{job="event-receipts",instance="b"}', values: 0x17 3x30 }
+      - { series: 'event_receipts_rejections_open{job="event-receipts",instance="a"}', values: 0x17 3x30 }
+      - { series: 'event_receipts_rejections_open{job="event-receipts",instance="b"}', values: 0x17 3x30 }
     alert_rule_test:
       - { alertname: EventsRefused, eval_time: 19m }
       - alertname: EventsRefused
@@ -83,8 +83,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - { series: 'receiver_authentication_failures_total{job="event-receipts",reason="wrong-token"}', values: 0x9 1+1x30 }
-      - { series: 'receiver_authentication_failures_total{job="event-receipts",reason="wrong-password"}', values: 1+1x40 }
+      - { series: 'event_receipts_authentication_failures_total{job="event-receipts",reason="wrong-token"}', values: 0x9 1+1x30 }
+      - { series: 'event_receipts_authentication_failures_total{job="event-receipts",reason="wrong-password"}', values: 1+1x40 }
     alert_rule_test:
       - { alertname: AuthenticationFailing, eval_time: 19m }
       - alertname: AuthenticationFailing
@@ -97,7 +97,7 @@ tests:
 
   - interval: 1m
     input_series:
-      - { series: 'receiver_contracts_invalid{job="event-receipts"}', values: 0x17 1x30 }
+      - { series: 'event_receipts_contracts_invalid{job="event-receipts"}', values: 0x17 1x30 }
     alert_rule_test:
       - { alertname: ContractInvalid, eval_time: 19m }
       - alertname: ContractInvalid
@@ -110,8 +110,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - { series: 'receiver_outbox_oldest_seconds{job="event-receipts",target="billing"}', values: 0x9 0+60x30 }
-      - { series: 'receiver_outbox_paused{job="event-receipts",target="mail"}', values: 0x40 }
+      - { series: 'event_receipts_outbox_oldest_seconds{job="event-receipts",target="billing"}', values: 0x9 0+60x30 }
+      - { series: 'event_receipts_outbox_paused{job="event-receipts",target="mail"}', values: 0x40 }
     alert_rule_test:
       - { alertname: TargetFailing, eval_time: 19m }
       - alertname: TargetFailing
@@ -124,8 +124,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - { series: 'receiver_outbox_messages{job="event-receipts",target="billing",state="uncertain"}', values: _x20 2x30 }
-      - { series: 'receiver_outbox_messages{job="event-receipts",target="billing",state="pending"}', values: 5x50 }
+      - { series: 'event_receipts_outbox_messages{job="event-receipts",target="billing",state="uncertain"}', values: _x20 2x30 }
+      - { series: 'event_receipts_outbox_messages{job="event-receipts",target="billing",state="pending"}', values: 5x50 }
     alert_rule_test:
       - { alertname: EventsUndecided, eval_time: 19m }
       - alertname: EventsUndecided
@@ -138,7 +138,7 @@ tests:
 
   - interval: 1m
     input_series:
-      - { series: 'receiver_outbox_paused{job="event-receipts",target="billing"}', values: 0x17 1x30 }
+      - { series: 'event_receipts_outbox_paused{job="event-receipts",target="billing"}', values: 0x17 1x30 }
     alert_rule_test:
       - { alertname: TargetFailing, eval_time: 19m }
       - alertname: TargetFailing

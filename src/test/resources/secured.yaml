@@ -1,6 +1,6 @@
 # Producers and operators for SecurityIntegrationTests. Tokens are shop-token, till-token and vault-token; passwords are
 # ada-password, bob-password and eve-password.
-receiver:
+event-receipts:
   producers:
     - name: shop
       sources: ["urn:checkout:shop:"]

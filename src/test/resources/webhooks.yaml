@@ -1,5 +1,5 @@
 # For WebhookIntegrationTests. The token is shop-token, the password ada-password.
-receiver:
+event-receipts:
   rejections.max-size-per-producer: 300KB
   producers:
     - { name: stripe, webhook: stripe, secrets: [whsec_old-secret, "whsec_new-secret\n"] }

@@ -29,10 +29,10 @@ class AlertRulesIntegrationTests {
         try (RunningReceiver running = RunningReceiver.start(
                 OnH2.Database.newDatabase(),
                 "--spring.config.additional-location=classpath:secured.yaml",
-                "--receiver.contracts=" + contracts,
-                "--receiver.targets[0].name=billing",
-                "--receiver.targets[0].url=http://127.0.0.1:1/",
-                "--receiver.targets[0].idempotent=true")) {
+                "--event-receipts.contracts=" + contracts,
+                "--event-receipts.targets[0].name=billing",
+                "--event-receipts.targets[0].url=http://127.0.0.1:1/",
+                "--event-receipts.targets[0].idempotent=true")) {
             Map<String, String> headers = Receiver.headers(Receiver.newId());
             headers.putAll(Map.of("ce-type", "billing", "ce-source", "urn:checkout:shop:1"));
             for (String token : List.of("shop-token", "wrong")) {

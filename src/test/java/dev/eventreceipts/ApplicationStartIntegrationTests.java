@@ -48,7 +48,7 @@ class ApplicationStartIntegrationTests {
             assertThat(stranger.get("/console").headers().get("Location")).endsWith("/console/login");
             Response delivery = stranger.binary(Receiver.newId(), PAID);
             assertThat(delivery.status()).isEqualTo(401);
-            assertThat(delivery.at("/detail")).contains("receiver.producers", "receiver.trust-localhost");
+            assertThat(delivery.at("/detail")).contains("event-receipts.producers", "event-receipts.trust-localhost");
 
             assertThat(stranger.as(generatedLogin(log)).get("/consumers").text())
                     .contains("\"items\":[]");
@@ -60,7 +60,7 @@ class ApplicationStartIntegrationTests {
 
     @Test
     void applicationHasNeitherTheSampleContractNorItsBoundary(CapturedOutput log) {
-        try (var application = startApplication("receiver.trust-localhost=true")) {
+        try (var application = startApplication("event-receipts.trust-localhost=true")) {
             Receiver receiver = client(application);
             Map<String, String> headers = Receiver.headers(Receiver.newId());
             assertThat(receiver.post("/events", headers, PAID).reason()).isEqualTo("type-not-in-contract");
@@ -70,7 +70,7 @@ class ApplicationStartIntegrationTests {
 
             headers.put("X-Forwarded-For", "203.0.113.9");
             assertThat(receiver.post("/events", headers, PAID).status()).isEqualTo(403);
-            assertThat(log).contains("receiver.trust-localhost lets").doesNotContain("generated password", TRIAL);
+            assertThat(log).contains("event-receipts.trust-localhost lets").doesNotContain("generated password", TRIAL);
         }
     }
 
@@ -78,9 +78,9 @@ class ApplicationStartIntegrationTests {
     void programWithProducersGeneratesAPasswordAndWarnsOfTheTrialDatabase(CapturedOutput log) {
         try (var program = RunningReceiver.start(
                 OnH2.Database.newDatabase(),
-                "--receiver.producers[0].name=github",
-                "--receiver.producers[0].webhook=github",
-                "--receiver.producers[0].secrets=7c1e5b0d94a3f2688e41d7b6")) {
+                "--event-receipts.producers[0].name=github",
+                "--event-receipts.producers[0].webhook=github",
+                "--event-receipts.producers[0].secrets=7c1e5b0d94a3f2688e41d7b6")) {
             Receiver stranger = program.client();
             assertThat(stranger.get("/receipts").status()).isEqualTo(401);
             assertThat(stranger.post("/webhooks/github/", Map.of(), "{}").at("/detail"))

@@ -43,7 +43,7 @@ class BoundsIntegrationTests {
     class OnPostgresTests extends Bounds {}
 
     /** The setting gives these tests a receiver of their own: long sources change how all its searches work. */
-    @TestPropertySource(properties = "receiver.max-event-size=256KB")
+    @TestPropertySource(properties = "event-receipts.max-event-size=256KB")
     @DirtiesContext
     @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
     abstract static class Bounds {

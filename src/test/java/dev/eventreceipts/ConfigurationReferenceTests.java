@@ -15,7 +15,7 @@ import tools.jackson.databind.json.JsonMapper;
 class ConfigurationReferenceTests {
 
     private static final Pattern KEY_AND_DEFAULT =
-            Pattern.compile("^\\| `receiver\\.[a-z.-]+` \\| .*? \\|", Pattern.MULTILINE);
+            Pattern.compile("^\\| `event-receipts\\.[a-z.-]+` \\| .*? \\|", Pattern.MULTILINE);
 
     @Test
     void listsEverySettingWithItsDefault() throws IOException {

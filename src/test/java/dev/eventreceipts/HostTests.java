@@ -221,7 +221,13 @@ class HostTests {
         try (var host = PackagedReceiver.start(
                 JAR,
                 directory,
-                Map.of("RECEIVER_PATH", "", "RECEIVER_CONSOLE", "false", "RECEIVER_APIDESCRIPTION", "false"))) {
+                Map.of(
+                        "EVENTRECEIPTS_PATH",
+                        "",
+                        "EVENTRECEIPTS_CONSOLE",
+                        "false",
+                        "EVENTRECEIPTS_APIDESCRIPTION",
+                        "false"))) {
             assertWorksOnThisMachineOnly(host.client(), "", "");
 
             Receiver carl = host.client().as(basic("carl"));
@@ -243,7 +249,8 @@ class HostTests {
 
             assertThat(actuator.get("/health/readiness").status()).isEqualTo(200);
             assertThat(actuator.get("/prometheus").status()).isEqualTo(401);
-            assertThat(actuator.as(basic("ada")).get("/prometheus").text()).contains("receiver_contracts_invalid");
+            assertThat(actuator.as(basic("ada")).get("/prometheus").text())
+                    .contains("event_receipts_contracts_invalid");
             assertProblem(program.client().as(basic("ada")).get("/actuator/prometheus"), 404);
         }
     }

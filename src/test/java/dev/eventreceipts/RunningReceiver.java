@@ -20,7 +20,7 @@ public final class RunningReceiver implements AutoCloseable {
      * Starts a receiver.
      *
      * @param database a JDBC URL of {@link OnH2.Database} or {@link PostgresServer}
-     * @param settings further arguments, such as {@code --receiver.contracts=…}
+     * @param settings further arguments, such as {@code --event-receipts.contracts=…}
      */
     public static RunningReceiver start(String database, String... settings) {
         List<String> arguments = new ArrayList<>(List.of("--server.port=0", "--spring.datasource.url=" + database));

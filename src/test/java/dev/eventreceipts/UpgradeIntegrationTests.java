@@ -35,10 +35,10 @@ class UpgradeIntegrationTests {
                 });
                 RunningReceiver running = RunningReceiver.start(
                         url,
-                        "--receiver.contracts=" + RELEASE.resolve("contracts"),
-                        "--receiver.targets[0].name=billing",
-                        "--receiver.targets[0].idempotent=true",
-                        "--receiver.targets[0].url=" + billing.url())) {
+                        "--event-receipts.contracts=" + RELEASE.resolve("contracts"),
+                        "--event-receipts.targets[0].name=billing",
+                        "--event-receipts.targets[0].idempotent=true",
+                        "--event-receipts.targets[0].url=" + billing.url())) {
             Receiver receiver = running.client();
             assertThat(receiver.get("/receipts").at("/items/0/repeats")).isEqualTo("1");
             assertThat(receiver.get("/incidents").text()).containsOnlyOnce("\"schema-version-not-accepted\"");

@@ -50,23 +50,23 @@ final class OutboxBenchmark {
         if (Boolean.getBoolean("bench.topic")) {
             BROKER.afterPropertiesSet();
             return Map.of(
-                    "RECEIVER_CONTRACTS",
+                    "EVENTRECEIPTS_CONTRACTS",
                     contracts.toString(),
                     "SPRING_KAFKA_BOOTSTRAPSERVERS",
                     BROKER.getBrokersAsString(),
-                    "RECEIVER_TARGETS_0_NAME",
+                    "EVENTRECEIPTS_TARGETS_0_NAME",
                     "bench",
-                    "RECEIVER_TARGETS_0_TOPIC",
+                    "EVENTRECEIPTS_TARGETS_0_TOPIC",
                     "bench");
         }
         return Map.of(
-                "RECEIVER_CONTRACTS",
+                "EVENTRECEIPTS_CONTRACTS",
                 contracts.toString(),
-                "RECEIVER_TARGETS_0_NAME",
+                "EVENTRECEIPTS_TARGETS_0_NAME",
                 "bench",
-                "RECEIVER_TARGETS_0_URL",
+                "EVENTRECEIPTS_TARGETS_0_URL",
                 "http://127.0.0.1:" + port + "/",
-                "RECEIVER_TARGETS_0_IDEMPOTENT",
+                "EVENTRECEIPTS_TARGETS_0_IDEMPOTENT",
                 System.getProperty("bench.idempotent", "true"));
     }
 

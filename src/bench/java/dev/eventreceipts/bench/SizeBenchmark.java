@@ -20,7 +20,7 @@ final class SizeBenchmark {
     private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("bench.warm-up", 120));
 
     private static final Map<String, String> MUCH_SPACE =
-            Map.of("RECEIVER_REJECTIONS_MAXSIZE", "4GB", "RECEIVER_REJECTIONS_MAXSIZEPERPRODUCER", "4GB");
+            Map.of("EVENTRECEIPTS_REJECTIONS_MAXSIZE", "4GB", "EVENTRECEIPTS_REJECTIONS_MAXSIZEPERPRODUCER", "4GB");
 
     private SizeBenchmark() {}
 
@@ -67,7 +67,7 @@ final class SizeBenchmark {
     /** The job begins a minute after the start. */
     private static void measureRetention(Databases databases) throws InterruptedException {
         Map<String, String> settings = new HashMap<>(MUCH_SPACE);
-        settings.put("RECEIVER_RETENTION_RECEIPTS", "1d");
+        settings.put("EVENTRECEIPTS_RETENTION_RECEIPTS", "1d");
         var removed = databases
                 .jdbc("large")
                 .sql("select pg_stat_get_tuples_deleted('event_receipts_receipt'::regclass)")

@@ -35,7 +35,7 @@ final class TopicBenchmark {
         Map<String, Object> producing = KafkaTestUtils.producerProps(broker);
         producing.put("transactional.id", "benchmark");
         Map<String, String> settings = Map.of(
-                "SPRING_KAFKA_BOOTSTRAPSERVERS", broker.getBrokersAsString(), "RECEIVER_TOPICS_0_NAME", "orders");
+                "SPRING_KAFKA_BOOTSTRAPSERVERS", broker.getBrokersAsString(), "EVENTRECEIPTS_TOPICS_0_NAME", "orders");
         try (Databases databases = new Databases();
                 PackagedReceiver receiver = databases.receiver("topics", settings);
                 Producer<byte[], byte[]> producer =
@@ -81,7 +81,7 @@ final class TopicBenchmark {
     }
 
     private static long count(Receiver receiver) {
-        return (long) receiver.get("/actuator/metrics/receiver.deliveries")
+        return (long) receiver.get("/actuator/metrics/event_receipts.deliveries")
                 .body()
                 .at("/measurements/0/value")
                 .doubleValue();

@@ -25,10 +25,10 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.context.WebApplicationContext;
 
-/** Adds the receiver to a servlet application, unless {@code receiver.enabled} is false. */
+/** Adds the receiver to a servlet application, unless {@code event-receipts.enabled} is false. */
 @AutoConfiguration(after = DataSourceAutoConfiguration.class)
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
-@ConditionalOnBooleanProperty(name = "receiver.enabled", matchIfMissing = true)
+@ConditionalOnBooleanProperty(name = "event-receipts.enabled", matchIfMissing = true)
 public final class EventReceiptsAutoConfiguration {
 
     @Bean

@@ -32,7 +32,7 @@ class ReceiverConfiguration {
 
     @ComponentScan("dev.eventreceipts.console")
     @ConditionalOnClass(name = "org.springframework.boot.thymeleaf.autoconfigure.ThymeleafAutoConfiguration")
-    @ConditionalOnBooleanProperty(name = "receiver.console", matchIfMissing = true)
+    @ConditionalOnBooleanProperty(name = "event-receipts.console", matchIfMissing = true)
     static class Console {}
 
     /**

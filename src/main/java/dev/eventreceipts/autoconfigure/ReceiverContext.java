@@ -107,14 +107,14 @@ public final class ReceiverContext implements SmartLifecycle, BeanNameAware, Aut
                 : dataSource;
     }
 
-    /** Of the host's settings, only those below {@code receiver} apply. */
+    /** Of the host's settings, only those below {@code event-receipts} apply. */
     private void useOwnSettings(Environment host) throws IOException {
         MutablePropertySources sources = context.getEnvironment().getPropertySources();
         sources.forEach(source -> sources.remove(source.getName()));
         sources.addLast(new PropertySource<>("host") {
             @Override
             public @Nullable Object getProperty(String name) {
-                return name.startsWith("receiver.") ? host.getProperty(name) : null;
+                return name.startsWith("event-receipts.") ? host.getProperty(name) : null;
             }
         });
         new YamlPropertySourceLoader()
@@ -209,9 +209,9 @@ public final class ReceiverContext implements SmartLifecycle, BeanNameAware, Aut
     }
 
     /**
-     * Makes {@code receiver.path} a part of the context path, which all mappings, links and redirects respect. Drops a
-     * trailing slash, for security and mappings alike: providers follow no redirect, and some never send a webhook
-     * again.
+     * Makes {@code event-receipts.path} a part of the context path, which all mappings, links and redirects respect.
+     * Drops a trailing slash, for security and mappings alike: providers follow no redirect, and some never send a
+     * webhook again.
      */
     private static final class BelowPath extends HttpServletRequestWrapper {
 

@@ -44,8 +44,8 @@ import org.springframework.util.unit.DataSize;
 import tools.jackson.core.JsonPointer;
 
 /**
- * The settings below {@code receiver}. A mistake stops the start with one sentence: where it is, its key, and what is
- * allowed. Values are not shown, since they may be secrets. Records that hold settings throw an
+ * The settings below {@code event-receipts}. A mistake stops the start with one sentence: where it is, its key, and
+ * what is allowed. Values are not shown, since they may be secrets. Records that hold settings throw an
  * {@link IllegalArgumentException} whose message begins with the key, either whole or as it stands in the record.
  */
 public final class Settings {
@@ -60,7 +60,7 @@ public final class Settings {
             List.class, "a list");
 
     private static final Pattern SECRET =
-            Pattern.compile("receiver\\..*\\.(secrets|tokens|verify-?token|signing-?keys?)(\\[\\d+])?");
+            Pattern.compile("event-receipts\\..*\\.(secrets|tokens|verify-?token|signing-?keys?)(\\[\\d+])?");
 
     private final Environment environment;
     private final Set<ConfigurationPropertyName> known = new TreeSet<>();
@@ -77,11 +77,12 @@ public final class Settings {
             prefixes.put(type, type.getAnnotation(ConfigurationProperties.class).value());
         }
         prefixes.forEach(this::addKeys);
-        keys().filter(key -> key.getElement(0, Form.DASHED).equals("receiver")).forEach(this::requireKnown);
+        keys().filter(key -> key.getElement(0, Form.DASHED).equals("event-receipts"))
+                .forEach(this::requireKnown);
         sources().forEach(this::requireSecretsAsText);
         // Spring ignores a text in place of a group if another source has keys of that group, as the program's has
-        if (!environment.getProperty("receiver.boundary", "").isEmpty()) {
-            throw mistake("receiver.boundary must be a group of keys");
+        if (!environment.getProperty("event-receipts.boundary", "").isEmpty()) {
+            throw mistake("event-receipts.boundary must be a group of keys");
         }
         explainingFailures(() -> prefixes.forEach(
                 (type, prefix) -> values.put(type, Binder.get(environment).bindOrCreate(prefix, type))));
@@ -182,7 +183,7 @@ public final class Settings {
         if (binding.getCause() instanceof BeanInstantiationException instantiation
                 && instantiation.getCause() instanceof IllegalArgumentException invalid) {
             String message = String.valueOf(invalid.getMessage());
-            return message.startsWith("receiver") ? message : name + "." + message;
+            return message.startsWith("event-receipts") ? message : name + "." + message;
         }
         Class<?> type = ClassUtils.resolvePrimitiveIfNecessary(
                 binding.getTarget().getType().resolve(Object.class));

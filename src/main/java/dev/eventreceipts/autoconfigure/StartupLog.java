@@ -28,7 +28,7 @@ final class StartupLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(StartupLog.class);
 
-    private static final String SOURCES = "receiver.boundary.sources";
+    private static final String SOURCES = "event-receipts.boundary.sources";
 
     private final ApplicationContext beans;
     private final String path;
@@ -102,27 +102,29 @@ final class StartupLog {
     private String console(String address) {
         return beans.getBeanNamesForType(ReceiverConfiguration.Console.class).length > 0
                 ? address + "/console"
-                : "none. It needs spring-boot-starter-thymeleaf, and receiver.console must not be false";
+                : "none. It needs spring-boot-starter-thymeleaf, and event-receipts.console must not be false";
     }
 
     private void warnAboutAccess() {
         if (isOpen && !host.isProgram()) {
-            LOG.warn("receiver.trust-localhost lets requests from this machine do everything. A reverse proxy can make"
-                    + " every request look local: configure receiver.producers before you deploy");
+            LOG.warn(
+                    "event-receipts.trust-localhost lets requests from this machine do everything. A reverse proxy can make"
+                            + " every request look local: configure event-receipts.producers before you deploy");
         }
         if (!isOpen && security.producers().isEmpty() && security.topics().isEmpty()) {
-            LOG.warn("Every delivery is refused with 401. Configure receiver.producers");
+            LOG.warn("Every delivery is refused with 401. Configure event-receipts.producers");
         }
     }
 
     private void warnAboutContracts() {
         List<ConsumerContract> all = contracts.current().all();
         if (all.isEmpty()) {
-            LOG.warn("There is no contract, so every event is refused and kept. Set receiver.contracts to a directory"
-                    + " with contracts, such as classpath:contracts");
+            LOG.warn(
+                    "There is no contract, so every event is refused and kept. Set event-receipts.contracts to a directory"
+                            + " with contracts, such as classpath:contracts");
         }
         if (contracts.isSample() && !isOpen) {
-            LOG.warn("Only the sample contract is in force. Set receiver.contracts to a directory with your own");
+            LOG.warn("Only the sample contract is in force. Set event-receipts.contracts to a directory with your own");
         }
         for (String name : beans.getBean(TargetNames.class).names()) {
             if (all.stream().noneMatch(contract -> name.equals(contract.deliverTo()))) {

@@ -19,7 +19,7 @@ public final class CloudEventReader {
     /** Why a {@linkplain Delivery#tooLarge delivery without its body} is refused. */
     public static final Violation TOO_LARGE = new Violation(
             "event-too-large",
-            "The body was larger than receiver.max-event-size, so it was neither verified nor kept. Raise that setting,"
+            "The body was larger than event-receipts.max-event-size, so it was neither verified nor kept. Raise that setting,"
                     + " let the provider send the webhook again, and dismiss this rejection.");
 
     private static final String EVENT_FORMATS = "application/cloudevents";

@@ -14,7 +14,7 @@ import tools.jackson.core.JsonPointer;
  * @param requireSubject whether an event without a subject is refused
  * @param schemaVersion where events name the schema version of their data
  */
-@ConfigurationProperties("receiver")
+@ConfigurationProperties("event-receipts")
 public record EventRules(
         @DefaultValue Boundary boundary,
         @DefaultValue("true") boolean requireSubject,
@@ -34,7 +34,7 @@ public record EventRules(
         public Boundary {
             if (!name.matches("[a-z0-9]+(-[a-z0-9]+)*")) {
                 throw new IllegalArgumentException(
-                        "receiver.boundary.name must consist of lower-case letters, digits and hyphens");
+                        "event-receipts.boundary.name must consist of lower-case letters, digits and hyphens");
             }
         }
     }

@@ -249,7 +249,7 @@ final class EventValidator {
                 "missing-schema-version",
                 "The data must be JSON with its schema version as an integer at "
                         + rules.schemaVersion().pointer()
-                        + ". For data without one, set receiver.schema-version.default.");
+                        + ". For data without one, set event-receipts.schema-version.default.");
         return null;
     }
 

@@ -45,7 +45,7 @@ public class ContractEditor {
      * @param contractsEditable whether the console and {@code PUT /consumers/{id}} write contract files. By default
      *     only with the embedded database; several receivers must share the directory
      */
-    @ConfigurationProperties("receiver")
+    @ConfigurationProperties("event-receipts")
     record Properties(@Nullable Boolean contractsEditable) {}
 
     public boolean isEditable() {
@@ -86,7 +86,7 @@ public class ContractEditor {
     public synchronized ConsumerContract apply(
             String yaml, Predicate<Optional<String>> mayReplace, String operator, String reason) {
         ProblemType.FORBIDDEN.throwIf(
-                !isEditable(), "This receiver does not write contract files (receiver.contracts-editable).");
+                !isEditable(), "This receiver does not write contract files (event-receipts.contracts-editable).");
         contracts.reloadNow(); // a person or another receiver may just have written the file
         ConsumerContract contract = parse(yaml);
         if (findApplied(yaml).isPresent()) { // saving it again would replace the previous version

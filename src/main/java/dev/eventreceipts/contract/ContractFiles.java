@@ -35,8 +35,8 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
 /**
- * The contracts in force, read from the directory {@code receiver.contracts} and read again when a file changes. The
- * whole directory takes effect at once, or not at all if a file is invalid.
+ * The contracts in force, read from the directory {@code event-receipts.contracts} and read again when a file changes.
+ * The whole directory takes effect at once, or not at all if a file is invalid.
  */
 @Component
 public class ContractFiles implements MeterBinder {
@@ -59,7 +59,7 @@ public class ContractFiles implements MeterBinder {
      *     setting it is the directory "contracts" where the receiver starts. If there is none, the standalone program
      *     has a sample contract, and an application has no contract
      */
-    @ConfigurationProperties("receiver")
+    @ConfigurationProperties("event-receipts")
     record Properties(@Nullable String contracts) {}
 
     private final Path directory;
@@ -102,7 +102,7 @@ public class ContractFiles implements MeterBinder {
         Resource packaged = new DefaultResourceLoader().getResource(location);
         if (!packaged.exists()) {
             throw new InvalidConfigurationPropertyValueException(
-                    "receiver.contracts", location, "must be a directory on the class path");
+                    "event-receipts.contracts", location, "must be a directory on the class path");
         }
         URI uri = packaged.getURI();
         try {
@@ -328,7 +328,7 @@ public class ContractFiles implements MeterBinder {
     private ConsumerContract read(ContractYaml yaml, Map<Path, Optional<String>> texts) {
         ConsumerContract contract = yaml.read(location -> schema(location, texts));
         if (contract.deliverTo() != null && !targets.names().contains(contract.deliverTo())) {
-            String rule = "must be the name of a target in receiver.targets, or of an EventHandler bean: ";
+            String rule = "must be the name of a target in event-receipts.targets, or of an EventHandler bean: ";
             throw yaml.invalid("/deliver-to", rule + targets.names());
         }
         return contract;
@@ -343,7 +343,7 @@ public class ContractFiles implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        Gauge.builder("receiver.contracts.invalid", this, files -> files.problem == null ? 0 : 1)
+        Gauge.builder("event_receipts.contracts.invalid", this, files -> files.problem == null ? 0 : 1)
                 .description("1 if the contract files are invalid, so that the previous contracts stay in force")
                 .register(registry);
     }

@@ -51,12 +51,12 @@ final class BodyReader {
     private final Semaphore free;
 
     /** @param maxEventSize the largest body of a delivery, 64KB to 64MB */
-    @ConfigurationProperties("receiver")
+    @ConfigurationProperties("event-receipts")
     record Properties(@DefaultValue("256KB") DataSize maxEventSize) {
 
         Properties {
             if (maxEventSize.toKilobytes() < 64 || maxEventSize.toMegabytes() > 64) {
-                throw new IllegalArgumentException("receiver.max-event-size must be between 64KB and 64MB");
+                throw new IllegalArgumentException("event-receipts.max-event-size must be between 64KB and 64MB");
             }
         }
     }
@@ -124,7 +124,7 @@ final class BodyReader {
     private ProblemException alreadyRead() {
         metrics.countUnreadable();
         log.error("A delivery is answered 500, because a servlet filter of the application has read its body or its"
-                + " form parameters. Let that filter skip the addresses below receiver.path, or give it an order after"
+                + " form parameters. Let that filter skip the addresses below event-receipts.path, or give it an order after"
                 + " Ordered.HIGHEST_PRECEDENCE + 100.");
         return new ProblemException(
                 ProblemType.BODY_ALREADY_READ, "Nothing was recorded. Send the delivery again later.");
@@ -152,14 +152,14 @@ final class BodyReader {
         if (events > most) {
             throw refusal(
                     ProblemType.EVENT_TOO_LARGE,
-                    "The body has more events than receiver.max-event-size allows, which is %s.".formatted(most));
+                    "The body has more events than event-receipts.max-event-size allows, which is %s.".formatted(most));
         }
     }
 
     private ProblemException tooLarge() {
         return refusal(
                 ProblemType.EVENT_TOO_LARGE,
-                "The body is larger than receiver.max-event-size, which is %s bytes.".formatted(limit));
+                "The body is larger than event-receipts.max-event-size, which is %s bytes.".formatted(limit));
     }
 
     private static ProblemException refusal(ProblemType type, String detail) {

@@ -46,7 +46,7 @@ class DeliveryConfiguration {
         }
         EventRules.Boundary boundary = sources.isEmpty()
                         || Binder.get(environment)
-                                .bind("receiver.boundary.sources", Bindable.listOf(String.class))
+                                .bind("event-receipts.boundary.sources", Bindable.listOf(String.class))
                                 .isBound()
                 ? rules.boundary()
                 : new EventRules.Boundary(rules.boundary().name(), sources);

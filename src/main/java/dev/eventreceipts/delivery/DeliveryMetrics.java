@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
- * Counts deliveries in {@code receiver.deliveries}, by {@code consumer}, {@code state} and {@code reason}.
+ * Counts deliveries in {@code event_receipts.deliveries}, by {@code consumer}, {@code state} and {@code reason}.
  *
  * <p>An event counts once for each consumer that takes its type, and once for {@code consumer="none"} where there is
  * none or the event is invalid. An invalid batch counts once. Replays do not count. Alert on
@@ -57,7 +57,7 @@ class DeliveryMetrics {
     }
 
     private void count(@Nullable String consumer, String state, String reason) {
-        Counter.builder("receiver.deliveries")
+        Counter.builder("event_receipts.deliveries")
                 .description("Deliveries by result")
                 .tags("consumer", consumer == null ? NONE : consumer, "state", state, "reason", reason)
                 .register(registry)

@@ -102,7 +102,7 @@ public class DeliveryService {
         if (outcomes.stream().flatMap(each -> each.refusals().stream()).anyMatch(each -> each.rejection() == null)) {
             throw new ProblemException(
                     ProblemType.OVERLOADED,
-                    "There is no space for refused events: dismiss some, or raise receiver.rejections.max-size and max-size-per-producer.");
+                    "There is no space for refused events: dismiss some, or raise event-receipts.rejections.max-size and max-size-per-producer.");
         }
         return outcomes;
     }

@@ -50,8 +50,8 @@ class OversizedWebhooks {
     OversizedWebhooks(Ledger ledger, Rejections rejections, MeterRegistry registry) {
         this.ledger = ledger;
         this.rejections = rejections;
-        this.oversized = Counter.builder("receiver.webhooks.oversized")
-                .description("Webhooks that were larger than receiver.max-event-size")
+        this.oversized = Counter.builder("event_receipts.webhooks.oversized")
+                .description("Webhooks that were larger than event-receipts.max-event-size")
                 .register(registry);
     }
 
@@ -70,7 +70,7 @@ class OversizedWebhooks {
             event = new EventSummary(source, text(known, "id"), text(known, "type"), text(known, "subject"));
             size = request.getContentLengthLong() < 0 ? size : request.getContentLengthLong() + " bytes";
             log.warn(
-                    "A webhook for {} is refused as too large ({}). Raise receiver.max-event-size, and let the provider send it again.",
+                    "A webhook for {} is refused as too large ({}). Raise event-receipts.max-event-size, and let the provider send it again.",
                     name,
                     size);
         }

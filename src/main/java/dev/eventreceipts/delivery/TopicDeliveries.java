@@ -52,7 +52,7 @@ import org.springframework.util.backoff.ExponentialBackOff;
  * fail it.
  */
 @Component("topicsHealthIndicator")
-@ConditionalOnProperty("receiver.topics[0].name")
+@ConditionalOnProperty("event-receipts.topics[0].name")
 class TopicDeliveries implements SmartLifecycle, HealthIndicator {
 
     /** Records that the ledger gets at once. They are in memory several times, and share one timeout. */

@@ -13,7 +13,7 @@ import org.springframework.util.Assert;
  * @param console whether there is a console; by default, if the host has Thymeleaf
  * @param apiDescription whether there is a description of the API; by default, if the host has springdoc
  */
-@ConfigurationProperties("receiver")
+@ConfigurationProperties("event-receipts")
 public record HostProperties(
         @DefaultValue("true") boolean enabled,
         @DefaultValue("/event-receipts") String path,

@@ -103,7 +103,7 @@ public class RejectionStore {
      * @param maxSize of all rejections
      * @param maxSizePerProducer of the rejections of one producer
      */
-    @ConfigurationProperties("receiver.rejections")
+    @ConfigurationProperties("event-receipts.rejections")
     record Limits(
             @DefaultValue("1GB") DataSize maxSize,
             @DefaultValue("256MB") DataSize maxSizePerProducer) {}
@@ -112,10 +112,10 @@ public class RejectionStore {
         this.limits = limits;
         this.sql = database.background;
         this.clock = clock;
-        this.unkept = Counter.builder("receiver.rejections.unkept")
+        this.unkept = Counter.builder("event_receipts.rejections.unkept")
                 .description("Refused inputs for which there was no space")
                 .register(registry);
-        Gauge.builder("receiver.rejections.open", () -> open)
+        Gauge.builder("event_receipts.rejections.open", () -> open)
                 .description("Rejections that are neither resolved nor dismissed")
                 .register(registry);
     }

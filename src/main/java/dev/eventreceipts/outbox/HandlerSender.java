@@ -92,7 +92,7 @@ final class HandlerSender implements TargetWorker.Sender {
             transaction.abort();
             log.warn(
                     "The handler {} has not returned in time from {}. Its transaction is rolled back. Give the"
-                            + " handler's own calls a timeout, or raise the timeout in receiver.targets",
+                            + " handler's own calls a timeout, or raise the timeout in event-receipts.targets",
                     target,
                     message.describeEvent());
             return Attempt.handlerTimedOut(target.timeout()).withAnswer("The transaction was rolled back.");

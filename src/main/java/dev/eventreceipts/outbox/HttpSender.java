@@ -113,7 +113,9 @@ final class HttpSender implements TargetWorker.Sender {
     private static DefaultClientTlsStrategy tls(@Nullable String name, SslBundles bundles) {
         if (name != null && !bundles.getBundleNames().contains(name)) {
             throw new InvalidConfigurationPropertyValueException(
-                    "receiver.targets", name, "has the ssl-bundle " + name + ", which is not in spring.ssl.bundle");
+                    "event-receipts.targets",
+                    name,
+                    "has the ssl-bundle " + name + ", which is not in spring.ssl.bundle");
         }
         SslBundle bundle = name == null ? SslBundle.systemDefault() : bundles.getBundle(name);
         return new DefaultClientTlsStrategy(

@@ -51,9 +51,10 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Runs a worker for each target while the application is ready and running.
  *
- * <p>Metrics: {@code receiver.outbox.messages} by target and state, without finished ones;
- * {@code receiver.outbox.oldest}, the age in seconds of the oldest message that waits; {@code receiver.outbox.paused}.
- * Alert on messages that are {@code uncertain} or {@code refused}: a person decides about them.
+ * <p>Metrics: {@code event_receipts.outbox.messages} by target and state, without finished ones;
+ * {@code event_receipts.outbox.oldest}, the age in seconds of the oldest message that waits;
+ * {@code event_receipts.outbox.paused}. Alert on messages that are {@code uncertain} or {@code refused}: a person
+ * decides about them.
  */
 @Component
 public class Outbox implements SmartLifecycle, DisposableBean, HealthIndicator {
@@ -102,10 +103,10 @@ public class Outbox implements SmartLifecycle, DisposableBean, HealthIndicator {
         this.routes = routes;
         this.messages = messages;
         this.clock = clock;
-        this.unfinished = MultiGauge.builder("receiver.outbox.messages")
+        this.unfinished = MultiGauge.builder("event_receipts.outbox.messages")
                 .description("Messages that are not finished")
                 .register(registry);
-        this.oldest = MultiGauge.builder("receiver.outbox.oldest")
+        this.oldest = MultiGauge.builder("event_receipts.outbox.oldest")
                 .description("Age of the oldest message that waits to be sent")
                 .baseUnit("seconds")
                 .register(registry);
@@ -119,7 +120,7 @@ public class Outbox implements SmartLifecycle, DisposableBean, HealthIndicator {
             } else {
                 handlers.add(target);
             }
-            Gauge.builder("receiver.outbox.paused", this, outbox -> outbox.isPaused(target.name()) ? 1 : 0)
+            Gauge.builder("event_receipts.outbox.paused", this, outbox -> outbox.isPaused(target.name()) ? 1 : 0)
                     .description("1 while the target is unavailable and only single messages are tried")
                     .tag("target", target.name())
                     .register(registry);

@@ -23,7 +23,7 @@ import org.springframework.util.Assert;
  *
  * @param targets contracts name them in {@code deliver-to}
  */
-@ConfigurationProperties("receiver")
+@ConfigurationProperties("event-receipts")
 record TargetProperties(@DefaultValue List<Target> targets) implements TargetNames {
 
     TargetProperties {

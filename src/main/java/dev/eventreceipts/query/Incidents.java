@@ -99,7 +99,7 @@ public class Incidents {
                 case MISSING_ATTRIBUTE -> "No " + name + " in " + events;
                 case INVALID_ATTRIBUTE -> "Invalid " + name + " in " + events;
                 case SOURCE_OUTSIDE_BOUNDARY -> "A source outside the boundary in " + events;
-                case EVENT_TOO_LARGE -> "receiver.max-event-size is too small for " + events;
+                case EVENT_TOO_LARGE -> "event-receipts.max-event-size is too small for " + events;
                 default -> ProblemType.forReason(reason).title();
             };
         }

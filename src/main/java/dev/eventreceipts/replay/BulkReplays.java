@@ -58,7 +58,7 @@ public class BulkReplays implements SchedulingConfigurer {
 
     private static final String NO_SPACE = """
             The consumer refuses so many events that half of the space for rejections is taken. Change its contract, \
-            select events by type or schemaVersion, or raise receiver.rejections.max-size. Then start a new replay.""";
+            select events by type or schemaVersion, or raise event-receipts.rejections.max-size. Then start a new replay.""";
 
     private static final Duration IDLE = Duration.ofSeconds(1);
     private static final Duration PAUSE = Duration.ofMillis(20);

@@ -60,7 +60,7 @@ class RetentionJob implements SchedulingConfigurer {
      * @param receipts after the last delivery of their event, which then counts as new
      * @param audit entries of the audit log, and replays after they ended
      */
-    @ConfigurationProperties("receiver.retention")
+    @ConfigurationProperties("event-receipts.retention")
     record Limits(
             @DurationUnit(ChronoUnit.DAYS) @Nullable Duration data,
             @DurationUnit(ChronoUnit.DAYS) @Nullable Duration receipts,
@@ -69,7 +69,7 @@ class RetentionJob implements SchedulingConfigurer {
         Limits {
             if (Stream.of(data, receipts, audit).anyMatch(age -> age != null && age.toHours() < 1)) {
                 throw new IllegalArgumentException(
-                        "receiver.retention must name at least an hour each; leave out what to keep for ever");
+                        "event-receipts.retention must name at least an hour each; leave out what to keep for ever");
             }
         }
     }

@@ -17,7 +17,7 @@ public class LocalAccess {
      * @param trustLocalhost whether requests from this machine may do everything while neither producers nor operators
      *     are configured. For development and tests; true in the standalone program
      */
-    @ConfigurationProperties("receiver")
+    @ConfigurationProperties("event-receipts")
     record Properties(@DefaultValue("false") boolean trustLocalhost) {}
 
     private final boolean open;

@@ -70,7 +70,7 @@ class OperatorPasswords extends BCryptPasswordEncoder {
             waiting.decrementAndGet();
         }
         client.hasGuessed = true;
-        metrics.counter("receiver.authentication.failures", "reason", "wrong-password")
+        metrics.counter("event_receipts.authentication.failures", "reason", "wrong-password")
                 .increment();
         return false;
     }

@@ -40,7 +40,7 @@ import org.springframework.util.StringUtils;
 /**
  * Tells who sends a delivery: by a token (RFC 6750), a signature, or both, as configured for each producer. While
  * {@link LocalAccess} is open, everybody on this machine may deliver. Refusals are counted in
- * {@code receiver.authentication.failures}, by {@code reason}.
+ * {@code event_receipts.authentication.failures}, by {@code reason}.
  */
 @Component
 public class ProducerAuthentication {
@@ -118,15 +118,15 @@ public class ProducerAuthentication {
             if (mayBeStranger && RequestOrigin.isOtherMachine(request)) {
                 throw new ProblemException(
                         ProblemType.FORBIDDEN,
-                        "Without receiver.producers, only programs on this machine may send events.");
+                        "Without event-receipts.producers, only programs on this machine may send events.");
             }
             return body -> null;
         }
         if (byName.isEmpty()) {
             throw unauthorized(
                     "no-credentials",
-                    "This receiver has no producers. Configure receiver.producers. For development and tests without"
-                            + " any credentials, set receiver.trust-localhost=true.");
+                    "This receiver has no producers. Configure event-receipts.producers. For development and tests without"
+                            + " any credentials, set event-receipts.trust-localhost=true.");
         }
         Producer owner = findByToken(request, producer -> producer.webhook() == null);
         if (owner != null && owner.signingKeys().isEmpty()) {
@@ -230,7 +230,8 @@ public class ProducerAuthentication {
     }
 
     private ProblemException unauthorized(String reason, String detail) {
-        metrics.counter("receiver.authentication.failures", "reason", reason).increment();
+        metrics.counter("event_receipts.authentication.failures", "reason", reason)
+                .increment();
         Instant now = clock.instant();
         failures.merge(
                 detail,
@@ -265,7 +266,7 @@ public class ProducerAuthentication {
         ConsumptionProbe probe = account.events().tryConsumeAndReturnRemaining(1);
         if (!probe.isConsumed()) {
             Producer sender = account.producer();
-            metrics.counter("receiver.deliveries.throttled", "producer", sender.name())
+            metrics.counter("event_receipts.deliveries.throttled", "producer", sender.name())
                     .increment();
             String detail = "%s may send %s events a minute.".formatted(producer, sender.rate());
             throw new ProblemException(ProblemType.TOO_MANY_REQUESTS, detail)

@@ -148,7 +148,7 @@ class SecurityConfiguration {
         String password = UUID.randomUUID().toString();
         LOG.warn(
                 "Sign in to Event Receipts as {} with the generated password {} (it changes with each start)."
-                        + " For production, configure receiver.operators",
+                        + " For production, configure event-receipts.operators",
                 name,
                 password);
         return new Operator(name, BCrypt.hashpw(password, BCrypt.gensalt()), Role.ACT);

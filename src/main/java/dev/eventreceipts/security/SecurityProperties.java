@@ -26,26 +26,27 @@ import org.springframework.util.Assert;
  * @param operators who may read everything and, with the role {@code act}, replay and dismiss rejections
  * @param topics Kafka topics whose records are deliveries
  */
-@ConfigurationProperties("receiver")
+@ConfigurationProperties("event-receipts")
 public record SecurityProperties(
         @DefaultValue List<Producer> producers,
         @DefaultValue List<Operator> operators,
         @DefaultValue List<Topic> topics) {
 
     public SecurityProperties {
-        requireDistinct("receiver.producers", producers.stream().map(Producer::name));
-        requireDistinct("receiver.producers", producers.stream().flatMap(producer -> producer.tokens.stream()));
-        requireDistinct("receiver.producers", producers.stream().flatMap(producer -> producer.signingKeys.stream()));
-        requireDistinct("receiver.operators", operators.stream().map(Operator::name));
+        requireDistinct("event-receipts.producers", producers.stream().map(Producer::name));
+        requireDistinct("event-receipts.producers", producers.stream().flatMap(producer -> producer.tokens.stream()));
+        requireDistinct(
+                "event-receipts.producers", producers.stream().flatMap(producer -> producer.signingKeys.stream()));
+        requireDistinct("event-receipts.operators", operators.stream().map(Operator::name));
         Set<String> names = producers.stream().map(Producer::name).collect(Collectors.toSet());
         Set<String> withTopic = topics.stream().map(Topic::producer).collect(Collectors.toSet());
         Assert.isTrue(
                 withTopic.stream().allMatch(name -> names.isEmpty() ? name == null : names.contains(name)),
-                "receiver.topics must name a producer of receiver.producers, if there are any");
+                "event-receipts.topics must name a producer of event-receipts.producers, if there are any");
         Assert.isTrue(
                 producers.stream()
                         .allMatch(producer -> producer.hasCredentials() || withTopic.contains(producer.name())),
-                "receiver.producers.tokens is missing: a producer needs tokens, jwt, signing-keys, a webhook with secrets, or a topic");
+                "event-receipts.producers.tokens is missing: a producer needs tokens, jwt, signing-keys, a webhook with secrets, or a topic");
     }
 
     /**
@@ -68,7 +69,7 @@ public record SecurityProperties(
         /** To be thrown where a topic is configured and Kafka is not. */
         public static RuntimeException missingKafka() {
             return new InvalidConfigurationPropertyValueException(
-                    "receiver.topics", null, "and topics of targets need spring.kafka.bootstrap-servers");
+                    "event-receipts.topics", null, "and topics of targets need spring.kafka.bootstrap-servers");
         }
     }
 
@@ -82,7 +83,7 @@ public record SecurityProperties(
      * have a token and a signature.
      *
      * @param name the producer's name in receipts and rejections
-     * @param sources the sources that it may use, with the same syntax as {@code receiver.boundary.sources}
+     * @param sources the sources that it may use, with the same syntax as {@code event-receipts.boundary.sources}
      * @param tokens the SHA-256 of each valid token, in hexadecimal digits
      * @param signingKeys its valid keys for Standard Webhooks signatures: {@code whsec_} or {@code whpk_}
      * @param rate how many events a minute each receiver accepts from it, a tenth of them at once; by default any

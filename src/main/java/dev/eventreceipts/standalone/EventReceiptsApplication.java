@@ -38,7 +38,7 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 public class EventReceiptsApplication implements WebMvcConfigurer {
 
     /** Has the one name that top-level keys are compared with. */
-    private record TopLevel(String receiver) {}
+    private record TopLevel(String eventReceipts) {}
 
     public static void main(String[] args) {
         Locale.setDefault(Locale.ROOT); // some languages write numbers with other digits
@@ -49,14 +49,15 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
     EventReceiptsApplication(Settings settings, Environment environment) {
         settings.keys().filter(key -> !settings.isKnown(key)).forEach(key -> {
             ConfigurationPropertyName first = key.chop(1);
-            if (settings.isKnown(ConfigurationPropertyName.of("receiver").append(first))) {
-                throw settings.mistake(first + " belongs below receiver. Check the indentation");
+            if (settings.isKnown(ConfigurationPropertyName.of("event-receipts").append(first))) {
+                throw settings.mistake(first + " belongs below event-receipts. Check the indentation");
             }
             if (key.getNumberOfElements() > 2 && settings.isKnown(key.subName(1).chop(2))) {
                 throw settings.mistake(key.chop(2) + " belongs at the top level. Check the indentation");
             }
             if (PropertyMatches.forField(first.toString(), TopLevel.class).getPossibleMatches().length > 0) {
-                throw settings.mistake(first + " is not a setting. The settings of this program begin with receiver");
+                throw settings.mistake(
+                        first + " is not a setting. The settings of this program begin with event-receipts");
             }
         });
         String database = environment.getProperty("spring.datasource.url", "");
@@ -75,7 +76,7 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
         InetAddress address = server.getAddress();
         if (open && address != null && !address.isLoopbackAddress()) {
             throw settings.mistake(
-                    "server.address must be 127.0.0.1 as long as no credentials are configured. To listen on other addresses, configure receiver.producers and receiver.operators");
+                    "server.address must be 127.0.0.1 as long as no credentials are configured. To listen on other addresses, configure event-receipts.producers and event-receipts.operators");
         }
         return factory -> factory.setAddress(open && address == null ? InetAddress.getLoopbackAddress() : address);
     }

@@ -105,7 +105,7 @@ class ApiErrors extends ResponseEntityExceptionHandler {
         return switch (status.value()) {
             case 401 ->
                 ProblemType.UNAUTHORIZED.problem("Log in with the name and password of an operator. Without"
-                        + " receiver.operators, the receiver logs a generated password at its start.");
+                        + " event-receipts.operators, the receiver logs a generated password at its start.");
             case 403 ->
                 ProblemType.FORBIDDEN.problem("Changes need the role act, and a page that is not out of date. Without"
                         + " credentials configured, only requests from this machine are answered.");

@@ -32,7 +32,7 @@ springdoc:
   default-flat-param-object: true # a record's components are parameters
   default-produces-media-type: application/json
   api-docs:
-    enabled: ${receiver.api-description:true}
+    enabled: ${event-receipts.api-description:true}
     path: /openapi.json
   swagger-ui:
     path: /console/api

@@ -189,10 +189,10 @@ class HostApplicationIntegrationTests {
                 .properties(
                         "spring.jpa.open-in-view=false",
                         "spring.jpa.properties.jakarta.persistence.validation.mode=none")
-                .properties("receiver.trust-localhost=true", "receiver.contracts=" + contracts)
-                .properties("receiver.targets[0].name=third", "receiver.targets[0].handler=third")
-                .properties("receiver.targets[1].name=hasty", "receiver.targets[1].handler=third")
-                .properties("receiver.targets[1].timeout=2s")
+                .properties("event-receipts.trust-localhost=true", "event-receipts.contracts=" + contracts)
+                .properties("event-receipts.targets[0].name=third", "event-receipts.targets[0].handler=third")
+                .properties("event-receipts.targets[1].name=hasty", "event-receipts.targets[1].handler=third")
+                .properties("event-receipts.targets[1].timeout=2s")
                 .run();
         int port = application.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
         receiver = new Receiver(port).below("/event-receipts");

@@ -63,7 +63,7 @@ class CloudEventReaderTests {
                         .violations()
                         .get(0)
                         .detail())
-                .endsWith("set receiver.schema-version.default.");
+                .endsWith("set event-receipts.schema-version.default.");
     }
 
     @Test

@@ -30,7 +30,7 @@ class CompatibilityIntegrationTests {
     @OnPostgres
     class OnPostgresTests extends Checks {}
 
-    @TestPropertySource(properties = "receiver.contracts=http-samples/two-consumers/contracts")
+    @TestPropertySource(properties = "event-receipts.contracts=http-samples/two-consumers/contracts")
     abstract static class Checks {
 
         private static final String CONTRACT = """

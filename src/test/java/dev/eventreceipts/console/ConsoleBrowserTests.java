@@ -85,10 +85,10 @@ class ConsoleBrowserTests {
         Files.writeString(contracts.resolve("payments.yaml"), PAYMENTS);
         running = RunningReceiver.start(
                 OnH2.Database.newDatabase(),
-                "--receiver.contracts=" + contracts,
-                "--receiver.targets[0].name=billing",
-                "--receiver.targets[0].url=http://127.0.0.1:1/", // never answers
-                "--receiver.targets[0].idempotent=true");
+                "--event-receipts.contracts=" + contracts,
+                "--event-receipts.targets[0].name=billing",
+                "--event-receipts.targets[0].url=http://127.0.0.1:1/", // never answers
+                "--event-receipts.targets[0].idempotent=true");
         Receiver receiver = running.client();
         for (String text : List.of("paid", SCRIPT, LONG)) {
             String id = text + Receiver.newId();
@@ -228,7 +228,7 @@ class ConsoleBrowserTests {
         Files.writeString(own.resolve("payments.yaml"), PAYMENTS.replaceFirst("deliver-to.*", ""));
         try (RunningReceiver secured = RunningReceiver.start(
                 OnH2.Database.newDatabase(),
-                "--receiver.contracts=" + own,
+                "--event-receipts.contracts=" + own,
                 "--spring.config.additional-location=classpath:secured.yaml")) {
             Map<String, String> headers = Receiver.headers("by-keys");
             headers.putAll(Map.of("ce-type", "payment.succeeded", "ce-source", "urn:checkout:shop:1"));

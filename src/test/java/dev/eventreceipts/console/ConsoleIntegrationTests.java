@@ -67,10 +67,10 @@ class ConsoleIntegrationTests {
         target = new WebServer(WebServer.answer(422));
         running = RunningReceiver.start(
                 OnH2.Database.newDatabase(),
-                "--receiver.targets[0].name=parcels",
-                "--receiver.targets[0].url=" + target.url(),
-                "--receiver.targets[0].idempotent=true",
-                "--receiver.contracts=" + contracts,
+                "--event-receipts.targets[0].name=parcels",
+                "--event-receipts.targets[0].url=" + target.url(),
+                "--event-receipts.targets[0].idempotent=true",
+                "--event-receipts.contracts=" + contracts,
                 "--server.servlet.context-path=/shop");
         receiver = running.client();
     }
@@ -254,8 +254,8 @@ class ConsoleIntegrationTests {
     /** As on PostgreSQL, where several receivers may share the files. */
     @Test
     void contractThatCannotBeWrittenHereIsOfferedAsAFile() throws IOException {
-        try (RunningReceiver other =
-                        RunningReceiver.start(OnH2.Database.newDatabase(), "--receiver.contracts-editable=false");
+        try (RunningReceiver other = RunningReceiver.start(
+                        OnH2.Database.newDatabase(), "--event-receipts.contracts-editable=false");
                 WebClient browser = browser()) {
             other.client().binary(Receiver.newId(), Receiver.data(3, "paid"));
             HtmlPage overview = browser.getPage("http://127.0.0.1:" + other.port() + "/console");
@@ -655,10 +655,10 @@ class ConsoleIntegrationTests {
             try (RunningReceiver other = RunningReceiver.start(
                             database,
                             "--spring.config.additional-location=classpath:secured.yaml",
-                            "--receiver.producers[0].name=acme",
-                            "--receiver.producers[0].tokens=88cc4600551e64b7cb97dd7f63ebad405255e5d17bdd71ee9fe1ed5cc20d0b3b",
-                            "--receiver.producers[0].webhook.type=" + Receiver.TYPE,
-                            "--receiver.producers[0].webhook.id={" + header + "}");
+                            "--event-receipts.producers[0].name=acme",
+                            "--event-receipts.producers[0].tokens=88cc4600551e64b7cb97dd7f63ebad405255e5d17bdd71ee9fe1ed5cc20d0b3b",
+                            "--event-receipts.producers[0].webhook.type=" + Receiver.TYPE,
+                            "--event-receipts.producers[0].webhook.id={" + header + "}");
                     WebClient browser = browser()) {
                 boolean isWrong = header.equals("X-Wrong");
                 other.client()

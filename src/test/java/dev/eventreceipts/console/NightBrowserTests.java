@@ -58,10 +58,10 @@ class NightBrowserTests {
         running = RunningReceiver.start(
                 OnH2.Database.newDatabase(),
                 "--spring.config.additional-location=classpath:secured.yaml",
-                "--receiver.contracts=" + contracts,
-                "--receiver.targets[0].name=billing",
-                "--receiver.targets[0].url=" + billing.url(),
-                "--receiver.targets[0].idempotent=true");
+                "--event-receipts.contracts=" + contracts,
+                "--event-receipts.targets[0].name=billing",
+                "--event-receipts.targets[0].url=" + billing.url(),
+                "--event-receipts.targets[0].idempotent=true");
         browser = new ChromeDriver(
                 new ChromeDriverService.Builder()
                         .usingDriverExecutable(new File("/usr/bin/chromedriver"))

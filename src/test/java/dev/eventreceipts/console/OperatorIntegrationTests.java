@@ -77,11 +77,11 @@ class OperatorIntegrationTests {
         target = new WebServer(WebServer.answer(422));
         running = RunningReceiver.start(
                 PostgresServer.newDatabase(),
-                "--receiver.targets[0].name=parcels",
-                "--receiver.targets[0].url=" + target.url(),
-                "--receiver.targets[0].idempotent=true",
-                "--receiver.contracts=" + contracts.path(),
-                "--receiver.contracts-editable=true",
+                "--event-receipts.targets[0].name=parcels",
+                "--event-receipts.targets[0].url=" + target.url(),
+                "--event-receipts.targets[0].idempotent=true",
+                "--event-receipts.contracts=" + contracts.path(),
+                "--event-receipts.contracts-editable=true",
                 "--server.max-http-request-header-size=8KB"); // as in an application, and behind nginx
         receiver = running.client();
         browser.getOptions().setJavaScriptEnabled(false);

@@ -49,7 +49,7 @@ class ContractChangeIntegrationTests {
     @BeforeAll
     static void start() throws IOException {
         file = Files.writeString(directory.resolve("orders.yaml"), CONTRACT);
-        running = RunningReceiver.start(OnH2.Database.newDatabase(), "--receiver.contracts=" + directory);
+        running = RunningReceiver.start(OnH2.Database.newDatabase(), "--event-receipts.contracts=" + directory);
         receiver = running.client();
     }
 
@@ -64,8 +64,9 @@ class ContractChangeIntegrationTests {
                 .containsPattern("listens on http://127.0.0.1:%d for this machine only.* Database: jdbc:h2:.*"
                                 .formatted(running.port())
                         + " Boundary orders: urn:checkout:. Contracts: orders@1 from " + directory)
-                .contains("receiver.boundary.sources is not configured. Events are refused unless their source begins"
-                        + " with urn:checkout:")
+                .contains(
+                        "event-receipts.boundary.sources is not configured. Events are refused unless their source begins"
+                                + " with urn:checkout:")
                 .doesNotContain("SpringDoc");
     }
 
@@ -111,7 +112,8 @@ class ContractChangeIntegrationTests {
     }
 
     private static String invalid() {
-        return receiver.get("/actuator/metrics/receiver.contracts.invalid").at("/measurements/0/value");
+        return receiver.get("/actuator/metrics/event_receipts.contracts.invalid")
+                .at("/measurements/0/value");
     }
 
     @Test

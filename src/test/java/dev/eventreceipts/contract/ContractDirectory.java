@@ -18,7 +18,7 @@ public final class ContractDirectory {
         }
     }
 
-    /** For the setting {@code receiver.contracts}. */
+    /** For the setting {@code event-receipts.contracts}. */
     public String path() {
         return path.toString();
     }

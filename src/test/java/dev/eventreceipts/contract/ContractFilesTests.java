@@ -141,14 +141,16 @@ class ContractFilesTests {
         assertThat(files.current()).isSameAs(before);
         assertThat(files.problem()).contains(message);
         assertThat(output).containsOnlyOnce(message);
-        assertThat(meters.get("receiver.contracts.invalid").gauge().value()).isEqualTo(1);
+        assertThat(meters.get("event_receipts.contracts.invalid").gauge().value())
+                .isEqualTo(1);
 
         write("orders.yaml", ORDERS);
         reload(files, 2);
 
         assertThat(files.current().all()).hasSize(2);
         assertThat(files.problem()).isEmpty();
-        assertThat(meters.get("receiver.contracts.invalid").gauge().value()).isZero();
+        assertThat(meters.get("event_receipts.contracts.invalid").gauge().value())
+                .isZero();
     }
 
     @Test

@@ -72,11 +72,11 @@ class TopicIntegrationTests {
                 OnH2.Database.newDatabase(),
                 "--spring.config.additional-location=classpath:secured.yaml",
                 "--spring.kafka.bootstrap-servers=" + broker.getBrokersAsString(),
-                "--receiver.contracts=src/test/resources/topic-contracts",
-                "--receiver.topics[0].name=orders",
-                "--receiver.topics[0].producer=shop",
-                "--receiver.targets[0].name=events",
-                "--receiver.targets[0].topic=events");
+                "--event-receipts.contracts=src/test/resources/topic-contracts",
+                "--event-receipts.topics[0].name=orders",
+                "--event-receipts.topics[0].producer=shop",
+                "--event-receipts.targets[0].name=events",
+                "--event-receipts.targets[0].topic=events");
         producer = running.client().as("Bearer shop-token");
         operator = running.client()
                 .as("Basic "
@@ -277,8 +277,8 @@ class TopicIntegrationTests {
                 OnH2.Database.newDatabase(),
                 "--spring.kafka.bootstrap-servers=" + broker.getBrokersAsString(),
                 "--spring.kafka.consumer.properties.group.protocol=consumer",
-                "--receiver.topics[0].name=orders",
-                "--receiver.topics[0].group=new-protocol")) {
+                "--event-receipts.topics[0].name=orders",
+                "--event-receipts.topics[0].group=new-protocol")) {
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> other.client().items("/receipts", id).size() == 1);
             assertThat(other.client().get(READINESS).status()).isEqualTo(200);
@@ -342,10 +342,10 @@ class TopicIntegrationTests {
                 "--management.endpoint.health.show-details=always",
                 "--spring.kafka.bootstrap-servers=" + broker.getBrokersAsString(),
                 "--spring.kafka.consumer.auto-offset-reset=none",
-                "--receiver.topics[0].name=orders",
-                "--receiver.topics[0].group=without-offset",
-                "--receiver.topics[1].name=..",
-                "--receiver.topics[1].group=illegal-topic")) {
+                "--event-receipts.topics[0].name=orders",
+                "--event-receipts.topics[0].group=without-offset",
+                "--event-receipts.topics[1].name=..",
+                "--event-receipts.topics[1].group=illegal-topic")) {
             await().atMost(Duration.ofSeconds(30))
                     .untilAsserted(
                             () -> assertThat(other.client().get(READINESS).text())

@@ -234,7 +234,7 @@ class OutboxFaultTests {
         }
         Files.writeString(directory.resolve("application.yaml"), """
                 spring.profiles.active: faults
-                receiver:
+                event-receipts:
                   targets:
                     - { name: idempotent, url: "%1$s", idempotent: true, timeout: 5s }
                     - { name: once, url: "%1$s", idempotent: false, timeout: 5s }
@@ -250,7 +250,7 @@ class OutboxFaultTests {
         configure(List.of("idempotent"));
         Files.writeString(
                 directory.resolve("application.yaml"),
-                "receiver.targets: [{ name: idempotent, url: \"http://127.0.0.1:%d\", idempotent: true, timeout: 10m }]"
+                "event-receipts.targets: [{ name: idempotent, url: \"http://127.0.0.1:%d\", idempotent: true, timeout: 10m }]"
                         .formatted(port));
         try (Database database = new Database(directory.resolve("postgres"));
                 PackagedReceiver receiver = PackagedReceiver.start(directory, Database.environment(database.port()))) {

@@ -65,8 +65,8 @@ class DatabaseIntegrationTests {
         Files.writeString(contracts.resolve("orders.yaml"), CONTRACT);
         running = RunningReceiver.start(
                 url + "&reWriteBatchedInserts=true", // hides how many rows an insert has changed
-                "--receiver.contracts=" + contracts,
-                "--receiver.rejections.max-size=200KB",
+                "--event-receipts.contracts=" + contracts,
+                "--event-receipts.rejections.max-size=200KB",
                 "--spring.datasource.hikari.schema=receipts",
                 "--spring.datasource.hikari.connection-init-sql=set application_name = 'configured'");
         receiver = running.client();
@@ -161,7 +161,8 @@ class DatabaseIntegrationTests {
         assertThat(kept).hasSizeBetween(8, 16);
         assertThat(refuse(Receiver.newId()).line())
                 .isEqualTo("422 contract-update-required schema-version-not-accepted");
-        assertThat(receiver.get("/actuator/metrics/receiver.rejections.unkept").at("/measurements/0/value"))
+        assertThat(receiver.get("/actuator/metrics/event_receipts.rejections.unkept")
+                        .at("/measurements/0/value"))
                 .isEqualTo("2.0");
         assertThat(refuse(repeated).at("/rejection"))
                 .as("what is kept already needs no space")

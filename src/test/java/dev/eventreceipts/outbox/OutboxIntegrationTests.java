@@ -219,32 +219,32 @@ class OutboxIntegrationTests {
         @DynamicPropertySource
         static void targets(DynamicPropertyRegistry settings) {
             String url = server.url() + "/";
-            settings.add("receiver.contracts", () -> "src/test/resources/outbox-contracts");
-            settings.add("receiver.targets[0].name", () -> "billing");
-            settings.add("receiver.targets[0].url", () -> url);
-            settings.add("receiver.targets[0].idempotent", () -> "true");
-            settings.add("receiver.targets[1].name", () -> "mail");
-            settings.add("receiver.targets[1].url", () -> url);
-            settings.add("receiver.targets[1].idempotent", () -> "false");
-            settings.add("receiver.targets[2].name", () -> "invoices");
-            settings.add("receiver.targets[2].handler", () -> "invoiceHandler");
-            settings.add("receiver.targets[3].name", () -> "impatient");
-            settings.add("receiver.targets[3].url", () -> url);
-            settings.add("receiver.targets[3].idempotent", () -> "false");
-            settings.add("receiver.targets[3].timeout", () -> "2s");
-            settings.add("receiver.targets[4].name", () -> "signed");
-            settings.add("receiver.targets[4].url", () -> url);
-            settings.add("receiver.targets[4].idempotent", () -> "true");
-            settings.add("receiver.targets[4].send", () -> "receipt");
-            settings.add("receiver.targets[4].signing-key", () -> SIGNING_KEY);
-            settings.add("receiver.targets[5].name", () -> "serial");
-            settings.add("receiver.targets[5].url", () -> url);
-            settings.add("receiver.targets[5].idempotent", () -> "true");
-            settings.add("receiver.targets[5].concurrency", () -> "1");
-            settings.add("receiver.targets[6].name", () -> "hasty");
-            settings.add("receiver.targets[6].handler", () -> "invoiceHandler");
-            settings.add("receiver.targets[6].timeout", () -> "2s");
-            settings.add("receiver.targets[6].concurrency", () -> "3");
+            settings.add("event-receipts.contracts", () -> "src/test/resources/outbox-contracts");
+            settings.add("event-receipts.targets[0].name", () -> "billing");
+            settings.add("event-receipts.targets[0].url", () -> url);
+            settings.add("event-receipts.targets[0].idempotent", () -> "true");
+            settings.add("event-receipts.targets[1].name", () -> "mail");
+            settings.add("event-receipts.targets[1].url", () -> url);
+            settings.add("event-receipts.targets[1].idempotent", () -> "false");
+            settings.add("event-receipts.targets[2].name", () -> "invoices");
+            settings.add("event-receipts.targets[2].handler", () -> "invoiceHandler");
+            settings.add("event-receipts.targets[3].name", () -> "impatient");
+            settings.add("event-receipts.targets[3].url", () -> url);
+            settings.add("event-receipts.targets[3].idempotent", () -> "false");
+            settings.add("event-receipts.targets[3].timeout", () -> "2s");
+            settings.add("event-receipts.targets[4].name", () -> "signed");
+            settings.add("event-receipts.targets[4].url", () -> url);
+            settings.add("event-receipts.targets[4].idempotent", () -> "true");
+            settings.add("event-receipts.targets[4].send", () -> "receipt");
+            settings.add("event-receipts.targets[4].signing-key", () -> SIGNING_KEY);
+            settings.add("event-receipts.targets[5].name", () -> "serial");
+            settings.add("event-receipts.targets[5].url", () -> url);
+            settings.add("event-receipts.targets[5].idempotent", () -> "true");
+            settings.add("event-receipts.targets[5].concurrency", () -> "1");
+            settings.add("event-receipts.targets[6].name", () -> "hasty");
+            settings.add("event-receipts.targets[6].handler", () -> "invoiceHandler");
+            settings.add("event-receipts.targets[6].timeout", () -> "2s");
+            settings.add("event-receipts.targets[6].concurrency", () -> "3");
         }
 
         @BeforeEach

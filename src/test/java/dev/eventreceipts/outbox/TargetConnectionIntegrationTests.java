@@ -87,7 +87,7 @@ class TargetConnectionIntegrationTests {
                 spring.ssl.bundle.jks.own:
                   keystore: { location: "file:bundle.p12", password: secret }
                   truststore: { location: "file:jvm.p12", password: secret }
-                receiver.targets:
+                event-receipts.targets:
                   - { name: plain, url: "http://shop_billing:PLAIN/a%20b?sp=%2Ftriggers&sig=a%2Bb%3D", idempotent: false }
                   - { name: moving, url: "http://moving:PLAIN", idempotent: true }
                   - { name: jvm, url: "https://shop_billing:SECURE", idempotent: false }

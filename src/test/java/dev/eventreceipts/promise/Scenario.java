@@ -112,8 +112,8 @@ final class Scenario implements AutoCloseable {
     private void start() {
         running = RunningReceiver.start(
                 database,
-                "--receiver.contracts=" + contracts.path(),
-                "--receiver.schema-version.default=" + defaultVersion);
+                "--event-receipts.contracts=" + contracts.path(),
+                "--event-receipts.schema-version.default=" + defaultVersion);
         receiver = running.client();
         running.bean(ScheduledTaskHolder.class).getScheduledTasks().stream()
                 .filter(task -> task.toString().matches(".*(RetentionJob|RejectionResolver).*"))

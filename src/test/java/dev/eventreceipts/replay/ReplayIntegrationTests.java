@@ -54,10 +54,10 @@ class ReplayIntegrationTests {
         String contract = "{ id: %s, types: ['*'], result-version: 1, accepts: %s, reads: [], deliver-to: %s }";
         directory.write("archive", contract.formatted("archive", "[{ version: 1 }]", "null"));
         directory.write("orders", contract.formatted("orders", "[{ version: 9 }]", "null"));
-        String contracts = "--receiver.contracts=" + directory.path();
+        String contracts = "--event-receipts.contracts=" + directory.path();
         List<String> ids = IntStream.range(0, 30).mapToObj(Integer::toString).toList();
         try (RunningReceiver first =
-                RunningReceiver.start(database, contracts, "--receiver.schema-version.default=1")) {
+                RunningReceiver.start(database, contracts, "--event-receipts.schema-version.default=1")) {
             ids.subList(0, 15).forEach(id -> first.client().binary(id, "{}"));
             List<String> batch = ids.subList(15, 30).stream()
                     .map(id -> """
@@ -77,11 +77,11 @@ class ReplayIntegrationTests {
                 RunningReceiver second = RunningReceiver.start(
                         database,
                         contracts,
-                        "--receiver.schema-version.default=2",
-                        "--receiver.targets[0].name=shop",
-                        "--receiver.targets[0].concurrency=1",
-                        "--receiver.targets[0].idempotent=true",
-                        "--receiver.targets[0].url=" + shop.url())) {
+                        "--event-receipts.schema-version.default=2",
+                        "--event-receipts.targets[0].name=shop",
+                        "--event-receipts.targets[0].concurrency=1",
+                        "--event-receipts.targets[0].idempotent=true",
+                        "--event-receipts.targets[0].url=" + shop.url())) {
             Receiver receiver = second.client();
             String replay = receiver.post("/replays", JSON, "{\"events\":{\"consumer\":\"mail\"}}")
                     .at("/href");
@@ -103,8 +103,8 @@ class ReplayIntegrationTests {
         directory.write("orders", contract.formatted("orders", 1));
         try (RunningReceiver running = RunningReceiver.start(
                 OnH2.Database.newDatabase(),
-                "--receiver.contracts=" + directory.path(),
-                "--receiver.rejections.max-size=20KB")) {
+                "--event-receipts.contracts=" + directory.path(),
+                "--event-receipts.rejections.max-size=20KB")) {
             Receiver receiver = running.client();
             IntStream.range(0, 10).forEach(number -> receiver.binary(Receiver.newId(), Receiver.data(1, "paid")));
             directory.write("mail", contract.formatted("mail", 2));
@@ -114,7 +114,7 @@ class ReplayIntegrationTests {
                     .at("/href");
 
             await().until(() -> receiver.get(replay).at("/state").equals("failed"));
-            assertThat(receiver.get(replay).at("/failure")).contains("raise receiver.rejections.max-size");
+            assertThat(receiver.get(replay).at("/failure")).contains("raise event-receipts.rejections.max-size");
             assertThat(receiver.get("/rejections").body().path("items")).hasSize(4);
             assertThat(receiver.binary("live", Receiver.data(1, "paid")).at("/rejection"))
                     .isNotEmpty();
@@ -129,8 +129,8 @@ class ReplayIntegrationTests {
         consumers.forEach(consumer -> directory.write(consumer, contract.formatted(consumer, 1)));
         try (RunningReceiver running = RunningReceiver.start(
                 OnH2.Database.newDatabase(),
-                "--receiver.contracts=" + directory.path(),
-                "--receiver.rejections.max-size=3KB")) {
+                "--event-receipts.contracts=" + directory.path(),
+                "--event-receipts.rejections.max-size=3KB")) {
             Receiver receiver = running.client();
             String rejection = receiver.binary("a", Receiver.data(2, "paid")).at("/rejection");
             assertThat(receiver.get("/rejections").body().path("items")).hasSize(1);
@@ -207,7 +207,7 @@ class ReplayIntegrationTests {
         @DynamicPropertySource
         static void settings(DynamicPropertyRegistry registry) {
             writeContract("orders", 1, 2);
-            registry.add("receiver.contracts", CONTRACTS::path);
+            registry.add("event-receipts.contracts", CONTRACTS::path);
         }
 
         @BeforeEach

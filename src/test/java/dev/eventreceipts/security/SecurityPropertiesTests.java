@@ -72,14 +72,14 @@ class SecurityPropertiesTests {
         String key = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLwSw";
         var environment = new StandardEnvironment();
         Map<String, Object> variables = Map.of(
-                "RECEIVER_PRODUCERS_0_NAME", "meta",
-                "RECEIVER_PRODUCERS_0_WEBHOOK", "meta",
-                "RECEIVER_PRODUCERS_0_SECRETS", "k,8HqZ3vLm0w\n",
-                "RECEIVER_PRODUCERS_0_VERIFYTOKEN", "chosen\r\n",
-                "RECEIVER_PRODUCERS_1_NAME", "shop",
-                "RECEIVER_PRODUCERS_1_SOURCES", "urn:shop:",
-                "RECEIVER_PRODUCERS_1_TOKENS_0", TOKEN + "\n",
-                "RECEIVER_PRODUCERS_1_SIGNINGKEYS_0", key + "\n");
+                "EVENTRECEIPTS_PRODUCERS_0_NAME", "meta",
+                "EVENTRECEIPTS_PRODUCERS_0_WEBHOOK", "meta",
+                "EVENTRECEIPTS_PRODUCERS_0_SECRETS", "k,8HqZ3vLm0w\n",
+                "EVENTRECEIPTS_PRODUCERS_0_VERIFYTOKEN", "chosen\r\n",
+                "EVENTRECEIPTS_PRODUCERS_1_NAME", "shop",
+                "EVENTRECEIPTS_PRODUCERS_1_SOURCES", "urn:shop:",
+                "EVENTRECEIPTS_PRODUCERS_1_TOKENS_0", TOKEN + "\n",
+                "EVENTRECEIPTS_PRODUCERS_1_SIGNINGKEYS_0", key + "\n");
         environment
                 .getPropertySources()
                 .addFirst(new SystemEnvironmentPropertySource("test-systemEnvironment", variables));
@@ -112,7 +112,7 @@ class SecurityPropertiesTests {
         Producer withoutTokens = new Producer(
                 "shop", List.of("urn:shop:"), List.of(), List.of(), null, List.of(), null, null, List.of(), null, null);
         assertThatThrownBy(() -> new SecurityProperties(List.of(withoutTokens), List.of(), List.of()))
-                .hasMessage("receiver.producers.tokens is missing:"
+                .hasMessage("event-receipts.producers.tokens is missing:"
                         + " a producer needs tokens, jwt, signing-keys, a webhook with secrets, or a topic");
         assertThatNoException()
                 .isThrownBy(() -> new SecurityProperties(
@@ -123,7 +123,7 @@ class SecurityPropertiesTests {
     void topicNeedsAKnownProducer() {
         assertThatThrownBy(() -> new SecurityProperties(
                         List.of(producer("shop", TOKEN)), List.of(), List.of(new Topic("orders", null, "receivers"))))
-                .hasMessage("receiver.topics must name a producer of receiver.producers, if there are any");
+                .hasMessage("event-receipts.topics must name a producer of event-receipts.producers, if there are any");
     }
 
     @Test
@@ -132,6 +132,6 @@ class SecurityPropertiesTests {
                         List.of(producer("shop", TOKEN), producer("till", TOKEN.toUpperCase(java.util.Locale.ROOT))),
                         List.of(),
                         List.of()))
-                .hasMessage("receiver.producers has the same name, token or signing key twice");
+                .hasMessage("event-receipts.producers has the same name, token or signing key twice");
     }
 }

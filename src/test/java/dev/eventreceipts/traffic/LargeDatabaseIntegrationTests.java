@@ -65,7 +65,8 @@ class LargeDatabaseIntegrationTests {
         List<String> before = scannedRows();
         long entriesBefore = indexEntriesRead(HISTORY);
 
-        try (RunningReceiver running = RunningReceiver.start(url, "--receiver.rejections.max-size-per-producer=10MB")) {
+        try (RunningReceiver running =
+                RunningReceiver.start(url, "--event-receipts.rejections.max-size-per-producer=10MB")) {
             LargeDatabase.requests(running.client()).forEach(request -> LargeDatabase.send(running.client(), request));
         }
 
@@ -122,8 +123,8 @@ class LargeDatabaseIntegrationTests {
 
         assertThat(scannedRows()).isEqualTo(before);
         entriesBefore = indexEntriesRead(HISTORY);
-        try (RunningReceiver running =
-                RunningReceiver.start(url, "--receiver.retention.data=200d", "--receiver.retention.receipts=200d")) {
+        try (RunningReceiver running = RunningReceiver.start(
+                url, "--event-receipts.retention.data=200d", "--event-receipts.retention.receipts=200d")) {
             Map<String, String> newest = Receiver.headers("newest");
             newest.put("ce-source", "urn:checkout:partner");
             running.client()
@@ -160,7 +161,7 @@ class LargeDatabaseIntegrationTests {
                 .as("searches that use the index of refused subjects")
                 .isGreaterThanOrEqualTo(6);
 
-        try (RunningReceiver running = RunningReceiver.start(url, "--receiver.rejections.max-size=10MB")) {
+        try (RunningReceiver running = RunningReceiver.start(url, "--event-receipts.rejections.max-size=10MB")) {
             decideInSteps(running.client());
             ReflectionTestUtils.invokeMethod(
                     running.bean(Class.forName("dev.eventreceipts.ledger.RejectionStore")), "makeSpace");
@@ -222,9 +223,9 @@ class LargeDatabaseIntegrationTests {
                 });
                 RunningReceiver running = RunningReceiver.start(
                         url,
-                        "--receiver.targets[0].name=mail",
-                        "--receiver.targets[0].url=" + target.url(),
-                        "--receiver.targets[0].idempotent=true")) {
+                        "--event-receipts.targets[0].name=mail",
+                        "--event-receipts.targets[0].url=" + target.url(),
+                        "--event-receipts.targets[0].idempotent=true")) {
             await().atMost(Duration.ofMinutes(1)).until(() -> requests.get() >= 400);
             assertThat(running.client().get("/actuator/health/readiness").status())
                     .isEqualTo(200);
@@ -278,7 +279,7 @@ class LargeDatabaseIntegrationTests {
             await().atMost(Duration.ofSeconds(30))
                     .untilAsserted(() -> assertThat(
                                     running.client().get("/actuator/prometheus").text())
-                            .contains("receiver_outbox_messages{state=\"pending\",target=\"billing\"} 199997.0"));
+                            .contains("event_receipts_outbox_messages{state=\"pending\",target=\"billing\"} 199997.0"));
             assertThat(running.bean(OutboxMessages.class).countInState("billing", "pending", 1))
                     .isOne();
         }

@@ -43,7 +43,7 @@ class TrafficIntegrationTests {
     @OnPostgres
     class OnPostgresTests extends Counting {}
 
-    @TestPropertySource(properties = "receiver.max-event-size=2MB")
+    @TestPropertySource(properties = "event-receipts.max-event-size=2MB")
     @DirtiesContext
     @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
     abstract static class Counting {

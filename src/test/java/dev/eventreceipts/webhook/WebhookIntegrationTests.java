@@ -140,7 +140,7 @@ class WebhookIntegrationTests {
                 "--spring.config.additional-location=classpath:webhooks.yaml",
                 "--spring.main.sources=" + ReadingFilter.class.getName(),
                 "--issuer=" + issuer.url(),
-                "--receiver.contracts=" + CONTRACTS.path());
+                "--event-receipts.contracts=" + CONTRACTS.path());
         ada = running.client().as("Basic " + Base64.getEncoder().encodeToString("ada:ada-password".getBytes(UTF_8)));
     }
 
@@ -361,11 +361,12 @@ class WebhookIntegrationTests {
         Response response = github("k,with-a-comma", "{\"text\":\"" + "x".repeat(300_000) + "\"}");
 
         assertThat(response.line()).isEqualTo("413 rejected event-too-large");
-        assertThat(response.at("/detail")).contains("receiver.max-event-size");
+        assertThat(response.at("/detail")).contains("event-receipts.max-event-size");
         assertThat(log).contains("A webhook for github is refused as too large (300011 bytes)");
-        assertThat(ada.get("/actuator/prometheus").text()).containsPattern("receiver_webhooks_oversized_total [1-9]");
+        assertThat(ada.get("/actuator/prometheus").text())
+                .containsPattern("event_receipts_webhooks_oversized_total [1-9]");
         assertThat(ada.get("/incidents").text())
-                .contains("receiver.max-event-size is too small for com.github.push from github");
+                .contains("event-receipts.max-event-size is too small for com.github.push from github");
         assertThat(consolePage("/console/incident?reason=event-too-large&type=com.github.push&producer=github"))
                 .contains("Raise that setting", "Dismiss 1 event")
                 .doesNotContain("Replay 1 event");
@@ -435,7 +436,7 @@ class WebhookIntegrationTests {
 
         assertThat(response.line()).isEqualTo("500  body-already-read");
         assertThat(ada.get("/rejections?id=" + id).body().path("items")).isEmpty();
-        assertThat(log).contains("Let that filter skip the addresses below receiver.path");
+        assertThat(log).contains("Let that filter skip the addresses below event-receipts.path");
     }
 
     @ParameterizedTest

@@ -1,2 +1,2 @@
-receiver.contracts: classpath:contracts
-receiver.trust-localhost: true # only while no credentials are configured
+event-receipts.contracts: classpath:contracts
+event-receipts.trust-localhost: true # only while no credentials are configured

@@ -16,7 +16,7 @@ import org.springframework.boot.webmvc.test.autoconfigure.AutoConfigureMockMvc;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.web.servlet.assertj.MockMvcTester;
 
-@SpringBootTest("receiver.trust-localhost=true")
+@SpringBootTest("event-receipts.trust-localhost=true")
 @AutoConfigureMockMvc
 class DefaultsTests {
 
@@ -73,13 +73,13 @@ class DefaultsTests {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            console=true                              | receiver.console needs the dependency spring-boot-starter-thymeleaf
-            api-description=true                      | receiver.api-description needs the dependency springdoc
-            topics[0].name=a                          | receiver.topics[0].name needs the dependency spring-boot-starter-kafka
-            targets[0].name=a targets[0].topic=a      | receiver.targets[0].topic needs the dependency spring-boot-starter-kafka
-            targets[0].name=a targets[0].url=http://a | receiver.targets[0].url needs the dependency httpclient5
+            console=true                              | event-receipts.console needs the dependency spring-boot-starter-thymeleaf
+            api-description=true                      | event-receipts.api-description needs the dependency springdoc
+            topics[0].name=a                          | event-receipts.topics[0].name needs the dependency spring-boot-starter-kafka
+            targets[0].name=a targets[0].topic=a      | event-receipts.targets[0].topic needs the dependency spring-boot-starter-kafka
+            targets[0].name=a targets[0].url=http://a | event-receipts.targets[0].url needs the dependency httpclient5
             contracts=classpath:avro                  | needs the dependency avro
-            contracts=classpath:missing               | receiver.contracts must be a directory on the class path
+            contracts=classpath:missing               | event-receipts.contracts must be a directory on the class path
             """)
     void startSaysWhatIsMissing(String settings, String message) {
         start(settings)
@@ -103,6 +103,7 @@ class DefaultsTests {
     private static WebApplicationContextRunner start(String settings) {
         return new WebApplicationContextRunner()
                 .withUserConfiguration(Application.class)
-                .withPropertyValues(settings.replaceAll("\\S+", "receiver.$0").split(" "));
+                .withPropertyValues(
+                        settings.replaceAll("\\S+", "event-receipts.$0").split(" "));
     }
 }

@@ -10,7 +10,7 @@ import org.springframework.boot.webmvc.test.autoconfigure.AutoConfigureMockMvc;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.web.servlet.assertj.MockMvcTester;
 
-@SpringBootTest({"receiver.contracts=classpath:contracts", "receiver.trust-localhost=true"})
+@SpringBootTest({"event-receipts.contracts=classpath:contracts", "event-receipts.trust-localhost=true"})
 @AutoConfigureMockMvc
 class InvoicesTests {
 
