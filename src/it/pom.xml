@@ -6,7 +6,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>@project.parent.version@</version>
+    <version>@boot@</version>
     <relativePath/>
   </parent>
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -270,6 +271,7 @@ class HostApplicationIntegrationTests {
     }
 
     @Test
+    @Tag("slow")
     void handlersThatHangLoseTheirConnectionsToOtherHandlers() {
         List<String> events =
                 Stream.generate(() -> deliver("hasty", "hangs")).limit(4).toList();

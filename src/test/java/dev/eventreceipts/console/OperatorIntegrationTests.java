@@ -32,6 +32,7 @@ import org.htmlunit.html.HtmlPage;
 import org.htmlunit.html.HtmlTextArea;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -283,6 +284,7 @@ class OperatorIntegrationTests {
     }
 
     @Test
+    @Tag("slow")
     void everyLinkOpensWhateverThingsAreCalled() throws IOException {
         for (String name : NAMES) {
             String source = "urn:checkout:../;+?#" + Receiver.encode(name);

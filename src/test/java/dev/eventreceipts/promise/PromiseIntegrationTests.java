@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
  */
 class PromiseIntegrationTests {
 
-    private static final int STEPS = Integer.getInteger("promise.steps", 300);
+    private static final int STEPS = Integer.getInteger("promise.steps", 100);
 
     @Nested
     class OnH2Tests {

@@ -22,6 +22,7 @@ import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -270,6 +271,7 @@ class TrafficIntegrationTests {
         /** Uses up the rows of this month, so it comes last. */
         @Test
         @Order(Integer.MAX_VALUE)
+        @Tag("slow")
         void inventedSourcesAreCountedTogetherAndStillFound() {
             int events = TrafficCounter.MAX_KINDS + 10;
             deliver(events, n -> source + ":" + n, n -> "\"a\":1");

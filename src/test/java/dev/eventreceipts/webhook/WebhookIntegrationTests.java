@@ -59,6 +59,7 @@ import org.htmlunit.html.HtmlForm;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -665,6 +666,7 @@ class WebhookIntegrationTests {
     }
 
     @Test
+    @Tag("slow")
     void keysAreLoadedWhenFirstNeededAndKeptWhileTheIssuerIsAway() throws Exception {
         Function<String, String> push = token -> post(
                         "/webhooks/pubsub", "{\"message\":{\"messageId\":\"1\"}}", "Authorization", "Bearer " + token)
