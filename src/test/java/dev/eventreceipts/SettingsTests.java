@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatException;
 
 import dev.eventreceipts.autoconfigure.Settings;
 import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.contract.TargetNames;
 import dev.eventreceipts.host.Host;
 import dev.eventreceipts.standalone.EventReceiptsApplication;
 import java.io.IOException;
@@ -35,11 +36,12 @@ class SettingsTests {
             BeanUtils.instantiateClass(
                     EventReceiptsApplication.class.getDeclaredConstructors()[0], settings, environment);
             Constructor<?> contracts = ContractFiles.class.getDeclaredConstructors()[0];
-            settings.explainingFailures(() -> BeanUtils.instantiateClass(
-                    contracts,
-                    settings.get(contracts.getParameterTypes()[0]),
-                    (ContractFiles.TargetNames) Set::of,
-                    new Host(context)));
+            settings.explainingFailures(() -> ((ContractFiles) BeanUtils.instantiateClass(
+                            contracts,
+                            settings.get(contracts.getParameterTypes()[0]),
+                            (TargetNames) Set::of,
+                            new Host(context)))
+                    .declarations());
         }
     }
 

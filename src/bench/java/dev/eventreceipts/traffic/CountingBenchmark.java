@@ -3,7 +3,7 @@ package dev.eventreceipts.traffic;
 import static org.mockito.Mockito.mock;
 
 import dev.eventreceipts.Receiver;
-import dev.eventreceipts.cloudevent.CloudEvent;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,7 +43,7 @@ public class CountingBenchmark {
     private final JdbcTemplate writer = mock();
 
     private TrafficCounter counter;
-    private final CloudEvent event = new CloudEvent(
+    private final ValidEvent event = new ValidEvent(
             "id",
             "urn:checkout:orders",
             Receiver.TYPE,

@@ -3,8 +3,8 @@ package dev.eventreceipts.contract;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.eventreceipts.Corpus;
-import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.KnownVersions;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +13,7 @@ import java.util.List;
 /** Any text is either refused with a message, or is a contract that gives verdicts and can be written again. */
 public final class ContractFuzzer {
 
-    private static final CloudEvent EVENT = EventFuzzer.READER
+    private static final ValidEvent EVENT = EventFuzzer.READER
             .read(Corpus.toRequest(EventFuzzer.STRUCTURED.getBytes(UTF_8)), new KnownVersions() {})
             .events()
             .get(0)

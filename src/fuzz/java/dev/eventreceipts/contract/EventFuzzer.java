@@ -1,12 +1,12 @@
 package dev.eventreceipts.contract;
 
 import dev.eventreceipts.Corpus;
-import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.CloudEventReader;
 import dev.eventreceipts.cloudevent.CloudEventWriter;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.EventRules;
 import dev.eventreceipts.cloudevent.ReadResult;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.ledger.Candidate;
 import dev.eventreceipts.traffic.Kind;
 import java.io.IOException;
@@ -109,7 +109,7 @@ public final class EventFuzzer {
             new Candidate.Invalid(delivery, invalid);
         }
         for (ReadResult.Item item : read.events()) {
-            CloudEvent event = item.event();
+            ValidEvent event = item.event();
             for (Verdict verdict : new Candidate.Valid(event, delivery, CONTRACTS.verdicts(event)).verdicts()) {
                 if (verdict instanceof Verdict.Accepted accepted) {
                     JsonValues.sameContent(accepted.projection(), "{\"amount\":1,\"tags\":[1]}");

@@ -3,8 +3,8 @@ package dev.eventreceipts.autoconfigure;
 import dev.eventreceipts.cloudevent.CloudEventReader;
 import dev.eventreceipts.cloudevent.EventRules.Boundary;
 import dev.eventreceipts.contract.ConsumerContract;
-import dev.eventreceipts.contract.ContractFiles;
-import dev.eventreceipts.contract.ContractFiles.TargetNames;
+import dev.eventreceipts.contract.ContractRegistry;
+import dev.eventreceipts.contract.TargetNames;
 import dev.eventreceipts.host.Host;
 import dev.eventreceipts.host.HostDatabase;
 import dev.eventreceipts.security.LocalAccess;
@@ -38,7 +38,7 @@ final class StartupLog {
     private final boolean isOpen;
     private final HostDatabase database;
     private final Boundary boundary;
-    private final ContractFiles contracts;
+    private final ContractRegistry contracts;
 
     StartupLog(ReceiverContext receiver) {
         this.beans = receiver.context();
@@ -49,7 +49,7 @@ final class StartupLog {
         this.isOpen = beans.getBean(LocalAccess.class).isOpen();
         this.database = beans.getBean(HostDatabase.class);
         this.boundary = beans.getBean(CloudEventReader.class).boundary();
-        this.contracts = beans.getBean(ContractFiles.class);
+        this.contracts = beans.getBean(ContractRegistry.class);
     }
 
     @EventListener(ApplicationReadyEvent.class)

@@ -28,7 +28,7 @@ public final class AvroData {
                 : ByteBuffer.wrap(data).getInt(1);
     }
 
-    /** How {@link CloudEvent#schemaVersion} names a schema that the data name by its id. */
+    /** How {@link ValidEvent#schemaVersion} names a schema that the data name by its id. */
     public static @Nullable String label(@Nullable Integer schemaId) {
         return schemaId == null ? null : "avro-id " + schemaId;
     }

@@ -18,7 +18,7 @@ public final class CloudEventReader {
 
     /** Why a {@linkplain Delivery#tooLarge delivery without its body} is refused. */
     public static final Violation TOO_LARGE = new Violation(
-            "event-too-large",
+            Reason.EVENT_TOO_LARGE,
             "The body was larger than event-receipts.max-event-size, so it was neither verified nor kept. Raise that setting,"
                     + " let the provider send the webhook again, and dismiss this rejection.");
 
@@ -78,11 +78,13 @@ public final class CloudEventReader {
             if (!encoding.matches("(?i)(?:identity\\b|[ \\t,])*+")) { // a list (RFC 9110 section 5.6.1)
                 EventSummary event = binary ? readHeaders(delivery, contentType).summary() : UNREADABLE;
                 return new Invalid(
-                        "unsupported-content-encoding", "The body must be sent without a content encoding.", event);
+                        Reason.UNSUPPORTED_CONTENT_ENCODING,
+                        "The body must be sent without a content encoding.",
+                        event);
             }
         }
         if (contentTypes.size() > 1) {
-            return new Invalid("unsupported-content-type", "The Content-Type must be given once.", UNREADABLE);
+            return new Invalid(Reason.UNSUPPORTED_CONTENT_TYPE, "The Content-Type must be given once.", UNREADABLE);
         }
         if (contentType == null || binary) {
             RawEvent event = readHeaders(delivery, contentType);
@@ -94,20 +96,21 @@ public final class CloudEventReader {
         if ("application/cloudevents+json".equals(format)) {
             RawEvent event = StrictJson.parse(delivery.body(), CloudEventReader::readObject);
             return event == null
-                    ? new Invalid("malformed-event", "The body must be one JSON object" + StrictJson.RULES, UNREADABLE)
+                    ? new Invalid(
+                            Reason.MALFORMED_EVENT, "The body must be one JSON object" + StrictJson.RULES, UNREADABLE)
                     : readSingle(event, delivery, versions);
         }
         if ("application/cloudevents-batch+json".equals(format)) {
             List<BatchItem> events = StrictJson.parse(delivery.body(), CloudEventReader::readArray);
             return events == null
                     ? new Invalid(
-                            "malformed-event",
+                            Reason.MALFORMED_EVENT,
                             "The body must be one JSON array of objects" + StrictJson.RULES,
                             UNREADABLE)
                     : readBatch(events, delivery, versions);
         }
         return new Invalid(
-                "unsupported-content-type",
+                Reason.UNSUPPORTED_CONTENT_TYPE,
                 "The event format must be application/cloudevents+json or application/cloudevents-batch+json.",
                 UNREADABLE);
     }
@@ -138,8 +141,10 @@ public final class CloudEventReader {
         String detail = "The attributes are in the body, so the header content-type must be %s%s+json."
                 .formatted(EVENT_FORMATS, batch == null ? "" : "-batch");
         // any other content type declares binary mode (CloudEvents HTTP binding 1.0.2 section 3)
-        String reason = delivery.headers("Content-Type").isEmpty() ? "unsupported-content-type" : "missing-id";
-        return new Invalid(reason, detail, event.summary());
+        Violation violation = delivery.headers("Content-Type").isEmpty()
+                ? new Violation(Reason.UNSUPPORTED_CONTENT_TYPE, detail)
+                : new Violation(Reason.MISSING_ATTRIBUTE, "id", detail);
+        return new Invalid(List.of(violation), event.summary());
     }
 
     private ReadResult readSingle(RawEvent raw, Delivery delivery, KnownVersions versions) {
@@ -161,7 +166,7 @@ public final class CloudEventReader {
                 String place = "/" + i;
                 invalid.violations().stream()
                         .limit(EventValidator.MAX_VIOLATIONS - violations.size())
-                        .forEach(each -> violations.add(new Violation(each.reason(), each.detail(), place)));
+                        .forEach(each -> violations.add(each.at(place)));
             }
         }
         return violations.isEmpty() ? new Valid(items, true) : new Invalid(violations, firstInvalid);

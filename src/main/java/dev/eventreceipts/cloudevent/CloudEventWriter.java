@@ -25,7 +25,7 @@ public final class CloudEventWriter {
     private CloudEventWriter() {}
 
     /** The event as one line of JSON, without a line break at the end. */
-    public static byte[] toJson(CloudEvent event) {
+    public static byte[] toJson(ValidEvent event) {
         CloudEventBuilder builder = withTimeAsText(event);
         if (event.data() != null && !event.json().isMissingNode()) {
             builder.withData(JsonCloudEventData.wrap(JsonNodeFactory.instance.rawValueNode(toRawValue(event.data()))));
@@ -34,7 +34,7 @@ public final class CloudEventWriter {
     }
 
     /** A delivery that carries the event again. */
-    public static Delivery toDelivery(CloudEvent event, @Nullable String producer) {
+    public static Delivery toDelivery(ValidEvent event, @Nullable String producer) {
         return Delivery.structured(producer, toJson(event));
     }
 
@@ -42,7 +42,7 @@ public final class CloudEventWriter {
      * A delivery that this receiver can read again. Data may be at the limits of depth or length by themselves, and
      * exceed them inside an event. They are then written in Base64.
      */
-    public static Delivery toReadableDelivery(CloudEvent event, @Nullable String producer) {
+    public static Delivery toReadableDelivery(ValidEvent event, @Nullable String producer) {
         byte[] json = toJson(event);
         boolean isReadable = StrictJson.parse(json) != null;
         return Delivery.structured(
@@ -51,7 +51,7 @@ public final class CloudEventWriter {
     }
 
     /** A request that carries the event in binary mode, its data as received. */
-    public static Delivery toBinaryDelivery(CloudEvent event) {
+    public static Delivery toBinaryDelivery(ValidEvent event) {
         List<Header> headers = new ArrayList<>();
         // the SDK does not percent-encode values, which HTTP binding 1.0.2 section 3.1.3.2 requires
         writeHeaders(
@@ -64,7 +64,7 @@ public final class CloudEventWriter {
     }
 
     /** Passes on the name and the unencoded value of each header in binary mode. */
-    public static void writeHeaders(CloudEvent event, BiConsumer<String, String> headers) {
+    public static void writeHeaders(ValidEvent event, BiConsumer<String, String> headers) {
         CloudEventBuilder builder = withTimeAsText(event);
         if (event.datacontenttype() == null && !event.json().isMissingNode()) {
             builder.withDataContentType("application/json");
@@ -76,7 +76,7 @@ public final class CloudEventWriter {
      * The event for Java code. Java has no leap second, which becomes second 59, and no time with an offset above 18
      * hours.
      */
-    public static io.cloudevents.CloudEvent toSdkEvent(CloudEvent event) {
+    public static io.cloudevents.CloudEvent toSdkEvent(ValidEvent event) {
         CloudEventBuilder builder = withoutTime(event);
         if (event.time() != null && !event.time().matches(".*[+-](18:(?!00)|19:|2.:)..")) {
             builder.withTime(
@@ -86,11 +86,11 @@ public final class CloudEventWriter {
     }
 
     /** As an extension, the time keeps its text. */
-    private static CloudEventBuilder withTimeAsText(CloudEvent event) {
+    private static CloudEventBuilder withTimeAsText(ValidEvent event) {
         return event.time() == null ? withoutTime(event) : withoutTime(event).withExtension("time", event.time());
     }
 
-    private static CloudEventBuilder withoutTime(CloudEvent event) {
+    private static CloudEventBuilder withoutTime(ValidEvent event) {
         CloudEventBuilder builder = CloudEventBuilder.v1()
                 .withId(event.id())
                 .withSource(URI.create(event.source()))

@@ -52,13 +52,16 @@ final class EventValidator {
     ReadResult validate(Delivery delivery) {
         for (String name : REQUIRED) {
             if (isMissing(name)) {
-                violate("missing-" + name, "The attribute " + name + " must be given as a non-empty string.");
+                add(new Violation(
+                        Reason.MISSING_ATTRIBUTE,
+                        name,
+                        "The attribute " + name + " must be given as a non-empty string."));
             }
         }
         if (raw.attributes().get("specversion") instanceof String version
                 && !version.isEmpty()
                 && !version.equals("1.0")) {
-            violate("unsupported-context-version", "The attribute specversion must be exactly 1.0.");
+            violate(Reason.UNSUPPORTED_CONTEXT_VERSION, "The attribute specversion must be exactly 1.0.");
         }
         String id = read("id", AttributeSyntax::isNonEmptyText, TEXT);
         String source = read("source", AttributeSyntax::isUriReference, "must be a URI-reference (RFC 3986)");
@@ -71,17 +74,20 @@ final class EventValidator {
         Map<String, Object> extensions = readExtensions();
         if (raw.illegalName()) {
             violate(
-                    "invalid-attribute-name",
+                    Reason.INVALID_ATTRIBUTE_NAME,
                     "Attribute names must consist of lower-case ASCII letters and digits, and must not be data.");
         }
         if (source != null && !EventRules.contains(rules.boundary().sources(), source)) {
-            violate(
-                    "source-outside-" + rules.boundary().name() + "-boundary",
-                    "The source must belong to the boundary " + rules.boundary().name() + ".");
+            String boundary = rules.boundary().name();
+            add(new Violation(
+                    Reason.SOURCE_OUTSIDE_BOUNDARY,
+                    boundary,
+                    "The source must belong to the boundary " + boundary + "."));
         }
         Data data = readData(datacontenttype, type);
-        if (isWebhook && data == null) { // that is why attributes are missing
-            Collections.rotate(violations, 1);
+        if (isWebhook && data == null && !violations.isEmpty()) {
+            // A webhook's attributes come from its body, so the unreadable body is the cause of all other violations.
+            violations.add(0, violations.remove(violations.size() - 1));
         }
         JsonNode schemaVersion = data == null
                 ? null
@@ -91,7 +97,7 @@ final class EventValidator {
         if (!violations.isEmpty() || id == null || source == null || type == null || data == null) {
             return new ReadResult.Invalid(violations, raw.summary());
         }
-        CloudEvent event = new CloudEvent(
+        ValidEvent event = new ValidEvent(
                 id,
                 source,
                 type,
@@ -136,7 +142,9 @@ final class EventValidator {
                 "must be a media type such as application/json");
         String contentType = raw.contentType();
         if (contentType != null && AttributeSyntax.parseMediaType(contentType) == null) {
-            violate("unsupported-content-type", "The Content-Type must be one media type, such as application/json.");
+            violate(
+                    Reason.UNSUPPORTED_CONTENT_TYPE,
+                    "The Content-Type must be one media type, such as application/json.");
         }
         return contentType == null ? attribute : contentType;
     }
@@ -164,7 +172,7 @@ final class EventValidator {
     /** The data, or null if it cannot be read. */
     private @Nullable Data readData(@Nullable String datacontenttype, @Nullable String type) {
         if (raw.dataFault() != null) {
-            violate("malformed-event", raw.dataFault());
+            violate(Reason.MALFORMED_EVENT, raw.dataFault());
             return null;
         }
         boolean declared =
@@ -181,17 +189,17 @@ final class EventValidator {
             if (json == null && bytes != null && bytes.length > 0) {
                 json = StrictJson.parse(bytes);
                 if (json == null && (declared || !anyMediaType)) {
-                    violate("malformed-event", "The data must be one JSON value" + StrictJson.RULES);
+                    violate(Reason.MALFORMED_EVENT, "The data must be one JSON value" + StrictJson.RULES);
                     return null;
                 }
             }
         } else if (!anyMediaType && bytes != null && !isAvro(datacontenttype, type)) {
-            violate("unsupported-content-type", "The media type of the data must be JSON.");
+            violate(Reason.UNSUPPORTED_CONTENT_TYPE, "The media type of the data must be JSON.");
             return null;
         } else if (json != null) {
             // JSON format 1.0.2 section 3.1.1
             if (!json.isString() || !StandardCharsets.UTF_8.newEncoder().canEncode(json.stringValue())) {
-                violate("malformed-event", "The member data must be a string where the media type is not JSON.");
+                violate(Reason.MALFORMED_EVENT, "The member data must be a string where the media type is not JSON.");
                 return null;
             }
             bytes = json.stringValue().getBytes(StandardCharsets.UTF_8);
@@ -214,7 +222,7 @@ final class EventValidator {
         }
         if (dataschema == null) {
             violate(
-                    "missing-schema-version",
+                    Reason.MISSING_SCHEMA_VERSION,
                     "Avro data must come with a dataschema, or begin with the id of their schema.");
         }
         return null;
@@ -223,7 +231,7 @@ final class EventValidator {
     private @Nullable JsonNode readSchemaVersion(JsonNode json, @Nullable String type, @Nullable String dataschema) {
         if (isWebhook) {
             String version = raw.attributes()
-                    .getOrDefault(CloudEvent.SCHEMA_VERSION, "1")
+                    .getOrDefault(ValidEvent.SCHEMA_VERSION, "1")
                     .toString();
             return version.matches("0|[1-9]\\d{0,17}")
                     ? JsonNodeFactory.instance.numberNode(Long.parseLong(version))
@@ -246,7 +254,7 @@ final class EventValidator {
             return named;
         }
         violate(
-                "missing-schema-version",
+                Reason.MISSING_SCHEMA_VERSION,
                 "The data must be JSON with its schema version as an integer at "
                         + rules.schemaVersion().pointer()
                         + ". For data without one, set event-receipts.schema-version.default.");
@@ -266,13 +274,17 @@ final class EventValidator {
 
     private void invalid(String name, String expected) {
         String shown = name.length() <= MAX_NAME_IN_REASON ? name : "extension";
-        violate("invalid-" + shown, "The attribute " + shown + " " + expected + ".");
+        add(new Violation(Reason.INVALID_ATTRIBUTE, shown, "The attribute " + shown + " " + expected + "."));
     }
 
-    private void violate(String reason, String detail) {
-        if (violations.size() < MAX_VIOLATIONS
-                && violations.stream().noneMatch(violation -> violation.reason().equals(reason))) {
-            violations.add(new Violation(reason, detail));
+    private void violate(Reason reason, String detail) {
+        add(new Violation(reason, detail));
+    }
+
+    private void add(Violation violation) {
+        boolean isNew = violations.stream().noneMatch(other -> other.reason().equals(violation.reason()));
+        if (isNew && violations.size() < MAX_VIOLATIONS) {
+            violations.add(violation);
         }
     }
 }

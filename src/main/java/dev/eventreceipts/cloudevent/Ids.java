@@ -28,7 +28,7 @@ public final class Ids {
      * The id of an event with this content: type, subject, schema version and data, compared by value. Time, extensions
      * and HTTP mode do not count.
      */
-    public static UUID eventId(CloudEvent event) {
+    public static UUID eventId(ValidEvent event) {
         return id(event.source(), event.id(), parts -> addContent(event, parts));
     }
 
@@ -45,7 +45,7 @@ public final class Ids {
      * @param violations why; the same event refused for other reasons is another rejection
      */
     public static UUID rejectionId(
-            @Nullable String producer, CloudEvent event, @Nullable String consumer, List<Violation> violations) {
+            @Nullable String producer, ValidEvent event, @Nullable String consumer, List<Violation> violations) {
         return id(event.source(), event.id(), parts -> {
             addContent(event, parts.text(producer).text(consumer).text(event.dataschema()));
             violations.forEach(violation -> parts.text(violation.reason()));
@@ -103,7 +103,7 @@ public final class Ids {
         return new UUID(id.getMostSignificantBits(), VARIANT | (-1L >>> 2));
     }
 
-    private static void addContent(CloudEvent event, Fingerprint parts) {
+    private static void addContent(ValidEvent event, Fingerprint parts) {
         parts.text(event.type()).text(event.subject());
         if (event.schemaVersion() == null) {
             // it alone tells the version

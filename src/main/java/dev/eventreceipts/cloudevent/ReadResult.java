@@ -24,7 +24,7 @@ public sealed interface ReadResult {
      * @param delivery what carries this event alone: the delivery itself, or for an event of a batch the same event in
      *     structured mode
      */
-    record Item(CloudEvent event, Delivery delivery) {}
+    record Item(ValidEvent event, Delivery delivery) {}
 
     /**
      * Refused by steps 1 to 5.
@@ -34,7 +34,7 @@ public sealed interface ReadResult {
      */
     record Invalid(List<Violation> violations, EventSummary event) implements ReadResult {
 
-        public Invalid(String reason, String detail, EventSummary event) {
+        public Invalid(Reason reason, String detail, EventSummary event) {
             this(List.of(new Violation(reason, detail)), event);
         }
     }

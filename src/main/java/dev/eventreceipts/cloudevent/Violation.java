@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One reason why an event is refused.
+ * One rule that an event breaks.
  *
  * @param reason the stable code that clients and operators filter by, such as {@code missing-id}
  * @param detail one sentence for people; says what is allowed, and quotes nothing that a producer sent
@@ -14,7 +14,22 @@ import org.jspecify.annotations.Nullable;
 public record Violation(
         String reason, String detail, @Nullable String location) {
 
-    public Violation(String reason, String detail) {
-        this(reason, detail, null);
+    public Violation(Reason reason, String detail) {
+        this(reason.code(), detail, null);
+    }
+
+    /** @param name the attribute, field or boundary that the reason names */
+    public Violation(Reason reason, String name, String detail) {
+        this(reason.code(name), detail, null);
+    }
+
+    /** The reason without the name that its code may contain. */
+    public Reason kind() {
+        return Reason.fromCode(reason);
+    }
+
+    /** This violation at a place in the body. */
+    public Violation at(String pointer) {
+        return new Violation(reason, detail, pointer);
     }
 }

@@ -1,8 +1,9 @@
 package dev.eventreceipts.compatibility;
 
-import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.cloudevent.ReadResult;
+import dev.eventreceipts.cloudevent.Reason;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.compatibility.CompatibilityReport.Events;
 import dev.eventreceipts.compatibility.CompatibilityReport.Result;
@@ -52,7 +53,7 @@ final class Comparison {
      * @param href where it can be found
      * @param weight how many events it stands for
      */
-    void addAccepted(CloudEvent event, String href, long weight) {
+    void addAccepted(ValidEvent event, String href, long weight) {
         Verdict now = current != null && current.takes(event.type()) ? current.verdict(event) : null;
         if (!isConcerned(event.type()) || now instanceof Verdict.Refused) {
             return;
@@ -85,7 +86,7 @@ final class Comparison {
         }
         if (input instanceof ReadResult.Invalid invalid) {
             EventSummary event = invalid.event();
-            boolean couldBeNamed = invalid.violations().get(0).reason().equals("missing-schema-version");
+            boolean couldBeNamed = invalid.violations().get(0).kind() == Reason.MISSING_SCHEMA_VERSION;
             if (couldBeNamed && event.type() != null && isConcerned(event.type())) {
                 stillRefused.add(new Sample(event, href, null, null, invalid.violations()), 1);
             }
@@ -107,10 +108,10 @@ final class Comparison {
         return candidate.takes(type) || current != null && current.takes(type);
     }
 
-    private Sample sample(CloudEvent event, String href, @Nullable String now) {
+    private Sample sample(ValidEvent event, String href, @Nullable String now) {
         if (!candidate.takes(event.type())) {
             Violation violation =
-                    new Violation("type-not-in-contract", "%s does not take this type.".formatted(candidate.id()));
+                    new Violation(Reason.TYPE_NOT_IN_CONTRACT, "%s does not take this type.".formatted(candidate.id()));
             return new Sample(event.summary(), href, now, null, List.of(violation));
         }
         Verdict then = candidate.verdict(event);

@@ -1,8 +1,9 @@
 package dev.eventreceipts.compatibility;
 
 import dev.eventreceipts.cloudevent.CloudEventReader;
+import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.contract.ConsumerContract;
-import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Contracts;
 import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.ledger.Receipt;
@@ -45,7 +46,7 @@ public class CompatibilityCheck {
 
     private static final Executor READER = new SimpleAsyncTaskExecutor("contract-check-");
 
-    private final ContractFiles contracts;
+    private final ContractRegistry contracts;
     private final CloudEventReader reader;
     private final Ledger ledger;
     private final Rejections rejections;
@@ -53,7 +54,7 @@ public class CompatibilityCheck {
     private final JdbcClient jdbc;
 
     CompatibilityCheck(
-            ContractFiles contracts,
+            ContractRegistry contracts,
             CloudEventReader reader,
             Ledger ledger,
             Rejections rejections,
@@ -173,7 +174,8 @@ public class CompatibilityCheck {
         Specification<Rejection> ofNone = Conditions.equal("consumer", "");
         return Specification.allOf(
                 Conditions.equal("resolution", "open"),
-                (rejection, query, criteria) -> criteria.notEqual(rejection.get("reason"), "identity-conflict"),
+                (rejection, query, criteria) ->
+                        criteria.notEqual(rejection.get("reason"), Reason.IDENTITY_CONFLICT.code()),
                 current == null ? Specification.unrestricted() : ofNone.or(Conditions.equal("consumer", current.id())));
     }
 

@@ -1,12 +1,12 @@
 package dev.eventreceipts.compatibility;
 
-import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.Header;
 import dev.eventreceipts.cloudevent.ReadResult;
 import dev.eventreceipts.cloudevent.StrictJson;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.contract.ConsumerContract;
-import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.security.Operators;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
@@ -34,13 +34,13 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 class CompatibilityController {
 
-    private final ContractFiles contracts;
+    private final ContractRegistry contracts;
     private final CompatibilityCheck check;
     private final ContractDraft draft;
     private final ContractEditor editor;
 
     CompatibilityController(
-            ContractFiles contracts, CompatibilityCheck check, ContractDraft draft, ContractEditor editor) {
+            ContractRegistry contracts, CompatibilityCheck check, ContractDraft draft, ContractEditor editor) {
         this.contracts = contracts;
         this.check = check;
         this.draft = draft;
@@ -86,7 +86,7 @@ class CompatibilityController {
             throw new ProblemException(
                     ProblemType.INVALID_PARAMETER, invalid.violations().get(0).detail());
         }
-        List<CloudEvent> events =
+        List<ValidEvent> events =
                 samples.events().stream().map(ReadResult.Item::event).toList();
         ProblemType.INVALID_PARAMETER.throwIf(events.isEmpty(), "Send at least one event.");
         if (consumer == null) {

@@ -1,14 +1,15 @@
 package dev.eventreceipts.compatibility;
 
-import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.CloudEventReader;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.KnownVersions;
 import dev.eventreceipts.cloudevent.ReadResult;
+import dev.eventreceipts.cloudevent.Reason;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.contract.AcceptedVersion;
 import dev.eventreceipts.contract.AcceptedVersion.Adapter;
 import dev.eventreceipts.contract.ConsumerContract;
-import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Field;
 import dev.eventreceipts.contract.Verdict;
 import dev.eventreceipts.ledger.Receipt;
@@ -28,7 +29,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import org.springframework.util.MultiValueMap;
 import org.springframework.util.StringUtils;
@@ -56,11 +56,11 @@ public class ContractDraft {
             Pattern.compile("(?m)^accepts:[^\\S\\n]*(#.*)?\\n( *)- .*\\n(( +| *- |#).*\\n)*");
 
     private final CloudEventReader reader;
-    private final ContractFiles contracts;
+    private final ContractRegistry contracts;
     private final Receipts receipts;
     private final Traffic traffic;
 
-    ContractDraft(CloudEventReader reader, ContractFiles contracts, Receipts receipts, Traffic traffic) {
+    ContractDraft(CloudEventReader reader, ContractRegistry contracts, Receipts receipts, Traffic traffic) {
         this.reader = reader;
         this.contracts = contracts;
         this.receipts = receipts;
@@ -80,15 +80,15 @@ public class ContractDraft {
     }
 
     /** A contract for a new consumer of these events. */
-    public String create(List<CloudEvent> samples) {
+    public String create(List<ValidEvent> samples) {
         MultiValueMap<JsonPointer, JsonNode> places = MultiValueMap.fromMultiValue(new LinkedHashMap<>());
-        Map<String, CloudEvent> versions =
+        Map<String, ValidEvent> versions =
                 new TreeMap<>(Comparator.comparing(String::length).thenComparing(Comparator.naturalOrder()));
-        for (CloudEvent event : samples) {
+        for (ValidEvent event : samples) {
             values(event, false).forEach(places::add);
             versions.putIfAbsent(Objects.toString(event.schemaVersion(), event.dataschema()), event);
         }
-        List<String> types = samples.stream().map(CloudEvent::type).distinct().toList();
+        List<String> types = samples.stream().map(ValidEvent::type).distinct().toList();
         StringBuilder yaml = new StringBuilder("# Choose the id now: it is a part of every receipt.\nid: ")
                 .append(quote(types.get(0)
                                 .replaceFirst("^.*\\.(?=[^.]+\\.[^.]+$)", "")
@@ -97,7 +97,7 @@ public class ContractDraft {
                 .append(types.stream().map(ContractDraft::quote).collect(Collectors.joining(", ")))
                 .append("]\nresult-version: 1\naccepts:\n");
         long number = 0;
-        for (CloudEvent event : versions.values()) {
+        for (ValidEvent event : versions.values()) {
             yaml.append("  - ").append(version(event, ++number)).append('\n');
         }
         yaml.append(places.isEmpty() ? "reads: []\n" : "# Delete what the consumer does not need.\nreads:\n");
@@ -147,8 +147,8 @@ public class ContractDraft {
     }
 
     /** The fields that the contract would not find in any of these events if it accepted their schema version. */
-    public List<Question> questions(ConsumerContract contract, List<CloudEvent> samples) {
-        CloudEvent first = samples.get(0);
+    public List<Question> questions(ConsumerContract contract, List<ValidEvent> samples) {
+        ValidEvent first = samples.get(0);
         JsonNode before = lastAccepted(contract, first.type())
                 .map(receipt -> receipt.event().toCloudEvent().json())
                 .orElse(MissingNode.getInstance());
@@ -172,11 +172,11 @@ public class ContractDraft {
                 || name(place).toLowerCase(Locale.ROOT).contains(field.name().toLowerCase(Locale.ROOT));
     }
 
-    private static boolean finds(ConsumerContract contract, CloudEvent event, Field field) {
+    private static boolean finds(ConsumerContract contract, ValidEvent event, Field field) {
         return !(contract.verdict(event) instanceof Verdict.Refused refused)
                 || refused.violations().stream()
-                        .noneMatch(violation -> violation.reason().equals("missing-data-" + field.name())
-                                || violation.reason().equals("invalid-data-" + field.name()));
+                        .noneMatch(violation -> violation.reason().equals(Reason.MISSING_DATA_FIELD.code(field.name()))
+                                || violation.reason().equals(Reason.INVALID_DATA_FIELD.code(field.name())));
     }
 
     /**
@@ -185,9 +185,9 @@ public class ContractDraft {
      * @param places the answers: where this version has fields that the contract reads elsewhere, by name
      */
     public String extend(
-            ConsumerContract contract, CloudEvent event, List<Question> questions, Map<String, JsonPointer> places) {
+            ConsumerContract contract, ValidEvent event, List<Question> questions, Map<String, JsonPointer> places) {
         String text = contracts.text(contract);
-        if (accepted(contract, event) != null) {
+        if (contract.findVersion(event) != null) {
             return places.isEmpty() ? text : with(contract, event, places).toYaml();
         }
         Matcher accepts = ACCEPTS.matcher(text);
@@ -220,9 +220,9 @@ public class ContractDraft {
     }
 
     /** The contract with the version of the event, and with adapters for it. */
-    private static ConsumerContract with(ConsumerContract contract, CloudEvent event, Map<String, JsonPointer> places) {
+    private static ConsumerContract with(ConsumerContract contract, ValidEvent event, Map<String, JsonPointer> places) {
         AcceptedVersion old =
-                Objects.requireNonNullElseGet(accepted(contract, event), () -> newVersion(contract, event));
+                Objects.requireNonNullElseGet(contract.findVersion(event), () -> newVersion(contract, event));
         List<Adapter> adapters = new ArrayList<>(old.adapt());
         adapters.removeIf(adapter -> places.containsKey(adapter.field()));
         places.forEach((field, place) -> adapters.add(new Adapter(field, place, List.of())));
@@ -240,23 +240,12 @@ public class ContractDraft {
                 contract.deliverTo());
     }
 
-    private static AcceptedVersion newVersion(ConsumerContract contract, CloudEvent event) {
+    private static AcceptedVersion newVersion(ConsumerContract contract, ValidEvent event) {
         JsonNode named = event.schemaVersion();
         long number = named != null && named.canConvertToLong() ? named.longValue() : highest(contract) + 1;
         String name = named == null ? null : named.stringValue(null);
         return new AcceptedVersion(
                 number, name, named == null ? event.dataschema() : null, null, null, null, List.of());
-    }
-
-    /** How the contract accepts the version of an event; null if it does not. */
-    public static @Nullable AcceptedVersion accepted(ConsumerContract contract, CloudEvent event) {
-        JsonNode named = event.schemaVersion();
-        return contract.accepts().stream()
-                .filter(version -> named == null
-                        ? Objects.equals(version.dataschema(), event.dataschema())
-                        : version.isNamed(named))
-                .findFirst()
-                .orElse(null);
     }
 
     private static long highest(ConsumerContract contract) {
@@ -266,7 +255,7 @@ public class ContractDraft {
                 .orElse(0);
     }
 
-    private static String version(CloudEvent event, long number) {
+    private static String version(ValidEvent event, long number) {
         JsonNode named = event.schemaVersion();
         if (named != null && named.isNumber()) {
             return "{ version: %s }".formatted(named);
@@ -282,7 +271,7 @@ public class ContractDraft {
      *
      * @param inLists whether the values in the first item of a list follow it
      */
-    private Map<JsonPointer, JsonNode> values(CloudEvent event, boolean inLists) {
+    private Map<JsonPointer, JsonNode> values(ValidEvent event, boolean inLists) {
         Map<JsonPointer, JsonNode> values = new LinkedHashMap<>();
         collect(event.json(), JsonPointer.empty(), inLists, values);
         values.remove(reader.schemaVersion());

@@ -4,6 +4,8 @@ import dev.eventreceipts.audit.AuditEntry;
 import dev.eventreceipts.audit.AuditLog;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.contract.ContractRegistry;
+import dev.eventreceipts.contract.Declaration;
 import dev.eventreceipts.contract.InvalidContractException;
 import dev.eventreceipts.host.Host;
 import dev.eventreceipts.web.OperatorTexts;
@@ -27,13 +29,15 @@ public class ContractEditor {
     /** The id becomes the name of a file, and a key in the audit log. */
     private static final int MAX_ID_LENGTH = 200;
 
-    private final ContractFiles contracts;
+    private final ContractRegistry contracts;
+    private final ContractFiles files;
     private final AuditLog audit;
     private final Properties properties;
     private final Host host;
 
-    ContractEditor(ContractFiles contracts, AuditLog audit, Properties properties, Host host) {
+    ContractEditor(ContractRegistry contracts, ContractFiles files, AuditLog audit, Properties properties, Host host) {
         this.contracts = contracts;
+        this.files = files;
         this.audit = audit;
         this.properties = properties;
         this.host = host;
@@ -50,14 +54,14 @@ public class ContractEditor {
 
     public boolean isEditable() {
         String database = host.context().getEnvironment().getProperty("spring.datasource.url", "");
-        return !contracts.isPackaged()
+        return !files.isPackaged()
                 && Objects.requireNonNullElse(properties.contractsEditable, database.startsWith("jdbc:h2:"));
     }
 
     /** @throws ProblemException with 400 if the text is not a contract */
     public ConsumerContract parse(String yaml) {
         try {
-            ConsumerContract contract = contracts.parse(yaml);
+            ConsumerContract contract = files.parse(yaml);
             OperatorTexts.checkAllTexts("The contract", contract);
             return contract;
         } catch (InvalidContractException e) {
@@ -68,7 +72,7 @@ public class ContractEditor {
     /**
      * The condition for a change in a form: the consumer is new, or its contract is still the one that the form showed.
      *
-     * @param shown see {@link ContractFiles#revision}
+     * @param shown see {@link Declaration#revision}
      */
     public static Predicate<Optional<String>> unchangedSince(String shown) {
         return revision -> revision.map(shown::equals).orElse(true);
@@ -78,7 +82,7 @@ public class ContractEditor {
      * Writes the file of a contract, which is then in force. A file cannot be part of a transaction, so the audit entry
      * is committed first: there is no change without one. If the change fails after that, a second entry says so.
      *
-     * @param mayReplace takes the {@link ContractFiles#revision} of the consumer's contract; empty if it has none
+     * @param mayReplace takes the {@link Declaration#revision} of the consumer's contract; empty if it has none
      * @param reason for the audit log
      * @throws ProblemException with 400 if the contract is invalid, 412 if {@code mayReplace} is false, and 403 if this
      *     receiver does not write contract files, or cannot
@@ -87,12 +91,12 @@ public class ContractEditor {
             String yaml, Predicate<Optional<String>> mayReplace, String operator, String reason) {
         ProblemType.FORBIDDEN.throwIf(
                 !isEditable(), "This receiver does not write contract files (event-receipts.contracts-editable).");
-        contracts.reloadNow(); // a person or another receiver may just have written the file
+        reloadFiles(); // a person or another receiver may just have written the file
         ConsumerContract contract = parse(yaml);
         if (findApplied(yaml).isPresent()) { // saving it again would replace the previous version
             return contract;
         }
-        Optional<String> revision = contracts.current().find(contract.id()).map(contracts::revision);
+        Optional<String> revision = contracts.findDeclaration(contract.id()).map(Declaration::revision);
         ProblemType.INVALID_CONTRACT.throwIf(
                 revision.isEmpty() && contract.id().length() > MAX_ID_LENGTH,
                 "id must have at most " + MAX_ID_LENGTH + " characters.");
@@ -101,14 +105,24 @@ public class ContractEditor {
                 "Nothing was changed, because the contract of " + contract.id() + " is not the one that you have read."
                         + " Read the contract in force, and make your change in it.");
         save(contract, yaml, operator, reason);
+        reloadFiles();
         return contract;
+    }
+
+    private void reloadFiles() {
+        contracts.reloadIf(files::refreshNow);
+    }
+
+    /** The text that the last change has replaced; empty if there is none. */
+    public Optional<String> previousText(ConsumerContract contract) {
+        return files.previousText(contract);
     }
 
     private void save(ConsumerContract contract, String yaml, String operator, String reason) {
         String target = "/consumers/" + contract.id();
         AtomicBoolean isAudited = new AtomicBoolean();
         try {
-            contracts.save(contract, yaml, () -> {
+            files.save(contract, yaml, () -> {
                 audit.add(operator, "apply-contract", target, reason, "in force");
                 isAudited.set(true);
             });

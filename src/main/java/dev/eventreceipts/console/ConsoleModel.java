@@ -1,6 +1,6 @@
 package dev.eventreceipts.console;
 
-import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.security.Operators;
 import dev.eventreceipts.web.OperatorTexts;
 import dev.eventreceipts.web.ProblemException;
@@ -43,11 +43,11 @@ import tools.jackson.databind.json.JsonMapper;
 @Order(0) // before the advice that answers errors of the REST API
 class ConsoleModel implements WebMvcConfigurer, HandlerInterceptor {
 
-    private final ContractFiles contracts;
+    private final ContractRegistry contracts;
     private final ApplicationContext beans;
     private final JsonMapper json;
 
-    ConsoleModel(ContractFiles contracts, ApplicationContext beans, JsonMapper json) {
+    ConsoleModel(ContractRegistry contracts, ApplicationContext beans, JsonMapper json) {
         this.contracts = contracts;
         this.beans = beans;
         this.json = json;

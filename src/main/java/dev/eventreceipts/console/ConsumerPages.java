@@ -4,7 +4,7 @@ import dev.eventreceipts.compatibility.CompatibilityCheck;
 import dev.eventreceipts.compatibility.ContractEditor;
 import dev.eventreceipts.contract.AcceptedVersion;
 import dev.eventreceipts.contract.ConsumerContract;
-import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Field;
 import dev.eventreceipts.query.EventTypes;
 import dev.eventreceipts.query.Incidents;
@@ -39,7 +39,7 @@ class ConsumerPages {
 
     private static final int MAX_INCIDENTS = 50;
 
-    private final ContractFiles contracts;
+    private final ContractRegistry contracts;
     private final Usages usages;
     private final Traffic traffic;
     private final Incidents incidents;
@@ -48,7 +48,7 @@ class ConsumerPages {
     private final EventTypes types;
 
     ConsumerPages(
-            ContractFiles contracts,
+            ContractRegistry contracts,
             Usages usages,
             Traffic traffic,
             Incidents incidents,

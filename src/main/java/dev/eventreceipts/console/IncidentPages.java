@@ -1,10 +1,11 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.audit.AuditEntry;
-import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.CloudEventReader;
 import dev.eventreceipts.cloudevent.KnownVersions;
 import dev.eventreceipts.cloudevent.ReadResult;
+import dev.eventreceipts.cloudevent.Reason;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.compatibility.CompatibilityCheck;
 import dev.eventreceipts.compatibility.CompatibilityReport;
@@ -13,7 +14,7 @@ import dev.eventreceipts.compatibility.ContractDraft.Question;
 import dev.eventreceipts.compatibility.ContractEditor;
 import dev.eventreceipts.contract.AcceptedVersion;
 import dev.eventreceipts.contract.ConsumerContract;
-import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Field;
 import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.ledger.Rejection;
@@ -70,7 +71,7 @@ class IncidentPages {
 
     private final Incidents incidents;
     private final Rejections rejections;
-    private final ContractFiles contracts;
+    private final ContractRegistry contracts;
     private final ContractDraft draft;
     private final ContractEditor editor;
     private final CompatibilityCheck check;
@@ -85,7 +86,7 @@ class IncidentPages {
     IncidentPages(
             Incidents incidents,
             Rejections rejections,
-            ContractFiles contracts,
+            ContractRegistry contracts,
             ContractDraft draft,
             ContractEditor editor,
             CompatibilityCheck check,
@@ -221,7 +222,7 @@ class IncidentPages {
     String undo(Cause cause, @RequestParam String shown) {
         contract(cause)
                 .filter(contract -> contracts.revision(contract).equals(shown))
-                .flatMap(contracts::previousText)
+                .flatMap(editor::previousText)
                 .ifPresent(yaml -> editor.apply(
                         yaml, ContractEditor.unchangedSince(shown), Operators.actingAs(null), "undo the last change"));
         return "redirect:" + cause.address("");
@@ -282,18 +283,18 @@ class IncidentPages {
                 "isBatch", reader.splitBatch(newest.get(0).delivery()).size() > 1);
         // parsed events take many times their size, so only the newest may be large
         var older = newest.stream().skip(1).filter(rejection -> rejection.length() <= SMALL_SAMPLE);
-        List<CloudEvent> samples = Stream.concat(Stream.of(newest.get(0)), older)
+        List<ValidEvent> samples = Stream.concat(Stream.of(newest.get(0)), older)
                 .map(rejection -> rejection.read(reader, new KnownVersions() {}))
                 .flatMap(result -> result.events().stream().map(ReadResult.Item::event))
                 .filter(event -> event.type().equals(cause.type))
                 .toList();
         ConsumerContract contract = contract(cause).orElse(null);
-        boolean isConflict = cause.reason.equals("identity-conflict");
+        boolean isConflict = cause.reason.equals(Reason.IDENTITY_CONFLICT.code());
         if (newest.stream().anyMatch(refusals::isFixed)) {
             model.addAttribute("isFixed", true).addAttribute("forecast", refusals.forecast(oldest(cause)));
             if (contract != null && !samples.isEmpty() && !isConflict) {
                 boolean mayUndo =
-                        editor.isEditable() && contracts.previousText(contract).isPresent();
+                        editor.isEditable() && editor.previousText(contract).isPresent();
                 model.addAttribute("mayUndo", mayUndo);
             }
             return;
@@ -306,7 +307,7 @@ class IncidentPages {
             return;
         }
         CompatibilityReport now = check.check(contract, newest.stream());
-        CloudEvent event = samples.get(0);
+        ValidEvent event = samples.get(0);
         Map<String, JsonPointer> places = new LinkedHashMap<>();
         parameters.forEach((name, value) -> {
             if (name.matches("(at|or)\\..+") && value.matches("/.*[^/]")) {
@@ -319,7 +320,7 @@ class IncidentPages {
                 .findFirst()
                 .map(violations -> violations.get(0))
                 .orElse(texts.firstViolation(newest.get(0)));
-        boolean byProducer = why.reason().contains("-data-")
+        boolean byProducer = (why.kind() == Reason.MISSING_DATA_FIELD || why.kind() == Reason.INVALID_DATA_FIELD)
                 && questions.stream().allMatch(question -> question.candidates().isEmpty());
         model.addAttribute("why", why)
                 .addAttribute("byProducer", byProducer)
@@ -330,7 +331,7 @@ class IncidentPages {
         addDifference(contract, event, questions, model);
     }
 
-    private void addDifference(ConsumerContract contract, CloudEvent event, List<Question> questions, Model model) {
+    private void addDifference(ConsumerContract contract, ValidEvent event, List<Question> questions, Model model) {
         Receipt accepted = draft.lastAccepted(contract, event.type()).orElse(null);
         JsonNode before = accepted == null
                 ? MissingNode.getInstance()
@@ -343,7 +344,7 @@ class IncidentPages {
         questions.forEach(question -> question.candidates().stream()
                 .limit(1)
                 .forEach(place -> similar.put(place, question.field().name())));
-        Map<JsonPointer, String> readNow = read(contract, ContractDraft.accepted(contract, event));
+        Map<JsonPointer, String> readNow = read(contract, contract.findVersion(event));
         readNow.keySet().removeIf(place -> event.json().at(place).isMissingNode());
         var lines = new PayloadDiff(reader.schemaVersion())
                 .compare(before, event.json(), read(contract, version), readNow, similar);

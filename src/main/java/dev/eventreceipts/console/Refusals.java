@@ -1,19 +1,18 @@
 package dev.eventreceipts.console;
 
-import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.ReadResult;
+import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.cloudevent.StrictJson;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.cloudevent.Violation;
-import dev.eventreceipts.compatibility.ContractDraft;
-import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.delivery.DeliveryService;
 import dev.eventreceipts.delivery.ValidationService;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
 import dev.eventreceipts.replay.DryRun;
 import dev.eventreceipts.replay.DryRuns;
-import dev.eventreceipts.web.ProblemType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -33,11 +32,11 @@ import tools.jackson.databind.JsonNode;
 class Refusals {
 
     private final ValidationService validation;
-    private final ContractFiles contracts;
+    private final ContractRegistry contracts;
     private final Rejections rejections;
     private final DryRuns dryRuns;
 
-    Refusals(ValidationService validation, ContractFiles contracts, Rejections rejections, DryRuns dryRuns) {
+    Refusals(ValidationService validation, ContractRegistry contracts, Rejections rejections, DryRuns dryRuns) {
         this.validation = validation;
         this.contracts = contracts;
         this.rejections = rejections;
@@ -89,23 +88,26 @@ class Refusals {
         Rejection loaded = withInput(rejection);
         Delivery input = loaded.delivery();
         String location = Objects.toString(why.location(), "");
-        ProblemType type = ProblemType.forReason(why.reason());
+        Reason reason = why.kind();
         String name =
-                switch (type) {
+                switch (reason) {
                     case UNSUPPORTED_CONTEXT_VERSION -> "specversion";
                     case SOURCE_OUTSIDE_BOUNDARY -> "source";
                     case DATASCHEMA_MISMATCH -> "dataschema";
                     case DATA_VIOLATES_SCHEMA -> location;
-                    default -> why.reason().replaceFirst("^(invalid|unsupported)-(data-)?", "");
+                    case UNSUPPORTED_CONTENT_TYPE -> "content-type";
+                    case UNSUPPORTED_CONTENT_ENCODING -> "content-encoding";
+                    case INVALID_ATTRIBUTE, INVALID_DATA_FIELD -> Reason.nameIn(why.reason());
+                    default -> "";
                 };
         String value = String.join(", ", input.headers(name.startsWith("content-") ? name : "ce-" + name));
         JsonNode body = StrictJson.parse(input.body());
-        if ((type == ProblemType.INVALID_DATA_FIELD || type == ProblemType.DATA_VIOLATES_SCHEMA)
+        if ((reason == Reason.INVALID_DATA_FIELD || reason == Reason.DATA_VIOLATES_SCHEMA)
                 && validation.validate(loaded, contracts.current()) instanceof ReadResult.Valid valid) {
-            CloudEvent event = valid.events().get(0).event();
+            ValidEvent event = valid.events().get(0).event();
             Map<String, JsonPointer> places = new HashMap<>(Map.of(location, JsonPointer.compile(location)));
             var consumer = contracts.current().find(String.valueOf(rejection.consumer()));
-            consumer.map(contract -> IncidentPages.read(contract, ContractDraft.accepted(contract, event)))
+            consumer.map(contract -> IncidentPages.read(contract, contract.findVersion(event)))
                     .ifPresent(fields -> fields.forEach((place, field) -> places.put(field, place)));
             value = places.containsKey(name) ? event.json().at(places.get(name)).toString() : "";
         } else if (value.isEmpty() && body != null) {

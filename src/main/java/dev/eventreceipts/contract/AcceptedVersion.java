@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.eventreceipts.cloudevent.AttributeSyntax;
 import dev.eventreceipts.cloudevent.AvroData;
-import dev.eventreceipts.cloudevent.CloudEvent;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
@@ -102,7 +102,7 @@ public record AcceptedVersion(
     }
 
     /**
-     * Whether data name this version so: by its integer, its name, or as {@link CloudEvent#schemaVersion} names Avro
+     * Whether data name this version so: by its integer, its name, or as {@link ValidEvent#schemaVersion} names Avro
      * schemas.
      */
     public boolean isNamed(JsonNode schemaVersion) {
@@ -114,7 +114,7 @@ public record AcceptedVersion(
 
     /** The data of an event of this version as JSON; null if they are Avro data that do not match the schema. */
     @Nullable
-    JsonNode read(CloudEvent event) {
+    JsonNode read(ValidEvent event) {
         if (avro == null || event.data() == null || !AvroData.isAvro(event.datacontenttype())) {
             return event.json();
         }

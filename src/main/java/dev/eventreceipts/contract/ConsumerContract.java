@@ -3,7 +3,8 @@ package dev.eventreceipts.contract;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.eventreceipts.cloudevent.AvroData;
-import dev.eventreceipts.cloudevent.CloudEvent;
+import dev.eventreceipts.cloudevent.Reason;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.contract.AcceptedVersion.Adapter;
 import java.util.List;
@@ -116,25 +117,29 @@ public record ConsumerContract(
      * <p>An event of a version that is not accepted is judged no further. Otherwise every violation is listed:
      * {@code dataschema}, then the fields in the order of the contract, then those of the JSON Schema.
      */
-    public Verdict verdict(CloudEvent event) {
-        AcceptedVersion accepted = find(event);
+    public Verdict verdict(ValidEvent event) {
+        AcceptedVersion accepted = findVersion(event);
         boolean isAvro = AvroData.isAvro(event.datacontenttype());
         if (accepted == null || (isAvro && accepted.avro() == null && readsData())) {
             String labels = accepts.stream().map(AcceptedVersion::label).collect(Collectors.joining(", "));
             String detail =
                     "%s accepts only schema version%s %s.".formatted(id, accepts.size() == 1 ? "" : "s", labels);
-            return new Verdict.Refused(id, List.of(new Violation("schema-version-not-accepted", detail)));
+            return new Verdict.Refused(id, List.of(new Violation(Reason.SCHEMA_VERSION_NOT_ACCEPTED, detail)));
         }
         JsonNode data = accepted.read(event);
         if (data == null) {
             String detail = "The data do not match the Avro schema of version " + accepted.label() + ".";
-            return new Verdict.Refused(id, List.of(new Violation("malformed-event", detail)));
+            return new Verdict.Refused(id, List.of(new Violation(Reason.MALFORMED_EVENT, detail)));
         }
         return new ProjectionBuilder(id, accepted, data).build(this, event.dataschema());
     }
 
-    /** The accepted version that an event has; null if there is none. */
-    private @Nullable AcceptedVersion find(CloudEvent event) {
+    /**
+     * Which of the accepted versions an event has. Verdicts, drafts of contracts and the console all ask here.
+     *
+     * @return null if the contract does not accept the event's version
+     */
+    public @Nullable AcceptedVersion findVersion(ValidEvent event) {
         JsonNode named = event.schemaVersion();
         if (named == null) {
             AcceptedVersion declared = event.dataschema() == null ? null : findByDataschema(event.dataschema());

@@ -1,7 +1,7 @@
 package dev.eventreceipts.contract;
 
-import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.KnownVersions;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +28,7 @@ public record Contracts(List<ConsumerContract> all) implements KnownVersions {
     }
 
     /** The verdict of each consumer that takes the event's type; empty where none does. */
-    public List<Verdict> verdicts(CloudEvent event) {
+    public List<Verdict> verdicts(ValidEvent event) {
         List<Verdict> verdicts = new ArrayList<>(1);
         for (ConsumerContract contract : all) {
             if (contract.takes(event.type())) {

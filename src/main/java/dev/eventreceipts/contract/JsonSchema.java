@@ -15,6 +15,7 @@ import com.networknt.schema.dialect.Dialect;
 import com.networknt.schema.dialect.DialectId;
 import com.networknt.schema.dialect.Dialects;
 import com.networknt.schema.regex.RegularExpression;
+import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.cloudevent.Violation;
 import java.math.BigDecimal;
 import java.util.List;
@@ -115,7 +116,7 @@ public record JsonSchema(@JsonValue String location, String text, Schema schema)
     }
 
     private static Violation violation(String detail, String location) {
-        return new Violation("data-violates-schema", detail + ".", location);
+        return new Violation(Reason.DATA_VIOLATES_SCHEMA, detail + ".").at(location);
     }
 
     /** Where the keyword stands in the schema, and which member it requires. Contains no name of the producer's. */

@@ -1,5 +1,6 @@
 package dev.eventreceipts.contract;
 
+import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.contract.AcceptedVersion.Adapter;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ final class ProjectionBuilder {
         if (dataschema != null && accepted.dataschema() != null && !dataschema.equals(accepted.dataschema())) {
             String detail = "For schema version %s, %s accepts only the dataschema %s."
                     .formatted(accepted.label(), consumer, accepted.dataschema());
-            violations.add(new Violation("dataschema-mismatch", detail));
+            violations.add(new Violation(Reason.DATASCHEMA_MISMATCH, detail));
         }
         contract.reads().forEach(this::read);
         if (accepted.schema() != null) {
@@ -61,7 +62,7 @@ final class ProjectionBuilder {
         if (value == null) {
             String expectation = mapping != null ? mapping.expectation() : field.expectation(accepted.version());
             String hint = JsonValues.isStorable(given) ? "" : ", without NUL and lone surrogates";
-            refuse("invalid-data-" + field.name(), pointer, "must be " + expectation + hint);
+            refuse(Reason.INVALID_DATA_FIELD, field, pointer, "must be " + expectation + hint);
             return;
         }
         projection.set(field.name(), value);
@@ -77,16 +78,17 @@ final class ProjectionBuilder {
     private void readDefault(Field field, JsonPointer pointer) {
         JsonNode value = field.defaultFor(accepted.version());
         if (value == null) {
-            refuse("missing-data-" + field.name(), pointer, "is absent and has no default");
+            refuse(Reason.MISSING_DATA_FIELD, field, pointer, "is absent and has no default");
         } else {
             projection.set(field.name(), value);
             defaults.add(field.name());
         }
     }
 
-    private void refuse(String reason, JsonPointer pointer, String problem) {
+    private void refuse(Reason reason, Field field, JsonPointer pointer, String problem) {
         String place = pointer.matches() ? "the whole data" : pointer.toString();
-        violations.add(new Violation(reason, "%s reads %s, which %s.".formatted(consumer, place, problem)));
+        violations.add(
+                new Violation(reason, field.name(), "%s reads %s, which %s.".formatted(consumer, place, problem)));
     }
 
     /** See {@link Verdict.Accepted#adaptations}. */

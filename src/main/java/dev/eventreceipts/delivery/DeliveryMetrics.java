@@ -1,5 +1,6 @@
 package dev.eventreceipts.delivery;
 
+import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.contract.Verdict;
 import dev.eventreceipts.ledger.LedgerUnavailableException;
 import dev.eventreceipts.ledger.Outcome;
@@ -8,6 +9,7 @@ import dev.eventreceipts.web.ProblemType;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
@@ -36,9 +38,12 @@ class DeliveryMetrics {
             count(entry.receipt().consumer(), state.text(), NONE);
         }
         for (Outcome.Refusal refusal : outcome.refusals()) {
-            // the code of the type and not the reason itself: a producer could make any number of those
-            ProblemType type = ProblemType.forReason(refusal.violations().get(0).reason());
-            count(refusal.consumer(), refusal.state().text(), type.code());
+            // without the name of an attribute or field: a producer could make any number of those
+            Reason reason = refusal.violations().get(0).kind();
+            count(
+                    refusal.consumer(),
+                    refusal.state().text(),
+                    reason.name().toLowerCase(Locale.ROOT).replace('_', '-'));
         }
     }
 

@@ -141,6 +141,6 @@ public final class DeliveryResponses {
 
     private static ProblemDetail problem(List<Violation> violations) {
         Violation first = violations.get(0);
-        return ProblemType.forReason(first.reason()).problem(first.detail(), first.reason());
+        return ProblemType.valueOf(first.kind().name()).problem(first.detail(), first.reason());
     }
 }

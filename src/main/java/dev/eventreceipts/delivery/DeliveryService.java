@@ -2,7 +2,8 @@ package dev.eventreceipts.delivery;
 
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.ReadResult;
-import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.cloudevent.Reason;
+import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Contracts;
 import dev.eventreceipts.ledger.Candidate;
 import dev.eventreceipts.ledger.Ledger;
@@ -22,14 +23,14 @@ import org.springframework.stereotype.Component;
 public class DeliveryService {
 
     private final ValidationService validation;
-    private final ContractFiles contracts;
+    private final ContractRegistry contracts;
     private final Ledger ledger;
     private final ProducerAuthentication producers;
     private final DeliveryMetrics metrics;
 
     DeliveryService(
             ValidationService validation,
-            ContractFiles contracts,
+            ContractRegistry contracts,
             Ledger ledger,
             ProducerAuthentication producers,
             DeliveryMetrics metrics) {
@@ -72,7 +73,7 @@ public class DeliveryService {
         ReadResult read = validation.validate(delivery, snapshot);
         producers.countEvents(delivery.producer(), Math.max(1, read.events().size()));
         if (read instanceof ReadResult.Invalid invalid
-                && invalid.violations().get(0).reason().equals(ProblemType.SOURCE_NOT_ALLOWED.code())) {
+                && invalid.violations().get(0).kind() == Reason.SOURCE_NOT_ALLOWED) {
             // not kept: the source may belong to another producer, who would find it there
             Outcome outcome = new Outcome(invalid);
             metrics.count(outcome);

@@ -4,11 +4,11 @@ import dev.eventreceipts.cloudevent.CloudEventReader;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.cloudevent.ReadResult;
+import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.contract.Contracts;
 import dev.eventreceipts.ledger.Candidate;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.security.ProducerAuthentication;
-import dev.eventreceipts.web.ProblemType;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.stereotype.Component;
@@ -67,6 +67,6 @@ public class ValidationService {
 
     private static ReadResult.Invalid foreignSource(EventSummary event) {
         return new ReadResult.Invalid(
-                ProblemType.SOURCE_NOT_ALLOWED.code(), "This producer may not send events of this source.", event);
+                Reason.SOURCE_NOT_ALLOWED, "This producer may not send events of this source.", event);
     }
 }

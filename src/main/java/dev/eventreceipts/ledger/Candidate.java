@@ -1,9 +1,9 @@
 package dev.eventreceipts.ledger;
 
-import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.cloudevent.ReadResult;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.contract.Verdict;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,14 +22,14 @@ public sealed interface Candidate {
      * @param eventId tells the event and its content
      * @param receiptIds the key of each verdict's receipt, whether there is one or not
      */
-    record Valid(CloudEvent event, Delivery delivery, List<Verdict> verdicts, UUID eventId, List<UUID> receiptIds)
+    record Valid(ValidEvent event, Delivery delivery, List<Verdict> verdicts, UUID eventId, List<UUID> receiptIds)
             implements Candidate {
 
-        public Valid(CloudEvent event, Delivery delivery, List<Verdict> verdicts) {
+        public Valid(ValidEvent event, Delivery delivery, List<Verdict> verdicts) {
             this(event, delivery, List.copyOf(verdicts), Ids.eventId(event), receiptIds(event, verdicts));
         }
 
-        private static List<UUID> receiptIds(CloudEvent event, List<Verdict> verdicts) {
+        private static List<UUID> receiptIds(ValidEvent event, List<Verdict> verdicts) {
             List<UUID> ids = new ArrayList<>(verdicts.size());
             for (Verdict verdict : verdicts) {
                 ids.add(Ids.receiptId(event.source(), event.id(), verdict.consumer()));

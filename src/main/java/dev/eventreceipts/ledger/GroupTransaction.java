@@ -1,6 +1,7 @@
 package dev.eventreceipts.ledger;
 
-import dev.eventreceipts.cloudevent.CloudEvent;
+import dev.eventreceipts.cloudevent.Reason;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.contract.Verdict;
 import dev.eventreceipts.ledger.LedgerSql.Duplicates;
@@ -41,11 +42,11 @@ import org.springframework.dao.ConcurrencyFailureException;
 final class GroupTransaction {
 
     private static final Violation CONFLICT = new Violation(
-            ProblemType.IDENTITY_CONFLICT.code(),
+            Reason.IDENTITY_CONFLICT,
             "This source and id are recorded with other content. A new event needs a new id.");
 
     private static final Violation NO_CONSUMER =
-            new Violation(ProblemType.TYPE_NOT_IN_CONTRACT.code(), "No consumer accepts this event type.");
+            new Violation(Reason.TYPE_NOT_IN_CONTRACT, "No consumer accepts this event type.");
 
     /** A delivery stores its own copy of an older event: after an hour, retention may be removing the first one. */
     private static final Duration MAX_AGE_TO_SHARE = Duration.ofMinutes(30);
@@ -300,7 +301,7 @@ final class GroupTransaction {
 
     private static boolean isDuplicate(Candidate.Valid request, Verdict verdict, Receipt receipt) {
         RecordedEvent recorded = receipt.event();
-        CloudEvent event = request.event();
+        ValidEvent event = request.event();
         return recorded.contentHash() == request.contentHash()
                 || (verdict instanceof Verdict.Accepted accepted
                         && recorded.type().equals(event.type())

@@ -2,12 +2,12 @@ package dev.eventreceipts.ledger;
 
 import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.cloudevent.ReadResult;
+import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.contract.Verdict;
 import dev.eventreceipts.host.VitalThreads;
 import dev.eventreceipts.ledger.GroupCommit.Pending;
 import dev.eventreceipts.traffic.TrafficCounter;
-import dev.eventreceipts.web.ProblemType;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -40,10 +40,10 @@ public class Ledger implements AutoCloseable {
     public static final Duration TIMEOUT = Duration.ofSeconds(4);
 
     private static final Violation UNSTORABLE =
-            new Violation(ProblemType.MALFORMED_EVENT.code(), "The database cannot store a value of this event.");
+            new Violation(Reason.MALFORMED_EVENT, "The database cannot store a value of this event.");
 
     private static final Violation UNPROCESSABLE =
-            new Violation(ProblemType.MALFORMED_EVENT.code(), "The receiver cannot process a value of this event.");
+            new Violation(Reason.MALFORMED_EVENT, "The receiver cannot process a value of this event.");
 
     private static final Logger log = LoggerFactory.getLogger(Ledger.class);
 

@@ -5,9 +5,9 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.annotation.JsonRawValue;
 import dev.eventreceipts.cloudevent.AvroData;
-import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.cloudevent.Ids;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.contract.JsonValues;
 import dev.eventreceipts.contract.Verdict;
 import dev.eventreceipts.ledger.Outcome.State;
@@ -119,7 +119,7 @@ public class Receipt implements Sized {
     }
 
     /** Whether the consumer has read the same values as it reads from another delivery. */
-    boolean hasProjection(String other, CloudEvent delivered) {
+    boolean hasProjection(String other, ValidEvent delivered) {
         return AvroData.isAvro(event.datacontenttype()) == AvroData.isAvro(delivered.datacontenttype())
                 ? JsonValues.sameContent(projection, other)
                 : JsonValues.sameContentInAvroAndJson(projection, other);

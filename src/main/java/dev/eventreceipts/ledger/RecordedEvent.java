@@ -4,10 +4,10 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.annotation.JsonRawValue;
-import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.cloudevent.StrictJson;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.contract.JsonValues;
 import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Sized;
@@ -108,7 +108,7 @@ public class RecordedEvent implements Sized {
     protected RecordedEvent() {}
 
     /** @param id from {@link #key} */
-    RecordedEvent(UUID id, CloudEvent event, @Nullable String producer, Instant receivedAt) {
+    RecordedEvent(UUID id, ValidEvent event, @Nullable String producer, Instant receivedAt) {
         this.id = id;
         this.receivedAt = receivedAt;
         this.dataIsJson = !event.json().isMissingNode();
@@ -312,9 +312,9 @@ public class RecordedEvent implements Sized {
     }
 
     /** The event as it was when it was recorded. */
-    public CloudEvent toCloudEvent() {
+    public ValidEvent toCloudEvent() {
         byte[] data = data();
-        return new CloudEvent(
+        return new ValidEvent(
                 eventId,
                 source,
                 type,

@@ -1,9 +1,9 @@
 package dev.eventreceipts.ledger;
 
-import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.cloudevent.Ids;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.ledger.Outcome.Refusal;
 import dev.eventreceipts.ledger.Outcome.State;
@@ -33,7 +33,7 @@ public record RefusedInput(
     /** A valid event that a consumer refuses, or that no consumer takes. */
     public static RefusedInput fromValid(
             Candidate.Valid valid, Refusal refusal, List<String> offeredTo, Instant firstSeenAt) {
-        CloudEvent event = valid.event();
+        ValidEvent event = valid.event();
         Delivery delivery = valid.delivery();
         UUID id = Ids.rejectionId(delivery.producer(), event, refusal.consumer(), refusal.violations());
         String schemaVersion =

@@ -1,10 +1,10 @@
 package dev.eventreceipts.outbox;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.CloudEventWriter;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.Header;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.outbox.Attempt.Outcome;
 import dev.eventreceipts.outbox.TargetProperties.Body;
@@ -195,7 +195,7 @@ final class HttpSender implements TargetWorker.Sender {
             Header type = new Header(HttpHeaders.CONTENT_TYPE, "application/json");
             return new Delivery(null, List.of(type), json.writeValueAsBytes(receipt));
         }
-        CloudEvent event = receipt.event().toCloudEvent();
+        ValidEvent event = receipt.event().toCloudEvent();
         boolean isUnsigned = target.signingKey() == null; // a signature covers the body only
         return isUnsigned ? CloudEventWriter.toBinaryDelivery(event) : CloudEventWriter.toDelivery(event, null);
     }

@@ -1,7 +1,7 @@
 package dev.eventreceipts.outbox;
 
 import dev.eventreceipts.contract.ConsumerContract;
-import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.outbox.OutboxMessages.Cause;
 import java.time.OffsetDateTime;
@@ -43,7 +43,7 @@ class MessageRoutes {
 
     private static final Logger log = LoggerFactory.getLogger(MessageRoutes.class);
 
-    private final ContractFiles contracts;
+    private final ContractRegistry contracts;
     private final Ledger ledger;
     private final JdbcTemplate jdbc;
 
@@ -53,7 +53,7 @@ class MessageRoutes {
     /** The messages of a consumer that name the same target and have the same state. */
     private record Route(boolean keepsData, String state, String target, String consumer) {}
 
-    MessageRoutes(ContractFiles contracts, Ledger ledger, JdbcTemplate jdbc) {
+    MessageRoutes(ContractRegistry contracts, Ledger ledger, JdbcTemplate jdbc) {
         this.contracts = contracts;
         this.ledger = ledger;
         this.jdbc = jdbc;

@@ -1,6 +1,6 @@
 package dev.eventreceipts.outbox;
 
-import dev.eventreceipts.contract.ContractFiles.TargetNames;
+import dev.eventreceipts.contract.TargetNames;
 import dev.eventreceipts.host.Dependency;
 import dev.eventreceipts.webhook.StandardWebhooks;
 import java.net.URI;

@@ -1,7 +1,7 @@
 package dev.eventreceipts.outbox;
 
-import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.CloudEventWriter;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.host.Host;
 import dev.eventreceipts.outbox.Attempt.Outcome;
 import dev.eventreceipts.outbox.TargetProperties.Target;
@@ -47,7 +47,7 @@ final class TopicSender implements TargetWorker.Sender {
 
     @Override
     public Attempt send(OutboxMessage message) throws InterruptedException {
-        CloudEvent event = message.receipt().event().toCloudEvent();
+        ValidEvent event = message.receipt().event().toCloudEvent();
         Object key = event.extensions().getOrDefault("partitionkey", event.subject());
         var record = new ProducerRecord<>(target.topic(), key == null ? null : utf8(key.toString()), event.data());
         CloudEventWriter.writeHeaders(event, (name, value) -> {

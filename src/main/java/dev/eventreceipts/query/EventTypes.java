@@ -5,7 +5,7 @@ import static java.util.stream.Collectors.toList;
 
 import dev.eventreceipts.contract.AcceptedVersion;
 import dev.eventreceipts.contract.ConsumerContract;
-import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Field;
 import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.ledger.Receipts;
@@ -55,9 +55,9 @@ public class EventTypes {
 
     private final Traffic traffic;
     private final Receipts receipts;
-    private final ContractFiles contracts;
+    private final ContractRegistry contracts;
 
-    EventTypes(Traffic traffic, Receipts receipts, ContractFiles contracts) {
+    EventTypes(Traffic traffic, Receipts receipts, ContractRegistry contracts) {
         this.traffic = traffic;
         this.receipts = receipts;
         this.contracts = contracts;

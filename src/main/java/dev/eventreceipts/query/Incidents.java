@@ -1,5 +1,6 @@
 package dev.eventreceipts.query;
 
+import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.security.ProducerAuthentication;
 import dev.eventreceipts.security.SecurityProperties;
 import dev.eventreceipts.web.ProblemType;
@@ -84,9 +85,9 @@ public class Incidents {
 
         private static String title(
                 @Nullable String consumer, String reason, @Nullable String type, @Nullable String schemaVersion) {
-            String name = reason.replaceFirst("^(missing|invalid)-(data-)?", "");
+            String name = Reason.nameIn(reason);
             String events = type == null ? "events" : type;
-            return switch (ProblemType.forReason(reason)) {
+            return switch (Reason.fromCode(reason)) {
                 case SCHEMA_VERSION_NOT_ACCEPTED ->
                     consumer + " does not accept schema version " + (schemaVersion == null ? "none" : schemaVersion);
                 case TYPE_NOT_IN_CONTRACT -> "No consumer takes " + events;
@@ -100,7 +101,7 @@ public class Incidents {
                 case INVALID_ATTRIBUTE -> "Invalid " + name + " in " + events;
                 case SOURCE_OUTSIDE_BOUNDARY -> "A source outside the boundary in " + events;
                 case EVENT_TOO_LARGE -> "event-receipts.max-event-size is too small for " + events;
-                default -> ProblemType.forReason(reason).title();
+                default -> ProblemType.valueOf(Reason.fromCode(reason).name()).title();
             };
         }
 
@@ -116,7 +117,7 @@ public class Incidents {
 
     /** Who can fix a refusal. The attributes of a provider's webhook come from its description. */
     public String fixedBy(String reason, @Nullable String producer) {
-        return switch (ProblemType.forReason(reason)) {
+        return switch (Reason.fromCode(reason)) {
             case SCHEMA_VERSION_NOT_ACCEPTED, TYPE_NOT_IN_CONTRACT, DATASCHEMA_MISMATCH -> "contract";
             case SOURCE_OUTSIDE_BOUNDARY, EVENT_TOO_LARGE -> "configuration";
             case MISSING_ATTRIBUTE, INVALID_ATTRIBUTE, IDENTITY_CONFLICT ->

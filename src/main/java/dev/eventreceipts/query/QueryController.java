@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.eventreceipts.cloudevent.CloudEventWriter;
 import dev.eventreceipts.contract.ConsumerContract;
-import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.ledger.Receipts;
 import dev.eventreceipts.ledger.RecordedEvent;
@@ -45,7 +45,7 @@ class QueryController {
     private final RejectionSearch rejectionSearch;
     private final Incidents incidents;
     private final ProducerAuthentication producers;
-    private final ContractFiles contracts;
+    private final ContractRegistry contracts;
     private final Usages usages;
     private final EventTypes types;
 
@@ -58,7 +58,7 @@ class QueryController {
             RejectionSearch rejectionSearch,
             Incidents incidents,
             ProducerAuthentication producers,
-            ContractFiles contracts,
+            ContractRegistry contracts,
             Usages usages,
             EventTypes types) {
         this.histories = histories;

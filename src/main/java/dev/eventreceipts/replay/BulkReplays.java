@@ -2,7 +2,7 @@ package dev.eventreceipts.replay;
 
 import dev.eventreceipts.audit.AuditLog;
 import dev.eventreceipts.contract.ConsumerContract;
-import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Contracts;
 import dev.eventreceipts.delivery.DeliveryService.Result;
 import dev.eventreceipts.ledger.DatabaseClock;
@@ -71,7 +71,7 @@ public class BulkReplays implements SchedulingConfigurer {
     private final Rejections rejections;
     private final Events events;
     private final Traffic traffic;
-    private final ContractFiles contracts;
+    private final ContractRegistry contracts;
     private final Ledger ledger;
     private final AuditLog audit;
     private final TransactionTemplate transactions;
@@ -84,7 +84,7 @@ public class BulkReplays implements SchedulingConfigurer {
             Rejections rejections,
             Events events,
             Traffic traffic,
-            ContractFiles contracts,
+            ContractRegistry contracts,
             Ledger ledger,
             AuditLog audit,
             TransactionTemplate transactions,

@@ -3,6 +3,7 @@ package dev.eventreceipts.replay;
 import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.cloudevent.ReadResult;
+import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.delivery.DeliveryService.Result;
 import dev.eventreceipts.ledger.Candidate;
 import dev.eventreceipts.ledger.Ledger.Recording;
@@ -10,7 +11,6 @@ import dev.eventreceipts.ledger.Outcome;
 import dev.eventreceipts.ledger.Outcome.Refusal;
 import dev.eventreceipts.ledger.RefusedInput;
 import dev.eventreceipts.ledger.Rejection;
-import dev.eventreceipts.web.ProblemType;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -160,7 +160,7 @@ public final class DryRun {
     private Outcome withoutCorrectedRefusals(Outcome outcome) {
         List<Refusal> refusals = new ArrayList<>();
         for (Refusal refusal : outcome.refusals()) {
-            boolean isConflict = refusal.violations().get(0).reason().equals(ProblemType.IDENTITY_CONFLICT.code());
+            boolean isConflict = refusal.violations().get(0).kind() == Reason.IDENTITY_CONFLICT;
             if (isConflict || !addCorrections(outcome.event(), refusal.consumer())) {
                 refusals.add(refusal);
             }

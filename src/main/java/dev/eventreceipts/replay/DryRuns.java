@@ -1,13 +1,14 @@
 package dev.eventreceipts.replay;
 
-import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.CloudEventReader;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.cloudevent.ReadResult;
+import dev.eventreceipts.cloudevent.Reason;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.cloudevent.Violation;
-import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Contracts;
 import dev.eventreceipts.contract.Verdict;
 import dev.eventreceipts.delivery.ValidationService;
@@ -17,7 +18,6 @@ import dev.eventreceipts.ledger.Ledger.Recording;
 import dev.eventreceipts.ledger.Outcome;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.RejectionStore;
-import dev.eventreceipts.web.ProblemType;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -38,14 +38,14 @@ public class DryRuns {
 
     private final ValidationService validation;
     private final CloudEventReader reader;
-    private final ContractFiles contracts;
+    private final ContractRegistry contracts;
     private final Ledger ledger;
     private final RejectionStore store;
 
     DryRuns(
             ValidationService validation,
             CloudEventReader reader,
-            ContractFiles contracts,
+            ContractRegistry contracts,
             Ledger ledger,
             RejectionStore store) {
         this.validation = validation;
@@ -95,7 +95,7 @@ public class DryRuns {
         return runs;
     }
 
-    private StoredInput read(Rejection rejection, Contracts snapshot, Function<CloudEvent, List<Verdict>> verdicts) {
+    private StoredInput read(Rejection rejection, Contracts snapshot, Function<ValidEvent, List<Verdict>> verdicts) {
         ReadResult whole = validation.validate(rejection, snapshot);
         List<Delivery> batch =
                 whole instanceof ReadResult.Invalid ? reader.splitBatch(rejection.delivery()) : List.of();
@@ -123,7 +123,7 @@ public class DryRuns {
     }
 
     /** If the rejection's consumer is gone, the new consumers of the type are its successors. */
-    private static List<Verdict> verdictsInReplay(Rejection rejection, CloudEvent event, Contracts snapshot) {
+    private static List<Verdict> verdictsInReplay(Rejection rejection, ValidEvent event, Contracts snapshot) {
         List<Verdict> all = snapshot.verdicts(event);
         List<String> consumers = all.stream().map(Verdict::consumer).toList();
         // without a record of them, every consumer beside the own one may have had its turn
@@ -137,7 +137,7 @@ public class DryRuns {
     }
 
     /** An input that reached no consumer is for all of them. */
-    private static List<Verdict> ownVerdicts(Rejection rejection, CloudEvent event, Contracts snapshot) {
+    private static List<Verdict> ownVerdicts(Rejection rejection, ValidEvent event, Contracts snapshot) {
         String consumer = rejection.consumer();
         if (consumer == null) {
             return snapshot.verdicts(event);
@@ -150,7 +150,7 @@ public class DryRuns {
 
     private static Verdict noLongerTaken(String consumer) {
         String detail = consumer + " no longer takes this event type. Restore its contract, or dismiss the rejection.";
-        return new Verdict.Refused(consumer, List.of(new Violation(ProblemType.TYPE_NOT_IN_CONTRACT.code(), detail)));
+        return new Verdict.Refused(consumer, List.of(new Violation(Reason.TYPE_NOT_IN_CONTRACT, detail)));
     }
 
     private Map<UUID, List<Recording>> findRecordings(List<StoredInput> inputs) {

@@ -1,11 +1,11 @@
 package dev.eventreceipts.replay;
 
-import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.CloudEventWriter;
 import dev.eventreceipts.cloudevent.Delivery;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.contract.ConsumerContract;
-import dev.eventreceipts.contract.ContractFiles.TargetNames;
 import dev.eventreceipts.contract.Contracts;
+import dev.eventreceipts.contract.TargetNames;
 import dev.eventreceipts.delivery.DeliveryService.Result;
 import dev.eventreceipts.ledger.Candidate;
 import dev.eventreceipts.ledger.Ledger;
@@ -73,7 +73,7 @@ class EventReplays {
 
     /** The delivery is only what a rejection would keep. */
     private static Candidate.Valid toCandidate(RecordedEvent recorded, ConsumerContract consumer) {
-        CloudEvent event = recorded.toCloudEvent();
+        ValidEvent event = recorded.toCloudEvent();
         Delivery delivery = CloudEventWriter.toReadableDelivery(event, recorded.producer());
         return new Candidate.Valid(event, delivery, List.of(consumer.verdict(event)));
     }

@@ -1,7 +1,7 @@
 package dev.eventreceipts.traffic;
 
-import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.Fingerprint;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
@@ -87,7 +87,7 @@ public record Kind(
     }
 
     /** A hash of the {@code dataschema}, member names and JSON types. Order and the length of lists do not count. */
-    public static long shapeOf(CloudEvent event) {
+    public static long shapeOf(ValidEvent event) {
         return shape(event.json()) + Objects.hashCode(event.dataschema());
     }
 

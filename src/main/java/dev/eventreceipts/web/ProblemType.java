@@ -5,7 +5,10 @@ import java.util.Locale;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.http.ProblemDetail;
 
-/** The catalogue of problem types (RFC 9457 section 3.1.1): one stable {@code type}, title and status for each. */
+/**
+ * The catalogue of problem types (RFC 9457 section 3.1.1): one stable {@code type}, title and status for each. Each
+ * {@code Reason} for refusing an event has the type of the same name.
+ */
 public enum ProblemType {
     MISSING_ATTRIBUTE(400, "A required attribute is missing"),
     UNSUPPORTED_CONTEXT_VERSION(400, "The CloudEvents version is not supported"),
@@ -50,31 +53,6 @@ public enum ProblemType {
     ProblemType(int status, String title) {
         this.status = status;
         this.title = title;
-    }
-
-    /**
-     * The type of a reason for refusing an event. Reasons that name an attribute, a field or the boundary share one
-     * type each, such as {@code missing-data-field} for {@code missing-data-orderId}.
-     */
-    public static ProblemType forReason(String reason) {
-        if (reason.matches("invalid-[a-z0-9]+")) { // an extension may be named "parameter" or "contract"
-            return INVALID_ATTRIBUTE;
-        }
-        for (ProblemType type : values()) {
-            if (type.code.equals(reason)) {
-                return type;
-            }
-        }
-        if (reason.startsWith("missing-data-")) {
-            return MISSING_DATA_FIELD;
-        }
-        if (reason.startsWith("invalid-data-")) {
-            return INVALID_DATA_FIELD;
-        }
-        if (reason.startsWith("missing-")) {
-            return MISSING_ATTRIBUTE;
-        }
-        return reason.startsWith("source-outside-") ? SOURCE_OUTSIDE_BOUNDARY : INVALID_ATTRIBUTE;
     }
 
     public int status() {

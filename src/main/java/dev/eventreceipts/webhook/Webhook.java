@@ -3,8 +3,8 @@ package dev.eventreceipts.webhook;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.eventreceipts.cloudevent.AttributeSyntax;
-import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.Delivery;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.webhook.SignatureScheme.Failure;
 import java.security.Key;
 import java.security.MessageDigest;
@@ -242,7 +242,7 @@ public record Webhook(
         attributes.computeIfAbsent("id", name -> request.text(id));
         attributes.computeIfAbsent("type", name -> request.text(type));
         attributes.computeIfAbsent("time", name -> request.time(time));
-        attributes.computeIfAbsent(CloudEvent.SCHEMA_VERSION, name -> request.text(schemaVersion));
+        attributes.computeIfAbsent(ValidEvent.SCHEMA_VERSION, name -> request.text(schemaVersion));
         String about = request.text(subject);
         if (about != null && AttributeSyntax.isNonEmptyText(about)) {
             attributes.put("subject", about);

@@ -7,7 +7,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.outbox.EventHandler;
 import dev.eventreceipts.outbox.Outbox;
 import java.io.IOException;
@@ -306,7 +306,7 @@ class HostApplicationIntegrationTests {
 
     private static void changeTarget(String consumer, String target) throws IOException {
         writeContract(consumer, target);
-        var files = application.getBean(ReceiverContext.class).context().getBean(ContractFiles.class);
+        var files = application.getBean(ReceiverContext.class).context().getBean(ContractRegistry.class);
         await().until(() ->
                 target.equals(files.current().find(consumer).orElseThrow().deliverTo()));
     }

@@ -35,12 +35,12 @@ class CloudEventReaderTests {
         headers.put("ce-correlationId", "c+1");
         headers.put("ce-empty", "");
 
-        CloudEvent event = valid(read(binary(headers, Deliveries.DATA)));
+        ValidEvent event = valid(read(binary(headers, Deliveries.DATA)));
 
         assertThat(event)
                 .usingRecursiveComparison()
                 .ignoringFields("data", "json", "schemaVersion")
-                .isEqualTo(new CloudEvent(
+                .isEqualTo(new ValidEvent(
                         "evt 104",
                         "urn:checkout:orders",
                         "paid",
@@ -68,7 +68,7 @@ class CloudEventReaderTests {
 
     @Test
     void structuredModeHasTheAttributesInTheBody() {
-        CloudEvent event = valid(read(structured(event(
+        ValidEvent event = valid(read(structured(event(
                 "subject", "\" 100%25 \\\"\"",
                 "time", "null",
                 "sequenceno", "2147483647",
@@ -328,7 +328,8 @@ class CloudEventReaderTests {
 
         assertThat(read(binary(headers, body.formatted(event()))))
                 .isEqualTo(new ReadResult.Invalid(
-                        List.of(new Violation(contentType == null ? "unsupported-content-type" : "missing-id", detail)),
+                        List.of(new Violation(
+                                contentType == null ? "unsupported-content-type" : "missing-id", detail, null)),
                         valid(read(structured(event()))).summary()));
         assertThat(reasons(read(binary(headers, body.formatted(Deliveries.DATA)))))
                 .startsWith("missing-id");

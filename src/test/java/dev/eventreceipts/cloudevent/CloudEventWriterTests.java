@@ -28,7 +28,7 @@ class CloudEventWriterTests {
             data            | { "schemaVersion": 1.0, "a": [1e400, 0.10, "\\ud800"], "b": {} }
             """)
     void writtenEventIsReadAsTheSameEvent(String member, String json) {
-        CloudEvent event = valid(read(structured(event(member, json))));
+        ValidEvent event = valid(read(structured(event(member, json))));
 
         Delivery written = CloudEventWriter.toDelivery(event, "shop");
 
@@ -60,7 +60,7 @@ class CloudEventWriterTests {
 
     @Test
     void headersArePercentEncodedWhichTheSdkOmits() {
-        CloudEvent event = valid(read(structured(event("subject", "\"5% €\""))));
+        ValidEvent event = valid(read(structured(event("subject", "\"5% €\""))));
         Map<String, String> sdk = new HashMap<>();
         HttpMessageFactory.createWriter(sdk::put, body -> {}).writeBinary(CloudEventWriter.toSdkEvent(event));
 
@@ -72,7 +72,7 @@ class CloudEventWriterTests {
     @Test
     void dataOfAnotherMediaTypeIsWrittenInBase64() {
         String event = event("type", "\"unread\"", "datacontenttype", "\"text/plain\"", "data", "\"a\"");
-        CloudEvent text = valid(read(structured(event), true, 1L));
+        ValidEvent text = valid(read(structured(event), true, 1L));
         Delivery written = CloudEventWriter.toDelivery(text, null);
 
         assertThat(written.body()).asString().contains("\"data_base64\":\"YQ==\"");

@@ -102,7 +102,7 @@ final class Deliveries {
     }
 
     /** The only event of a delivery that must be valid. */
-    static CloudEvent valid(ReadResult result) {
+    static ValidEvent valid(ReadResult result) {
         if (result instanceof ReadResult.Valid valid && valid.events().size() == 1) {
             return valid.events().get(0).event();
         }

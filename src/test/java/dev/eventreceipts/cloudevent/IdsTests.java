@@ -65,23 +65,24 @@ class IdsTests {
 
     @Test
     void refusalForAnotherReasonOrByAnotherConsumerHasAnotherId() {
-        CloudEvent event = valid(read(structured(event())));
-        CloudEvent other = valid(read(structured(event("subject", "\"other\""))));
-        List<Violation> violations = List.of(new Violation("missing-data-a", ""));
+        ValidEvent event = valid(read(structured(event())));
+        ValidEvent other = valid(read(structured(event("subject", "\"other\""))));
+        List<Violation> violations = List.of(new Violation(Reason.MISSING_DATA_FIELD, "a", ""));
 
         assertThat(List.of(
                         Ids.rejectionId("shop", event, "orders@1", violations),
                         Ids.rejectionId(null, event, "orders@1", violations),
                         Ids.rejectionId("shop", other, "orders@1", violations),
                         Ids.rejectionId("shop", event, null, violations),
-                        Ids.rejectionId("shop", event, "orders@1", List.of(new Violation("missing-data-b", "")))))
+                        Ids.rejectionId(
+                                "shop", event, "orders@1", List.of(new Violation(Reason.MISSING_DATA_FIELD, "b", "")))))
                 .doesNotHaveDuplicates()
                 .startsWith(Ids.rejectionId("shop", event, "orders@1", violations));
     }
 
     @Test
     void idsOfOneEventLieBetweenLowestAndHighest() {
-        CloudEvent event = valid(read(structured(event())));
+        ValidEvent event = valid(read(structured(event())));
         List<UUID> ids = List.of(
                 Ids.lowest(event.source(), event.id()),
                 Ids.receiptId(event.source(), event.id(), "orders@1"),

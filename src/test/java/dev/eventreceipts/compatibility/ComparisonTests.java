@@ -2,9 +2,9 @@ package dev.eventreceipts.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.cloudevent.ReadResult;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.compatibility.CompatibilityReport.Result;
 import dev.eventreceipts.contract.ConsumerContract;
@@ -113,7 +113,7 @@ class ComparisonTests {
         Comparison comparison = new Comparison(contract(), contract());
         comparison.addRefused(
                 new ReadResult.Invalid(
-                        List.of(new Violation(reason, "")), new EventSummary("urn:shop", "evt-1", type, null)),
+                        List.of(new Violation(reason, "", null)), new EventSummary("urn:shop", "evt-1", type, null)),
                 "/rejections/1");
 
         assertThat(comparison.report().stillRefused().count()).isEqualTo(refused);
@@ -141,9 +141,9 @@ class ComparisonTests {
         return YAML.readValue(yaml, ConsumerContract.class);
     }
 
-    private static CloudEvent event(String id, int schemaVersion, String data) {
+    private static ValidEvent event(String id, int schemaVersion, String data) {
         JsonNode json = JsonMapper.shared().readTree(data);
-        return new CloudEvent(
+        return new ValidEvent(
                 id,
                 "urn:shop",
                 "order",

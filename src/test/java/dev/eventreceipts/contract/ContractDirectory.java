@@ -41,8 +41,8 @@ public final class ContractDirectory {
     }
 
     /** Puts the files in force: two looks must agree. */
-    public static void reload(ContractFiles contracts) {
-        contracts.reload();
-        contracts.reload();
+    public static void reload(ContractRegistry contracts) {
+        contracts.reloadIfChanged();
+        contracts.reloadIfChanged();
     }
 }

@@ -85,7 +85,7 @@ class ContractFilesTests {
                 new ContractFiles.Properties(directory.resolve(name).toString());
 
         assertThatExceptionOfType(InvalidContractException.class)
-                .isThrownBy(() -> new ContractFiles(properties, Set::of, PROGRAM))
+                .isThrownBy(() -> new ContractFiles(properties, Set::of, PROGRAM).declarations())
                 .withMessageContaining("there is no .yaml file with a contract");
     }
 
@@ -105,19 +105,21 @@ class ContractFilesTests {
     void changeTakesEffectOnceTwoLooksAgree(CapturedOutput output) throws IOException {
         write("orders.yaml", ORDERS);
         write("billing.yaml", ORDERS.replace("orders", "billing"));
-        ContractFiles files = start();
+        ContractRegistry contracts = start();
 
         write("orders.yaml", ORDERS.substring(0, 40));
-        files.reload();
+        contracts.reloadIfChanged();
         write("orders.yaml", ORDERS.replace("{ version: 1 }", "{ version: 1 }, { version: 2 }"));
         write("shipping.yaml", ORDERS.replace("orders", "shipping"));
         Files.delete(directory.resolve("billing.yaml"));
-        files.reload();
-        assertThat(files.current().find("shipping@1")).isEmpty();
-        files.reload();
+        contracts.reloadIfChanged();
+        assertThat(contracts.current().find("shipping@1")).isEmpty();
+        contracts.reloadIfChanged();
 
-        assertThat(files.current().find("orders@1").orElseThrow().accepts()).hasSize(2);
-        assertThat(files.current().all()).extracting(ConsumerContract::id).containsExactly("orders@1", "shipping@1");
+        assertThat(contracts.current().find("orders@1").orElseThrow().accepts()).hasSize(2);
+        assertThat(contracts.current().all())
+                .extracting(ConsumerContract::id)
+                .containsExactly("orders@1", "shipping@1");
         assertThat(output)
                 .contains("Contracts reloaded from " + directory
                         + ": orders@1 changed, shipping@1 added, billing@1 removed")
@@ -127,28 +129,28 @@ class ContractFilesTests {
     @Test
     void invalidFilesLeaveTheContractsInForceAndAreReportedOnce(CapturedOutput output) throws IOException {
         write("orders.yaml", ORDERS);
-        ContractFiles files = start();
+        ContractRegistry contracts = start();
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
-        files.bindTo(meters);
-        Contracts before = files.current();
+        contracts.bindTo(meters);
+        Contracts before = contracts.current();
 
         write("orders.yaml", ORDERS.replace("reads", "read"));
         write("billing.yaml", ORDERS.replace("orders", "billing"));
-        reload(files, 5);
+        reload(contracts, 5);
 
         String message = directory.resolve("orders.yaml")
                 + ", line 5, column 1: unknown key read; allowed are id, types, result-version, accepts, reads, deliver-to";
-        assertThat(files.current()).isSameAs(before);
-        assertThat(files.problem()).contains(message);
+        assertThat(contracts.current()).isSameAs(before);
+        assertThat(contracts.problem()).contains(message);
         assertThat(output).containsOnlyOnce(message);
         assertThat(meters.get("event_receipts.contracts.invalid").gauge().value())
                 .isEqualTo(1);
 
         write("orders.yaml", ORDERS);
-        reload(files, 2);
+        reload(contracts, 2);
 
-        assertThat(files.current().all()).hasSize(2);
-        assertThat(files.problem()).isEmpty();
+        assertThat(contracts.current().all()).hasSize(2);
+        assertThat(contracts.problem()).isEmpty();
         assertThat(meters.get("event_receipts.contracts.invalid").gauge().value())
                 .isZero();
     }
@@ -156,22 +158,22 @@ class ContractFilesTests {
     @Test
     void vanishedDirectoryLeavesTheContractsInForce() throws IOException {
         Path file = write("orders.yaml", ORDERS);
-        ContractFiles files = start();
-        Contracts before = files.current();
+        ContractRegistry contracts = start();
+        Contracts before = contracts.current();
 
         Files.delete(file);
-        reload(files, 2);
-        assertThat(files.problem())
+        reload(contracts, 2);
+        assertThat(contracts.problem())
                 .hasValueSatisfying(problem -> assertThat(problem).contains("no .yaml file"));
         Files.delete(directory);
-        reload(files, 2);
-        assertThat(files.problem()).isPresent();
-        assertThat(files.current()).isSameAs(before);
+        reload(contracts, 2);
+        assertThat(contracts.problem()).isPresent();
+        assertThat(contracts.current()).isSameAs(before);
 
         Files.createDirectory(directory);
         write("orders.yaml", ORDERS);
-        reload(files, 2);
-        assertThat(files.problem()).isEmpty();
+        reload(contracts, 2);
+        assertThat(contracts.problem()).isEmpty();
     }
 
     /** Kubernetes replaces the link {@code ..data}, behind which the files are. */
@@ -183,13 +185,13 @@ class ContractFilesTests {
         }
         Path data = Files.createSymbolicLink(directory.resolve("..data"), Path.of("..v1"));
         Files.createSymbolicLink(directory.resolve("orders.yaml"), Path.of("..data/orders.yaml"));
-        ContractFiles files = start();
+        ContractRegistry contracts = start();
 
         Files.delete(data);
         Files.createSymbolicLink(data, Path.of("..v2"));
-        reload(files, 2);
+        reload(contracts, 2);
 
-        assertThat(files.current().all())
+        assertThat(contracts.current().all())
                 .extracting(ConsumerContract::resultVersion)
                 .containsExactly(2);
     }
@@ -197,26 +199,26 @@ class ContractFilesTests {
     @Test
     void changedJsonSchemaTakesEffect() throws IOException {
         write("orders.yaml", ORDERS);
-        ContractFiles files = start();
+        ContractRegistry contracts = start();
 
         write("order.json", "{\"type\":\"object\"}");
         write("orders.yaml", ORDERS.replace("version: 1 }", "version: 1, schema: order.json }"));
-        reload(files, 3);
-        assertThat(schemaText(files)).isEqualTo("{\"type\":\"object\"}");
+        reload(contracts, 3);
+        assertThat(schemaText(contracts)).isEqualTo("{\"type\":\"object\"}");
 
         write("order.json", "{\"type\":");
-        reload(files, 2);
-        assertThat(files.problem())
+        reload(contracts, 2);
+        assertThat(contracts.problem())
                 .hasValueSatisfying(problem -> assertThat(problem)
                         .startsWith(directory.resolve("orders.yaml")
                                 + ", line 4, column 34: schema cannot be used: Unexpected end-of-input"));
         write("order.json", "{\"type\":\"array\"}");
-        reload(files, 2);
-        assertThat(schemaText(files)).isEqualTo("{\"type\":\"array\"}");
+        reload(contracts, 2);
+        assertThat(schemaText(contracts)).isEqualTo("{\"type\":\"array\"}");
     }
 
-    private static @Nullable String schemaText(ContractFiles files) {
-        JsonSchema schema = files.current().all().get(0).accepts().get(0).schema();
+    private static @Nullable String schemaText(ContractRegistry contracts) {
+        JsonSchema schema = contracts.current().all().get(0).accepts().get(0).schema();
         return schema == null ? null : schema.text();
     }
 
@@ -226,7 +228,7 @@ class ContractFilesTests {
         write("order.json", "{}");
         Path elsewhere = Files.writeString(directory.resolve("..").resolve("elsewhere.json"), "{}");
         write("orders.yaml", ORDERS);
-        ContractFiles files = start();
+        ContractFiles files = files();
         String candidate = ORDERS.replace("version: 1 }", "version: 1, schema: %s }");
 
         assertThat(files.parse(candidate.formatted("order.json")).accepts()).hasSize(1);
@@ -239,21 +241,67 @@ class ContractFilesTests {
 
     @Test
     void sampleContractIsInForceWithoutADirectory() throws IOException {
-        ContractFiles files = new ContractFiles(new ContractFiles.Properties(null), Set::of, PROGRAM);
+        var contracts =
+                new ContractRegistry(List.of(new ContractFiles(new ContractFiles.Properties(null), Set::of, PROGRAM)));
 
-        assertThat(files.current().all()).extracting(ConsumerContract::id).containsExactly("orders-projection@1");
-        assertThat(files.origin()).startsWith("the sample contract, because there is no directory ");
-        reload(files, 2);
-        assertThat(files.problem()).isEmpty();
+        assertThat(contracts.current().all()).extracting(ConsumerContract::id).containsExactly("orders-projection@1");
+        assertThat(contracts.origin()).startsWith("the sample contract, because there is no directory ");
+        reload(contracts, 2);
+        assertThat(contracts.problem()).isEmpty();
     }
 
-    private ContractFiles start() throws IOException {
+    @Test
+    void contractsOfAllSourcesAreInForce() throws IOException {
+        write("orders.yaml", "# ours\n" + ORDERS);
+
+        var contracts = new ContractRegistry(List.of(files(), otherSource("billing@1")));
+
+        assertThat(contracts.current().all()).extracting(ConsumerContract::id).containsExactly("orders@1", "billing@1");
+        assertThat(contracts.findDeclaration("orders@1").map(Declaration::text)).contains("# ours\n" + ORDERS);
+        assertThat(contracts.origin()).isEqualTo(directory + " and the code");
+    }
+
+    @Test
+    void idsMustBeUniqueAcrossSources() throws IOException {
+        Path file = write("orders.yaml", ORDERS);
+
+        assertThatExceptionOfType(InvalidContractException.class)
+                .isThrownBy(() -> new ContractRegistry(List.of(files(), otherSource("orders@1"))))
+                .withMessage("the code: the id orders@1 is already used in " + file);
+    }
+
+    private ContractSource otherSource(String consumer) throws IOException {
+        String yaml = ORDERS.replace("orders@1", consumer);
+        var declaration = new Declaration(files().parse(yaml), yaml, "the code");
+        return new ContractSource() {
+            @Override
+            public List<Declaration> declarations() {
+                return List.of(declaration);
+            }
+
+            @Override
+            public boolean refresh() {
+                return false;
+            }
+
+            @Override
+            public String origin() {
+                return declaration.origin();
+            }
+        };
+    }
+
+    private ContractRegistry start() throws IOException {
+        return new ContractRegistry(List.of(files()));
+    }
+
+    private ContractFiles files() throws IOException {
         return new ContractFiles(new ContractFiles.Properties(directory.toString()), Set::of, PROGRAM);
     }
 
-    private static void reload(ContractFiles files, int times) {
+    private static void reload(ContractRegistry contracts, int times) {
         for (int i = 0; i < times; i++) {
-            files.reload();
+            contracts.reloadIfChanged();
         }
     }
 

@@ -3,6 +3,7 @@ package dev.eventreceipts.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.cloudevent.Violation;
 import java.math.BigInteger;
 import java.util.List;
@@ -37,7 +38,9 @@ class JsonSchemaTests {
     void violationNamesThePlaceInDataAndSchemaButNoValue(String data, String location, String detail) {
         assertThat(violations(LINES, data))
                 .isEqualTo(
-                        detail == null ? List.of() : List.of(new Violation("data-violates-schema", detail, location)));
+                        detail == null
+                                ? List.of()
+                                : List.of(new Violation(Reason.DATA_VIOLATES_SCHEMA, detail, location)));
     }
 
     @Test

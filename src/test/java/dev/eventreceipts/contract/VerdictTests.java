@@ -3,7 +3,7 @@ package dev.eventreceipts.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.eventreceipts.cloudevent.CloudEvent;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.cloudevent.Violation;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +71,9 @@ class VerdictTests {
             3            | {"state":"PAID","currency":"E","coupon":"c"} | missing-data-currency | orders@1 reads /money/currency, which is absent and has no default.
             """)
     void nothingIsGuessed(String version, String data, String reason, String detail) {
-        assertThat(violations(ORDERS, event(version, null, data))).first().isEqualTo(new Violation(reason, detail));
+        assertThat(violations(ORDERS, event(version, null, data)))
+                .first()
+                .isEqualTo(new Violation(reason, detail, null));
     }
 
     @ParameterizedTest
@@ -180,17 +182,17 @@ class VerdictTests {
                 """.formatted(field));
     }
 
-    private static List<Violation> violations(ConsumerContract contract, CloudEvent event) {
+    private static List<Violation> violations(ConsumerContract contract, ValidEvent event) {
         return contract.verdict(event) instanceof Verdict.Refused refused ? refused.violations() : List.of();
     }
 
-    private static CloudEvent event(@Nullable String version, @Nullable String dataschema, String data) {
+    private static ValidEvent event(@Nullable String version, @Nullable String dataschema, String data) {
         return event(version, dataschema, data, null);
     }
 
-    private static CloudEvent event(
+    private static ValidEvent event(
             @Nullable String version, @Nullable String dataschema, String data, @Nullable Long defaultVersion) {
-        return new CloudEvent(
+        return new ValidEvent(
                 "evt-1",
                 "urn:checkout:orders",
                 "paid",

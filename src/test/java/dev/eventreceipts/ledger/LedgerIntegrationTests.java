@@ -7,11 +7,12 @@ import dev.eventreceipts.OnH2;
 import dev.eventreceipts.OnPostgres;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Together;
-import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.cloudevent.Header;
 import dev.eventreceipts.cloudevent.ReadResult;
+import dev.eventreceipts.cloudevent.Reason;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.contract.Verdict;
 import dev.eventreceipts.ledger.Outcome.State;
@@ -161,7 +162,7 @@ class LedgerIntegrationTests {
     abstract static class LedgerBehaviour {
 
         static final JsonMapper JSON = JsonMapper.builder().build();
-        static final Violation NOT_ACCEPTED = new Violation("schema-version-not-accepted", "Accepted: 1, 2.");
+        static final Violation NOT_ACCEPTED = new Violation(Reason.SCHEMA_VERSION_NOT_ACCEPTED, "Accepted: 1, 2.");
 
         @Autowired
         Ledger ledger;
@@ -343,7 +344,8 @@ class LedgerIntegrationTests {
             EventSummary summary = new EventSummary("a\0b", "\ud800", "type\0", null);
             Outcome outcome = keep(
                     new Delivery("shop", List.of(new Header("ce-id", "\0\udfff")), body),
-                    new ReadResult.Invalid(List.of(new Violation("invalid-id", "No control characters.")), summary));
+                    new ReadResult.Invalid(
+                            List.of(new Violation(Reason.INVALID_ATTRIBUTE, "id", "No control characters.")), summary));
 
             assertThat(outcome.state()).isEqualTo(State.REJECTED);
             Rejection kept = rejection(outcome);
@@ -415,7 +417,7 @@ class LedgerIntegrationTests {
 
         @Test
         void avroEventIsADuplicateOfJsonWithTheSameTime() {
-            CloudEvent avro = new CloudEvent(
+            ValidEvent avro = new ValidEvent(
                     id,
                     Receiver.SOURCE,
                     Receiver.TYPE,
@@ -551,9 +553,9 @@ class LedgerIntegrationTests {
             return new Delivery(null, List.of(new Header("Content-Type", "application/json")), new byte[] {'{', '}'});
         }
 
-        static CloudEvent event(String id, String data) {
+        static ValidEvent event(String id, String data) {
             JsonNode json = JSON.readTree(data);
-            return new CloudEvent(
+            return new ValidEvent(
                     id,
                     Receiver.SOURCE,
                     Receiver.TYPE,

@@ -7,7 +7,7 @@ import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.contract.ContractDirectory;
-import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.promise.Model.Contract;
 import dev.eventreceipts.promise.Model.Debt;
 import dev.eventreceipts.promise.Model.Event;
@@ -176,7 +176,7 @@ final class Scenario implements AutoCloseable {
             model.contracts.put(consumer, contract);
             contracts.write(consumer, yaml(consumer, contract));
         }
-        ContractDirectory.reload(running.bean(ContractFiles.class));
+        ContractDirectory.reload(running.bean(ContractRegistry.class));
     }
 
     private void replayRejection() {

@@ -12,7 +12,7 @@ import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.Together;
 import dev.eventreceipts.WebServer;
 import dev.eventreceipts.contract.ContractDirectory;
-import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.ledger.Rejections;
 import dev.eventreceipts.web.Changed;
 import dev.eventreceipts.web.Conditions;
@@ -108,7 +108,7 @@ class ReplayIntegrationTests {
             Receiver receiver = running.client();
             IntStream.range(0, 10).forEach(number -> receiver.binary(Receiver.newId(), Receiver.data(1, "paid")));
             directory.write("mail", contract.formatted("mail", 2));
-            ContractDirectory.reload(running.bean(ContractFiles.class));
+            ContractDirectory.reload(running.bean(ContractRegistry.class));
 
             String replay = receiver.post("/replays", JSON, "{\"events\":{\"consumer\":\"mail\"}}")
                     .at("/href");
@@ -135,7 +135,7 @@ class ReplayIntegrationTests {
             String rejection = receiver.binary("a", Receiver.data(2, "paid")).at("/rejection");
             assertThat(receiver.get("/rejections").body().path("items")).hasSize(1);
             consumers.forEach(consumer -> directory.write(consumer, contract.formatted(consumer, 2)));
-            ContractDirectory.reload(running.bean(ContractFiles.class));
+            ContractDirectory.reload(running.bean(ContractRegistry.class));
 
             JsonNode replayed = receiver.post(rejection + "/replay", JSON, "").body();
 
@@ -181,7 +181,7 @@ class ReplayIntegrationTests {
         private int port;
 
         @Autowired
-        private ContractFiles contracts;
+        private ContractRegistry contracts;
 
         @Autowired
         private DataSource dataSource;

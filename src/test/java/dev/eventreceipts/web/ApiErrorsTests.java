@@ -3,6 +3,7 @@ package dev.eventreceipts.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
+import dev.eventreceipts.cloudevent.Reason;
 import java.net.URI;
 import java.time.Instant;
 import java.util.Map;
@@ -164,14 +165,9 @@ class ApiErrorsTests {
     }
 
     @Test
-    void nameInAReasonNeverChangesItsType() {
-        for (ProblemType type : ProblemType.values()) {
-            for (String name : type.code().split("-", -1)) {
-                assertThat(ProblemType.forReason("invalid-" + name)).isEqualTo(ProblemType.INVALID_ATTRIBUTE);
-                assertThat(ProblemType.forReason("invalid-data-" + name)).isEqualTo(ProblemType.INVALID_DATA_FIELD);
-                assertThat(ProblemType.forReason("missing-data-" + name)).isEqualTo(ProblemType.MISSING_DATA_FIELD);
-            }
-        }
-        assertThat(ProblemType.forReason("invalid-attribute-name")).isEqualTo(ProblemType.INVALID_ATTRIBUTE_NAME);
+    void eachReasonHasAProblemTypeThatRefuses() {
+        assertThat(Reason.values())
+                .allSatisfy(reason ->
+                        assertThat(ProblemType.valueOf(reason.name()).status()).isBetween(400, 422));
     }
 }

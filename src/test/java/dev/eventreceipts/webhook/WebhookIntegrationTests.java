@@ -25,13 +25,13 @@ import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebServer;
-import dev.eventreceipts.cloudevent.CloudEvent;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.ReadResult;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.compatibility.ContractDraft;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractDirectory;
-import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.ledger.Rejections;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
@@ -207,7 +207,7 @@ class WebhookIntegrationTests {
         assertThat(refused.line()).isEqualTo("200 contract-update-required schema-version-not-accepted");
         assertThat(ada.get("/incidents").text())
                 .contains("subscriptions@1 does not accept schema version 2025-03-31.basil from stripe");
-        ConsumerContract contract = running.bean(ContractFiles.class)
+        ConsumerContract contract = running.bean(ContractRegistry.class)
                 .current()
                 .find("subscriptions@1")
                 .orElseThrow();
@@ -222,7 +222,7 @@ class WebhookIntegrationTests {
                 "subscriptions",
                 SUBSCRIPTIONS
                         + "  - { version: 2, name: 2025-03-31.basil, adapt: [{ field: paidUntil, pointer: /data/object/items/data/0/current_period_end }] }");
-        ContractDirectory.reload(running.bean(ContractFiles.class));
+        ContractDirectory.reload(running.bean(ContractRegistry.class));
 
         assertThat(ada.post(refused.at("/rejection") + "/replay", Map.of(), "").at("/receipts/0/projection/paidUntil"))
                 .isEqualTo("7");
@@ -524,7 +524,7 @@ class WebhookIntegrationTests {
                 .doesNotContain("field: pending_webhooks");
     }
 
-    private List<CloudEvent> refusedEvents() {
+    private List<ValidEvent> refusedEvents() {
         Delivery input = running.bean(Rejections.class)
                 .findById(UUID.fromString(ada.get("/rejections?id=" + id).at("/items/0/id")))
                 .orElseThrow()
@@ -558,7 +558,7 @@ class WebhookIntegrationTests {
         CONTRACTS.write(
                 "late",
                 "{ id: late@1, types: [acme.order_*], result-version: 1, reads: [{ field: tag, type: array }], accepts: [{ version: 2 }] }");
-        ContractDirectory.reload(running.bean(ContractFiles.class));
+        ContractDirectory.reload(running.bean(ContractRegistry.class));
 
         ada.post("/replays", Map.of("Content-Type", "application/json"), "{\"events\":{\"consumer\":\"late@1\"}}");
 

@@ -19,7 +19,7 @@ import tools.jackson.databind.JsonNode;
  *     {@code dataschema} alone tells the version
  * @param defaultVersion the version for consumers that do not declare this {@code dataschema}; null if there is none
  */
-public record CloudEvent(
+public record ValidEvent(
         String id,
         String source,
         String type,

@@ -1,0 +1,10 @@
+package dev.eventreceipts.contract;
+
+import java.util.Set;
+
+/** The names that contracts may use in {@code deliver-to}. */
+@FunctionalInterface
+public interface TargetNames {
+
+    Set<String> names();
+}
