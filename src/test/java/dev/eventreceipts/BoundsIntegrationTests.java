@@ -89,7 +89,7 @@ class BoundsIntegrationTests {
 
         private List<Kind> kinds() {
             var all = new Traffic.Filter(null, null, null, null, null, null, null);
-            return traffic.count(all).stream().map(Traffic.Row::kind).toList();
+            return traffic.flushAndFind(all).stream().map(Traffic.Row::kind).toList();
         }
 
         @Test

@@ -6,10 +6,10 @@ import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Contracts;
 import dev.eventreceipts.ledger.Ledger;
-import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
+import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Links;
@@ -81,9 +81,9 @@ public class CompatibilityCheck {
     private void addRecorded(Filter filter, Comparison comparison) {
         var kinds = new Traffic.Filter(
                 null, null, filter.source, filter.type, filter.schemaVersion, filter.from, filter.to);
-        List<Traffic.Row> rows = traffic.count(kinds).stream()
-                .filter(row ->
-                        row.kind().isRest() || comparison.isConcerned(row.kind().type()))
+        List<Traffic.Row> rows = traffic.flushAndFind(kinds).stream()
+                .filter(row -> row.kind().isOverflow()
+                        || comparison.isConcerned(row.kind().type()))
                 .toList();
         Position end = Position.END.before(filter.to);
         Instant from = Objects.requireNonNullElse(filter.from, Instant.EPOCH);
@@ -101,15 +101,15 @@ public class CompatibilityCheck {
         Sampler sampler = new Sampler(traffic, from, end);
         List<UUID> ids = sampler.choose(rows, comparison);
         Set<Long> tried = new HashSet<>(); // several consumers record one event
-        CompletableFuture<List<Receipt>> ahead = readPage(ids, 0);
+        CompletableFuture<List<StoredReceipt>> ahead = readPage(ids, 0);
         for (int i = 0; i < ids.size(); i += PAGE) {
-            CompletableFuture<List<Receipt>> read = ahead;
+            CompletableFuture<List<StoredReceipt>> read = ahead;
             ahead = readPage(ids, i + PAGE);
-            List<Receipt> page = read.join().stream()
+            List<StoredReceipt> page = read.join().stream()
                     .filter(filter::matches)
                     .sorted(Comparator.comparing(receipt -> -sampler.weightOf(receipt)))
                     .toList();
-            for (Receipt receipt : page) {
+            for (StoredReceipt receipt : page) {
                 RecordedEvent event = receipt.event();
                 if (event.dataRemoved()) {
                     comparison.markIncomplete();
@@ -142,7 +142,7 @@ public class CompatibilityCheck {
     }
 
     /** Samples lie at random places on the disk, so the next page is read meanwhile. */
-    private CompletableFuture<List<Receipt>> readPage(List<UUID> ids, int start) {
+    private CompletableFuture<List<StoredReceipt>> readPage(List<UUID> ids, int start) {
         List<UUID> page = ids.stream().skip(start).limit(PAGE).toList();
         return page.isEmpty()
                 ? CompletableFuture.completedFuture(List.of())
@@ -192,7 +192,7 @@ public class CompatibilityCheck {
             @Nullable Instant from,
             @Nullable Instant to) {
 
-        private boolean matches(Receipt receipt) {
+        private boolean matches(StoredReceipt receipt) {
             return (source == null || source.equals(receipt.event().source()))
                     && (type == null || type.equals(receipt.event().type()))
                     && (schemaVersion == null || schemaVersion.equals(Long.toString(receipt.schemaVersion())))

@@ -12,8 +12,8 @@ import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Field;
 import dev.eventreceipts.contract.Verdict;
-import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.ledger.Receipts;
+import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.web.Position;
 import java.util.ArrayList;
@@ -137,9 +137,9 @@ public class ContractDraft {
     }
 
     /** The newest event that a consumer has accepted, to compare refused ones with. */
-    public Optional<Receipt> lastAccepted(ConsumerContract contract, String type) {
-        return traffic.count(new Traffic.Filter(contract.id(), null, null, type, null, null, null)).stream()
-                .filter(row -> !row.kind().isRest())
+    public Optional<StoredReceipt> lastAccepted(ConsumerContract contract, String type) {
+        return traffic.flushAndFind(new Traffic.Filter(contract.id(), null, null, type, null, null, null)).stream()
+                .filter(row -> !row.kind().isOverflow())
                 .max(Comparator.comparing(Traffic.Row::last))
                 .flatMap(row ->
                         traffic.newest(row, null, Position.END, 1).stream().findFirst())

@@ -1,6 +1,6 @@
 package dev.eventreceipts.compatibility;
 
-import dev.eventreceipts.ledger.Receipt;
+import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.traffic.Kind;
 import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.traffic.Traffic.Row;
@@ -92,7 +92,7 @@ final class Sampler {
     }
 
     /** How many events a chosen receipt stands for. */
-    long weightOf(Receipt receipt) {
+    long weightOf(StoredReceipt receipt) {
         Weight weight = weights.getOrDefault(receipt.id(), ONE);
         Instant time = receipt.recordedAt();
         boolean isCounted =

@@ -4,11 +4,11 @@ import dev.eventreceipts.audit.AuditEntry;
 import dev.eventreceipts.audit.AuditLog;
 import dev.eventreceipts.cloudevent.CloudEventWriter;
 import dev.eventreceipts.cloudevent.EventSummary;
-import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.ledger.Receipts;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
+import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.outbox.OutboxMessages;
 import dev.eventreceipts.query.EventHistories;
 import dev.eventreceipts.query.EventHistories.History;
@@ -121,7 +121,7 @@ class EventPages {
         return "?" + Objects.toString(address.build().getQuery(), "");
     }
 
-    static List<List<Receipt>> byEvent(List<Receipt> receipts) {
+    static List<List<StoredReceipt>> byEvent(List<StoredReceipt> receipts) {
         return groups(receipts, receipt -> receipt.event().id());
     }
 
@@ -141,7 +141,7 @@ class EventPages {
         var bySubject = search.find(new ReceiptFilter(null, null, null, null, null, text, null, null, null), FOUND);
         var refusedById = FOUND.newestFirst(rejections, Conditions.equal("eventId", text), "firstSeenAt");
         var refusedBySubject = FOUND.newestFirst(rejections, RejectionFilter.hasSubject(text), "firstSeenAt");
-        List<Receipt> accepted = union(byId, bySubject, Receipt::id);
+        List<StoredReceipt> accepted = union(byId, bySubject, StoredReceipt::id);
         List<Rejection> refused = union(refusedById, refusedBySubject, Rejection::id);
         if (text.matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}")) {
             receipts.findById(UUID.fromString(text)).ifPresent(accepted::add);
@@ -176,7 +176,7 @@ class EventPages {
     /** The event of a receipt. Links use this address, because a source and an id may be too long for one. */
     @GetMapping("/console/receipts/{id}")
     String receipt(@PathVariable UUID id, Model model) {
-        Receipt receipt = receipts.findById(id).orElseThrow(() -> ProblemException.notFound("receipt"));
+        StoredReceipt receipt = receipts.findById(id).orElseThrow(() -> ProblemException.notFound("receipt"));
         return event(receipt.event().source(), receipt.event().eventId(), model);
     }
 
@@ -210,7 +210,7 @@ class EventPages {
 
     private String show(History history, Model model) {
         model.addAttribute("history", history).addAttribute("timeline", timeline(history));
-        List<UUID> receipts = history.receipts().stream().map(Receipt::id).toList();
+        List<UUID> receipts = history.receipts().stream().map(StoredReceipt::id).toList();
         model.addAttribute("messages", messages.findByIdInOrderByTarget(receipts));
         return "event";
     }
@@ -257,7 +257,7 @@ class EventPages {
             repeats = Math.max(repeats, rejection.count() - 1);
             last = rejection.count() > 1 && rejection.lastSeenAt().isAfter(last) ? rejection.lastSeenAt() : last;
         }
-        for (Receipt receipt : history.receipts()) {
+        for (StoredReceipt receipt : history.receipts()) {
             String note = "Receipt " + receipt.id();
             steps.add(new Step(receipt.recordedAt(), "accepted", receipt.consumer(), "accepted it", note));
             producer = Objects.requireNonNullElse(receipt.producer(), producer);

@@ -16,9 +16,9 @@ import dev.eventreceipts.contract.AcceptedVersion;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Field;
-import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
+import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.query.EventTypes;
 import dev.eventreceipts.query.Incidents;
 import dev.eventreceipts.query.Incidents.Incident;
@@ -332,7 +332,7 @@ class IncidentPages {
     }
 
     private void addDifference(ConsumerContract contract, ValidEvent event, List<Question> questions, Model model) {
-        Receipt accepted = draft.lastAccepted(contract, event.type()).orElse(null);
+        StoredReceipt accepted = draft.lastAccepted(contract, event.type()).orElse(null);
         JsonNode before = accepted == null
                 ? MissingNode.getInstance()
                 : accepted.event().toCloudEvent().json();

@@ -1,8 +1,8 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.ledger.Ledger;
-import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.ledger.Receipts;
+import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.outbox.Outbox;
 import dev.eventreceipts.query.Incidents;
 import dev.eventreceipts.query.Incidents.Incident;
@@ -61,7 +61,7 @@ class OverviewPage {
     @GetMapping("/console")
     String overview(Model model) {
         List<Incident> open = incidents.findOpen(Limit.of(MAX_INCIDENTS), producers);
-        List<Receipt> latest = LATEST.newestFirst(receipts, Specification.unrestricted(), "recordedAt", "event")
+        List<StoredReceipt> latest = LATEST.newestFirst(receipts, Specification.unrestricted(), "recordedAt", "event")
                 .items();
         List<Outbox.Status> targets = outbox.status();
         List<Outbox.Outage> outages = outbox.findOutages(targets);

@@ -2,7 +2,7 @@ package dev.eventreceipts.delivery;
 
 import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.contract.Verdict;
-import dev.eventreceipts.ledger.LedgerUnavailableException;
+import dev.eventreceipts.database.DatabaseUnavailableException;
 import dev.eventreceipts.ledger.Outcome;
 import dev.eventreceipts.ledger.Outcome.State;
 import dev.eventreceipts.web.ProblemType;
@@ -48,7 +48,7 @@ class DeliveryMetrics {
     }
 
     /** Counts an event that could not be recorded and must be sent again. */
-    void countUnavailable(List<Verdict> verdicts, LedgerUnavailableException failure) {
+    void countUnavailable(List<Verdict> verdicts, DatabaseUnavailableException failure) {
         String reason = (failure.isOverloaded() ? ProblemType.OVERLOADED : ProblemType.LEDGER_UNAVAILABLE).code();
         if (verdicts.isEmpty()) {
             count(NONE, "unavailable", reason);

@@ -5,9 +5,9 @@ import dev.eventreceipts.cloudevent.ReadResult;
 import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Contracts;
+import dev.eventreceipts.database.DatabaseUnavailableException;
 import dev.eventreceipts.ledger.Candidate;
 import dev.eventreceipts.ledger.Ledger;
-import dev.eventreceipts.ledger.LedgerUnavailableException;
 import dev.eventreceipts.ledger.Outcome;
 import dev.eventreceipts.security.ProducerAuthentication;
 import dev.eventreceipts.web.ProblemException;
@@ -66,7 +66,7 @@ public class DeliveryService {
     /**
      * Processes a delivery.
      *
-     * @throws LedgerUnavailableException if nothing is known to be recorded
+     * @throws DatabaseUnavailableException if nothing is known to be recorded
      */
     public Result process(Delivery delivery) {
         Contracts snapshot = contracts.current();
@@ -113,7 +113,7 @@ public class DeliveryService {
             List<Outcome> outcomes = ledger.record(candidates, timeout);
             outcomes.forEach(metrics::count);
             return outcomes;
-        } catch (LedgerUnavailableException e) {
+        } catch (DatabaseUnavailableException e) {
             candidates.forEach(each -> metrics.countUnavailable(
                     each instanceof Candidate.Valid request ? request.verdicts() : List.of(), e));
             throw e;

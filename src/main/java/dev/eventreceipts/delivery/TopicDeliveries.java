@@ -2,9 +2,9 @@ package dev.eventreceipts.delivery;
 
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.Header;
+import dev.eventreceipts.database.DatabaseUnavailableException;
 import dev.eventreceipts.host.Host;
 import dev.eventreceipts.ledger.Ledger;
-import dev.eventreceipts.ledger.LedgerUnavailableException;
 import dev.eventreceipts.security.SecurityProperties;
 import dev.eventreceipts.security.SecurityProperties.Topic;
 import dev.eventreceipts.web.ProblemException;
@@ -126,10 +126,11 @@ class TopicDeliveries implements SmartLifecycle, HealthIndicator {
                         .map(record -> toDelivery(topic, record));
                 deliveries.keepAll(step.toList(), Ledger.TIMEOUT);
             }
+        } catch (DatabaseUnavailableException e) {
+            log.warn("The topic {} waits. {}", topic.name(), e.getMessage());
+            throw e;
         } catch (ProblemException e) {
-            var problem = e.getBody();
-            String why = e instanceof LedgerUnavailableException ? problem.getTitle() : problem.getDetail();
-            log.warn("The topic {} waits. {}", topic.name(), why);
+            log.warn("The topic {} waits. {}", topic.name(), e.getBody().getDetail());
             throw e;
         }
     }

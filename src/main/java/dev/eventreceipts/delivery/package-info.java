@@ -1,6 +1,7 @@
 /** Receives deliveries: POST /events with its limits, responses and metrics. */
 @NullMarked
-@ApplicationModule(allowedDependencies = {"cloudevent", "host", "contract", "ledger", "security", "web", "webhook"})
+@ApplicationModule(
+        allowedDependencies = {"cloudevent", "database", "host", "contract", "ledger", "security", "web", "webhook"})
 package dev.eventreceipts.delivery;
 
 import org.jspecify.annotations.NullMarked;

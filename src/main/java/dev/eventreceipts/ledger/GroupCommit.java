@@ -1,5 +1,6 @@
 package dev.eventreceipts.ledger;
 
+import dev.eventreceipts.database.DatabaseUnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,7 +96,7 @@ final class GroupCommit implements AutoCloseable {
     /**
      * Waits until a delivery is recorded.
      *
-     * @throws LedgerUnavailableException if it failed, if too many wait, or if it takes too long
+     * @throws DatabaseUnavailableException if it failed, if too many wait, or if it takes too long
      */
     List<Outcome> record(List<? extends Candidate> candidates, Duration timeout) {
         Pending pending = new Pending(candidates, timeout);
@@ -105,11 +106,11 @@ final class GroupCommit implements AutoCloseable {
         }
         try {
             if (!open || !waiting.offer(pending)) {
-                throw new LedgerUnavailableException(true, null);
+                throw new DatabaseUnavailableException(true, null);
             }
             return pending.join();
         } catch (CompletionException e) {
-            throw new LedgerUnavailableException(!pending.begun, e.getCause());
+            throw new DatabaseUnavailableException(!pending.begun, e.getCause());
         } finally {
             unanswered.remove(pending);
         }

@@ -68,9 +68,9 @@ final class GroupTransaction {
     /** Where each receipt is counted, if its claim succeeds. */
     private final Map<UUID, Tally> tallies = new HashMap<>();
 
-    private final Map<UUID, Receipt> receipts = new HashMap<>();
+    private final Map<UUID, StoredReceipt> receipts = new HashMap<>();
     private final SortedMap<UUID, Duplicates> duplicates = new TreeMap<>();
-    private final List<Receipt> missingMessages = new ArrayList<>();
+    private final List<StoredReceipt> missingMessages = new ArrayList<>();
 
     /**
      * @param store where refused inputs are kept; null for a replay, which is no delivery: duplicates are not counted,
@@ -131,11 +131,12 @@ final class GroupTransaction {
      * @param claimants the first candidate for each of those
      * @param wanted the ids of receipts whose consumers refuse the event now
      */
-    private record Claims(SortedMap<UUID, Receipt> free, Map<UUID, Candidate.Valid> claimants, Set<UUID> wanted) {}
+    private record Claims(
+            SortedMap<UUID, StoredReceipt> free, Map<UUID, Candidate.Valid> claimants, Set<UUID> wanted) {}
 
     private Claims prepareClaims(List<? extends Candidate> candidates) {
         Map<Long, RecordedEvent> stored = findStored(candidates);
-        SortedMap<UUID, Receipt> free = new TreeMap<>();
+        SortedMap<UUID, StoredReceipt> free = new TreeMap<>();
         Map<UUID, Candidate.Valid> claimants = new HashMap<>();
         Set<UUID> wanted = new HashSet<>();
         for (Candidate candidate : candidates) {
@@ -149,7 +150,7 @@ final class GroupTransaction {
                     if (!(event.verdicts().get(i) instanceof Verdict.Accepted accepted)) {
                         wanted.add(id);
                     } else if (!receipts.containsKey(id) && claimants.putIfAbsent(id, event) == null) {
-                        Receipt receipt = new Receipt(id, recorded, accepted, now);
+                        StoredReceipt receipt = new StoredReceipt(id, recorded, accepted, now);
                         receipt.addMessage(deliver ? accepted.deliverTo() : null);
                         free.put(id, receipt);
                     }
@@ -193,16 +194,16 @@ final class GroupTransaction {
         find(events.isEmpty() ? events : sql.findIdsAbout(events), candidates);
         UUID oldest = RecordedEvent.key(now.minus(MAX_AGE_TO_SHARE), 0);
         return receipts.values().stream()
-                .map(Receipt::event)
+                .map(StoredReceipt::event)
                 .filter(event -> !event.dataRemoved())
                 .filter(event -> store == null || event.id().compareTo(oldest) > 0)
                 .collect(Collectors.toMap(RecordedEvent::contentHash, event -> event, (one, other) -> one));
     }
 
-    private void assignKinds(Collection<Receipt> free, Map<UUID, Candidate.Valid> claimants) {
+    private void assignKinds(Collection<StoredReceipt> free, Map<UUID, Candidate.Valid> claimants) {
         LocalDate period = Kind.periodOf(now);
         List<Kind> kinds = new ArrayList<>();
-        for (Receipt receipt : free) {
+        for (StoredReceipt receipt : free) {
             var event = Objects.requireNonNull(claimants.get(receipt.id())).event();
             long version = receipt.schemaVersion();
             String consumer = receipt.consumer();
@@ -210,7 +211,7 @@ final class GroupTransaction {
             kinds.add(new Kind(period, event.source(), event.type(), version, receipt.producer(), consumer, shape));
         }
         Iterator<Tally> registered = traffic.register(sql.jdbc, kinds, now).iterator();
-        for (Receipt receipt : free) {
+        for (StoredReceipt receipt : free) {
             Tally tally = registered.next();
             receipt.assignKind(tally.id());
             tallies.put(receipt.id(), tally);
@@ -246,7 +247,7 @@ final class GroupTransaction {
         });
     }
 
-    private static boolean repeats(Candidate candidate, Receipt receipt) {
+    private static boolean repeats(Candidate candidate, StoredReceipt receipt) {
         if (!(candidate instanceof Candidate.Valid event)) {
             return false;
         }
@@ -267,7 +268,7 @@ final class GroupTransaction {
         for (int i = 0; i < event.verdicts().size(); i++) {
             UUID id = event.receiptIds().get(i);
             Verdict verdict = event.verdicts().get(i);
-            Receipt receipt = receipts.get(id);
+            StoredReceipt receipt = receipts.get(id);
             if (receipt != null && first.get(id) == event) {
                 entries.add(new Outcome.Entry(receipt, false));
             } else if (receipt != null && isDuplicate(event, verdict, receipt)) {
@@ -289,7 +290,7 @@ final class GroupTransaction {
         if (event.verdicts().isEmpty()) {
             receipts.values().stream()
                     .filter(receipt -> receipt.event().contentHash() == event.contentHash())
-                    .sorted(Comparator.comparing(Receipt::id))
+                    .sorted(Comparator.comparing(StoredReceipt::id))
                     .forEach(receipt -> entries.add(duplicate(event, receipt)));
             if (entries.isEmpty()) {
                 refusals.add(new Outcome.Refusal(State.CONTRACT_UPDATE_REQUIRED, null, List.of(NO_CONSUMER), null));
@@ -299,7 +300,7 @@ final class GroupTransaction {
         return new Outcome(event.event().summary(), entries, refusals);
     }
 
-    private static boolean isDuplicate(Candidate.Valid request, Verdict verdict, Receipt receipt) {
+    private static boolean isDuplicate(Candidate.Valid request, Verdict verdict, StoredReceipt receipt) {
         RecordedEvent recorded = receipt.event();
         ValidEvent event = request.event();
         return recorded.contentHash() == request.contentHash()
@@ -309,7 +310,7 @@ final class GroupTransaction {
                         && receipt.hasProjection(accepted.projection(), event));
     }
 
-    private Outcome.Entry duplicate(Candidate.Valid event, Receipt receipt) {
+    private Outcome.Entry duplicate(Candidate.Valid event, StoredReceipt receipt) {
         if (store != null) {
             boolean differed = receipt.event().contentHash() != event.contentHash();
             receipt.addDuplicate(now, differed);

@@ -5,6 +5,9 @@ import dev.eventreceipts.cloudevent.ReadResult;
 import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.contract.Verdict;
+import dev.eventreceipts.database.Database;
+import dev.eventreceipts.database.DatabaseClock;
+import dev.eventreceipts.database.DatabaseUnavailableException;
 import dev.eventreceipts.host.VitalThreads;
 import dev.eventreceipts.ledger.GroupCommit.Pending;
 import dev.eventreceipts.traffic.TrafficCounter;
@@ -17,7 +20,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +32,6 @@ import org.springframework.stereotype.Component;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /** Records deliveries. Everything that these methods return is committed. */
 @Component
@@ -47,11 +48,11 @@ public class Ledger implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Ledger.class);
 
-    private final LedgerDatabase database;
+    private final LedgerSql deliveries;
+    private final LedgerSql background;
     private final RejectionStore rejections;
     private final TrafficCounter traffic;
     private final DatabaseClock clock;
-    private final TransactionTemplate transactions;
     private final ApplicationEventPublisher events;
     private final GroupCommit groups;
 
@@ -61,20 +62,19 @@ public class Ledger implements AutoCloseable {
     public record MessagesRecorded() {}
 
     Ledger(
-            LedgerDatabase database,
+            Database database,
             RejectionStore rejections,
             TrafficCounter traffic,
             DatabaseClock clock,
-            TransactionTemplate transactions,
             ApplicationEventPublisher events,
             VitalThreads threads) {
-        this.database = database;
+        this.deliveries = new LedgerSql(database.dialect(), database.deliveries());
+        this.background = new LedgerSql(database.dialect(), database.shared());
         this.rejections = rejections;
         this.traffic = traffic;
         this.clock = clock;
-        this.transactions = transactions;
         this.events = events;
-        this.groups = new GroupCommit(database.writers(), this::write, threads::watch);
+        this.groups = new GroupCommit(database.dialect().maxWriters(), this::write, threads::watch);
     }
 
     /**
@@ -82,7 +82,7 @@ public class Ledger implements AutoCloseable {
      *
      * @param timeout how long to wait, up to {@link #TIMEOUT}
      * @return the outcome of each, in their order
-     * @throws LedgerUnavailableException if nothing is known to be committed
+     * @throws DatabaseUnavailableException if nothing is known to be committed
      */
     public List<Outcome> record(List<? extends Candidate> candidates, Duration timeout) {
         return groups.record(candidates, timeout);
@@ -93,11 +93,11 @@ public class Ledger implements AutoCloseable {
      * is written again by itself: one bad event never fails its neighbours.
      */
     private void write(List<Pending> group) {
-        var transaction = new GroupTransaction(database.deliveries, traffic, rejections, clock.instant(), true);
+        var transaction = new GroupTransaction(deliveries, traffic, rejections, clock.instant(), true);
         List<Candidate> candidates = new ArrayList<>();
         group.forEach(delivery -> candidates.addAll(delivery.candidates));
         try {
-            List<Outcome> outcomes = transaction.count(database.deliveries.write(() -> transaction.record(candidates)));
+            List<Outcome> outcomes = transaction.count(deliveries.writer.inSteps(() -> transaction.record(candidates)));
             int next = 0;
             for (Pending delivery : group) {
                 int end = next + delivery.candidates.size();
@@ -140,7 +140,8 @@ public class Ledger implements AutoCloseable {
     private Outcome writeAlone(Candidate candidate, GroupTransaction transaction) {
         try {
             return transaction
-                    .count(database.deliveries.writeWithoutWaiting(() -> transaction.record(List.of(candidate))))
+                    .count(deliveries.writer.inTransactionWithShortLockTimeout(
+                            () -> transaction.record(List.of(candidate))))
                     .get(0);
         } catch (DataIntegrityViolationException e) { // would fail again if it were sent again
             return candidate instanceof Candidate.Invalid invalid
@@ -181,19 +182,19 @@ public class Ledger implements AutoCloseable {
     /**
      * Records the events of stored inputs in the caller's transaction (on Spring's own {@code DataSource}). A replay is
      * no delivery: duplicates are not counted, and refused inputs are not kept once more. Call it in
-     * {@link #inWriteTransaction}.
+     * {@link Database#inWriteTransaction}.
      *
      * @param deliver whether targets get messages about receipts that have none yet, in the order of the events
      * @return the outcome of each event, in their order; true once the caller's transaction is committed
      */
     public List<Outcome> replay(List<Candidate.Valid> events, boolean deliver) {
-        var transaction = new GroupTransaction(database.background, traffic, null, clock.instant(), deliver);
+        var transaction = new GroupTransaction(background, traffic, null, clock.instant(), deliver);
         List<Outcome> outcomes = transaction.record(events);
-        database.background.orderMessages(outcomes.stream()
+        background.orderMessages(outcomes.stream()
                 .flatMap(outcome -> outcome.receipts().stream())
                 .map(Outcome.Entry::receipt)
                 .filter(receipt -> receipt.target() != null)
-                .map(Receipt::id)
+                .map(StoredReceipt::id)
                 .distinct()
                 .toList());
         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
@@ -207,7 +208,7 @@ public class Ledger implements AutoCloseable {
 
     /** Tells what {@link #replay} would return, and writes nothing. Only stored receipts count as duplicates. */
     public List<Outcome> dryRun(List<Candidate.Valid> events) {
-        return new GroupTransaction(database.background, traffic, null, clock.instant(), false).dryRun(events);
+        return new GroupTransaction(background, traffic, null, clock.instant(), false).dryRun(events);
     }
 
     /** Who has recorded a receipt, and when. */
@@ -220,7 +221,7 @@ public class Ledger implements AutoCloseable {
      */
     public List<Recording> findRecordings(Collection<UUID> events) {
         List<UUID> receipts = events.isEmpty() ? List.of() : findReceiptIds(events);
-        return receipts.isEmpty() ? List.of() : database.background.findRecordings(receipts);
+        return receipts.isEmpty() ? List.of() : background.findRecordings(receipts);
     }
 
     /**
@@ -229,39 +230,15 @@ public class Ledger implements AutoCloseable {
      * @param events for each, {@link Ids#lowest(String, String)}
      */
     public List<UUID> findReceiptIds(Collection<UUID> events) {
-        return database.background.findIdsAbout(events);
+        return background.findIdsAbout(events);
     }
 
     /**
      * Receipts with their events and data, in any order. Their {@code messageState} is null. Bypasses Hibernate, which
      * is up to a second slower for thousands of rows after startup.
      */
-    public List<Receipt> findWithData(Collection<UUID> receipts) {
-        return database.background.findWithData(receipts);
-    }
-
-    /**
-     * Runs work that changes events, receipts, rejections or messages in one transaction. Its commit is durable, and it
-     * waits two seconds at most for a row that somebody else has locked. On H2, it waits for all other writers.
-     */
-    public <T> T inWriteTransaction(Supplier<T> work) {
-        return transactions.execute(status -> {
-            joinAsWriter();
-            return work.get();
-        });
-    }
-
-    /** Like {@link #inWriteTransaction}, for work without a result. */
-    public void runInWriteTransaction(Runnable work) {
-        transactions.executeWithoutResult(status -> {
-            joinAsWriter();
-            work.run();
-        });
-    }
-
-    /** Makes the rest of a transaction that the application has begun work like {@link #inWriteTransaction}. */
-    public void joinAsWriter() {
-        database.background.takeTurn();
+    public List<StoredReceipt> findWithData(Collection<UUID> receipts) {
+        return background.findWithData(receipts);
     }
 
     /**
@@ -282,12 +259,7 @@ public class Ledger implements AutoCloseable {
                 }
             }
         }
-        receiptsByTarget.forEach((target, receipts) -> database.background.resendMessages(target, receipts, targets));
-    }
-
-    /** The schema of the receiver's tables, quoted for SQL. */
-    public String schema() {
-        return database.schema;
+        receiptsByTarget.forEach((target, receipts) -> background.resendMessages(target, receipts, targets));
     }
 
     /** How much of the space for rejections is taken, in percent: of all, or of the producer that has least left. */

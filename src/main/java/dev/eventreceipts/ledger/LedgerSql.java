@@ -3,32 +3,26 @@ package dev.eventreceipts.ledger;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.cloudevent.Ids;
-import dev.eventreceipts.ledger.BulkInsert.Column;
+import dev.eventreceipts.database.DependentRows;
+import dev.eventreceipts.database.Dialect;
+import dev.eventreceipts.database.Rows;
+import dev.eventreceipts.database.SqlValues;
+import dev.eventreceipts.database.SqlWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.Collection;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.ConcurrencyFailureException;
-import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.jdbc.support.SqlArrayValue;
-import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionTemplate;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -37,7 +31,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 class LedgerSql {
 
-    /** What the constructors of {@link Receipt} and {@link RecordedEvent} read. */
+    /** What the constructors of {@link StoredReceipt} and {@link RecordedEvent} read. */
     static final String RECEIPTS_BY_ID = """
             select r.*, e.source, e.event_id, e.type, e.subject, e.datacontenttype, e.producer, e.data_removed, %s
             from event_receipts_receipt r join %s e on e.id = r.event
@@ -48,45 +42,6 @@ class LedgerSql {
 
     private static final String MESSAGE_STATE =
             "(select m.state from event_receipts_outbox m where m.receipt = r.id) as message_state";
-
-    static final BulkInsert<Receipt> RECEIPTS = new BulkInsert<>(
-            "event_receipts_receipt",
-            List.of(
-                    new Column<>("id", UUID.class, Receipt::id),
-                    new Column<>("event", UUID.class, receipt -> receipt.event().id()),
-                    new Column<>("recorded_at", OffsetDateTime.class, receipt -> timestamp(receipt.recordedAt())),
-                    new Column<>("kind", Long.class, Receipt::kind),
-                    new Column<>("schema_version", Long.class, Receipt::schemaVersion),
-                    new Column<>("result_version", Integer.class, Receipt::resultVersion),
-                    new Column<>("consumer", String.class, Receipt::consumer),
-                    new Column<>("projection", String.class, Receipt::projection),
-                    new Column<>("adaptations", String.class, Receipt::adaptations)));
-
-    static final BulkInsert<RecordedEvent> EVENTS = new BulkInsert<>(
-            "event_receipts_event",
-            List.of(
-                    new Column<>("id", UUID.class, RecordedEvent::id),
-                    new Column<>("received_at", OffsetDateTime.class, event -> timestamp(event.receivedAt())),
-                    new Column<>("data_is_json", Boolean.class, RecordedEvent::dataIsJson),
-                    new Column<>("source", String.class, RecordedEvent::source),
-                    new Column<>("event_id", String.class, RecordedEvent::eventId),
-                    new Column<>("type", String.class, RecordedEvent::type),
-                    new Column<>("subject", String.class, RecordedEvent::subject),
-                    new Column<>("event_time", String.class, RecordedEvent::time),
-                    new Column<>("dataschema", String.class, RecordedEvent::dataschema),
-                    new Column<>("datacontenttype", String.class, RecordedEvent::datacontenttype),
-                    new Column<>("extensions", String.class, RecordedEvent::extensionsOrNull),
-                    new Column<>("schema_version", String.class, RecordedEvent::schemaVersion),
-                    new Column<>("producer", String.class, RecordedEvent::producer),
-                    new Column<>("data", byte[].class, RecordedEvent::data)));
-
-    /** The outbox messages of receipts that have a target. */
-    static final BulkInsert<Receipt> MESSAGES = new BulkInsert<>(
-            "event_receipts_outbox",
-            List.of(
-                    new Column<>("receipt", UUID.class, Receipt::id),
-                    new Column<>("consumer", String.class, Receipt::consumer),
-                    new Column<>("target", String.class, Receipt::target)));
 
     private static final String INSERT_REJECTION = """
             insert into event_receipts_rejection (id, first_seen_at, size, state, reason, consumer, violations, source, event_id,
@@ -99,18 +54,16 @@ class LedgerSql {
             where id = ?""";
 
     final JdbcTemplate jdbc;
-    final TransactionTemplate transactions;
+    final SqlWriter writer;
+    private final Dialect dialect;
     private final String findSql;
     private final String findWithDataSql;
 
-    LedgerSql(DataSource dataSource) {
-        this(new JdbcTemplate(dataSource), new JdbcTransactionManager(dataSource), "event_receipts_event");
-    }
-
-    /** @param events the table or subquery in which the event of a receipt {@code r} is found */
-    LedgerSql(JdbcTemplate jdbc, PlatformTransactionManager transactionManager, String events) {
-        this.jdbc = jdbc;
-        this.transactions = new TransactionTemplate(transactionManager);
+    LedgerSql(Dialect dialect, SqlWriter writer) {
+        this.dialect = dialect;
+        this.writer = writer;
+        this.jdbc = writer.jdbc();
+        String events = dialect.tableForJoin("event_receipts_event", "r.event");
         this.findSql = RECEIPTS_BY_ID.formatted(MESSAGE_STATE, events);
         this.findWithDataSql =
                 RECEIPTS_BY_ID.formatted(RecordedEvent.OTHER_COLUMNS + ", null as message_state", events);
@@ -125,66 +78,54 @@ class LedgerSql {
     }
 
     /**
-     * Waits until nobody else writes, and keeps others from it until the transaction ends. H2 2.4.240 can keep a row
-     * without its index entries if inserts, row locks and deletes of one key overlap: twice in five million inserts.
-     */
-    void takeTurn() {
-        jdbc.queryForList("select id from event_receipts_turn for update");
-    }
-
-    /** Writes a group of deliveries. */
-    <T> T write(Supplier<T> work) {
-        return transactions.execute(status -> {
-            takeTurn();
-            return work.get();
-        });
-    }
-
-    /** Writes in one transaction that does not wait long for rows that somebody else has locked. */
-    <T> T writeWithoutWaiting(Supplier<T> work) {
-        return write(work);
-    }
-
-    /** A replay has a transaction of JPA, which {@code transactions} would commit instead of joining it. */
-    <T> T inTransaction(Supplier<T> work) {
-        return TransactionSynchronizationManager.hasResource(Objects.requireNonNull(jdbc.getDataSource()))
-                ? work.get()
-                : transactions.execute(status -> work.get());
-    }
-
-    /** Commits a change that changes nothing. */
-    void tryToWrite() {
-        transactions.executeWithoutResult(status -> jdbc.update("update event_receipts_turn set id = id"));
-    }
-
-    /**
      * Inserts first deliveries, their events and their outbox messages.
      *
      * @param receipts in the order of their ids
      * @return the ids of those that were free
      */
-    Collection<UUID> claim(Collection<Receipt> receipts) {
-        Set<UUID> taken = new HashSet<>(jdbc.queryForList(
-                "select id from event_receipts_receipt where id = any(?)", UUID.class, ids(receipts, Receipt::id)));
-        List<Receipt> free = receipts.stream()
-                .filter(receipt -> !taken.contains(receipt.id()))
-                .toList();
-        insert(RECEIPTS, free);
-        insert(EVENTS, events(free));
-        addMessages(free);
-        return free.stream().map(Receipt::id).toList();
+    Collection<UUID> claim(Collection<StoredReceipt> receipts) {
+        Instant now = receipts.iterator().next().recordedAt();
+        var rows = new Rows<>("event_receipts_receipt", receipts, "id", StoredReceipt::id)
+                .time("recorded_at", now)
+                .column("event", UUID.class, receipt -> receipt.event().id())
+                .column("kind", Long.class, StoredReceipt::kind)
+                .column("schema_version", Long.class, StoredReceipt::schemaVersion)
+                .column("result_version", Integer.class, StoredReceipt::resultVersion)
+                .column("consumer", String.class, StoredReceipt::consumer)
+                .column("projection", String.class, StoredReceipt::projection)
+                .column("adaptations", String.class, StoredReceipt::adaptations);
+        var events = new Rows<>(
+                        "event_receipts_event",
+                        receipts.stream().map(StoredReceipt::event).toList(),
+                        "id",
+                        RecordedEvent::id)
+                .time("received_at", now)
+                .column("data_is_json", Boolean.class, RecordedEvent::dataIsJson)
+                .column("source", String.class, RecordedEvent::source)
+                .column("event_id", String.class, RecordedEvent::eventId)
+                .column("type", String.class, RecordedEvent::type)
+                .column("subject", String.class, RecordedEvent::subject)
+                .column("event_time", String.class, RecordedEvent::time)
+                .column("dataschema", String.class, RecordedEvent::dataschema)
+                .column("datacontenttype", String.class, RecordedEvent::datacontenttype)
+                .column("extensions", String.class, RecordedEvent::extensionsOrNull)
+                .column("schema_version", String.class, RecordedEvent::schemaVersion)
+                .column("producer", String.class, RecordedEvent::producer)
+                .column("data", byte[].class, RecordedEvent::data);
+        return writer.claim(
+                rows, List.of(new DependentRows(events, "event"), new DependentRows(messages(receipts), "id")));
     }
 
-    /** Each event once. */
-    static List<RecordedEvent> events(Collection<Receipt> receipts) {
-        Set<UUID> seen = new HashSet<>();
-        var all = receipts.stream().map(Receipt::event);
-        return all.filter(event -> seen.add(event.id())).toList();
+    private static Rows<?> messages(Collection<StoredReceipt> receipts) {
+        var withTarget = receipts.stream().filter(each -> each.target() != null).toList();
+        return new Rows<>("event_receipts_outbox", withTarget, "receipt", StoredReceipt::id)
+                .column("consumer", String.class, StoredReceipt::consumer)
+                .column("target", String.class, StoredReceipt::target);
     }
 
     /** See {@link Ledger#resendToPresentTargets}. */
     void resendMessages(String target, List<UUID> receipts, Set<String> targets) {
-        SqlArrayValue existing = BulkInsert.array(String.class, targets, name -> name);
+        SqlArrayValue existing = SqlValues.array(String.class, targets);
         jdbc.update("""
                 update event_receipts_outbox set target = ?, state = 'pending', due_at = current_timestamp, attempts = 0,
                     retry = false, claim = null, result = null, failed_at = null, changed_at = current_timestamp,
@@ -194,9 +135,8 @@ class LedgerSql {
     }
 
     /** Inserts outbox messages for receipts that have a target and no message. */
-    void addMessages(Collection<Receipt> receipts) {
-        var withTarget = receipts.stream().filter(each -> each.target() != null).distinct();
-        insert(MESSAGES, withTarget.sorted(Comparator.comparing(Receipt::id)).toList());
+    void addMessages(Collection<StoredReceipt> receipts) {
+        writer.insertMissing(messages(receipts));
     }
 
     /** Messages of one transaction are due at the same time. This makes the new ones due in the given order. */
@@ -209,33 +149,12 @@ class LedgerSql {
                 where receipt = ? and due_at = current_timestamp""", delays);
     }
 
-    private <T> void insert(BulkInsert<T> table, Collection<T> rows) {
-        if (!rows.isEmpty()) {
-            jdbc.update(sql(table), table.parameters(rows).toArray());
-        }
-    }
-
-    String sql(BulkInsert<?> table) {
-        return table.h2Sql();
-    }
-
-    /** Inserts rows one by one, and leaves those alone that exist. */
-    void insertNew(String insert, List<@Nullable Object[]> rows) {
-        for (Object[] row : rows) {
-            try {
-                jdbc.update(insert, row);
-            } catch (DuplicateKeyException e) {
-                // leaves H2's transaction intact
-            }
-        }
-    }
-
-    List<Receipt> find(Collection<UUID> receipts) {
-        return jdbc.query(findSql, (row, number) -> new Receipt(row), ids(receipts, id -> id));
+    List<StoredReceipt> find(Collection<UUID> receipts) {
+        return jdbc.query(findSql, (row, number) -> new StoredReceipt(row), ids(receipts, id -> id));
     }
 
     /** Like {@link #find}, with only a few receipts in memory at a time. */
-    void forEachReceipt(Collection<UUID> receipts, Consumer<Receipt> action) {
+    void forEachReceipt(Collection<UUID> receipts, Consumer<StoredReceipt> action) {
         List<UUID> ids = List.copyOf(receipts);
         for (int i = 0; i < ids.size(); i += RECEIPTS_AT_ONCE) {
             find(ids.subList(i, Math.min(ids.size(), i + RECEIPTS_AT_ONCE))).forEach(action);
@@ -253,11 +172,11 @@ class LedgerSql {
     }
 
     /** Like {@link #find}, with the whole events, and without the states of messages. */
-    List<Receipt> findWithData(Collection<UUID> receipts) {
+    List<StoredReceipt> findWithData(Collection<UUID> receipts) {
         return jdbc.query(
                 findWithDataSql,
                 (row, number) -> {
-                    Receipt receipt = new Receipt(row);
+                    StoredReceipt receipt = new StoredReceipt(row);
                     receipt.event().readOtherColumns(row);
                     return receipt;
                 },
@@ -270,22 +189,21 @@ class LedgerSql {
      * @param events for each, any id about it
      */
     List<UUID> findIdsAbout(Collection<UUID> events) {
-        String select = "select id from event_receipts_receipt where id between ? and ?";
-        return events.stream()
-                .flatMap(id -> jdbc.queryForList(select, UUID.class, Ids.lowest(id), Ids.highest(id)).stream())
-                .toList();
+        return dialect.findKeys(
+                jdbc,
+                "event_receipts_receipt",
+                events.stream()
+                        .map(id -> new Dialect.KeyRange(Ids.lowest(id), Ids.highest(id)))
+                        .toList());
     }
 
     /** @param duplicates in the order of their receipts' ids, which is the same in Java and SQL (see {@link Ids}) */
     void count(Collection<Duplicates> duplicates, Instant now) {
-        jdbc.batchUpdate("""
-                update event_receipts_receipt set repeats = repeats + ?, last_repeated_at = ?, input_differed = input_differed or ?
-                where id = ?""", duplicates, duplicates.size(), (row, each) -> {
-            row.setLong(1, each.times());
-            row.setObject(2, timestamp(now));
-            row.setBoolean(3, each.differed());
-            row.setObject(4, each.receipt());
-        });
+        var rows = new Rows<>("event_receipts_receipt", duplicates, "id", Duplicates::receipt)
+                .time("last_repeated_at", now)
+                .column("repeats", Long.class, Duplicates::times)
+                .column("input_differed", Boolean.class, Duplicates::differed);
+        writer.update(rows, "last_repeated_at = %s, repeats = repeats + %s, input_differed = input_differed or %s");
     }
 
     /**
@@ -295,15 +213,13 @@ class LedgerSql {
      * @param seen all inputs, the unknown ones too, in the order of their ids
      */
     void keep(List<RefusedInput> unknown, List<RefusedInput> seen, Instant now) {
-        inTransaction(() -> {
-            insertNew(
+        writer.atomically(() -> {
+            writer.insertMissing(
                     INSERT_REJECTION,
                     unknown.stream().map(input -> columns(input, now)).toList());
             List<Object[]> sightings = seen.stream()
                     .map(input -> new Object[] {
-                        timestamp(lastSeenAt(input, now)),
-                        BulkInsert.array(String.class, input.offeredTo(), consumer -> consumer),
-                        input.id()
+                        timestamp(lastSeenAt(input, now)), SqlValues.array(String.class, input.offeredTo()), input.id()
                     })
                     .toList();
             int[] updated = jdbc.batchUpdate(COUNT_SIGHTING, sightings);
@@ -367,7 +283,7 @@ class LedgerSql {
         return instant.atOffset(ZoneOffset.UTC);
     }
 
-    static <T> SqlArrayValue ids(Collection<T> rows, Function<T, @Nullable UUID> id) {
-        return BulkInsert.array(UUID.class, rows, id);
+    static <T> SqlArrayValue ids(Collection<T> rows, Function<T, UUID> id) {
+        return SqlValues.ids(rows.stream().map(id).toList());
     }
 }

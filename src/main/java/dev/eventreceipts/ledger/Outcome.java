@@ -44,7 +44,7 @@ public record Outcome(EventSummary event, List<Entry> receipts, List<Refusal> re
      *
      * @param duplicate false if this delivery was the first
      */
-    public record Entry(Receipt receipt, boolean duplicate) {}
+    public record Entry(StoredReceipt receipt, boolean duplicate) {}
 
     /**
      * Why an event is refused.

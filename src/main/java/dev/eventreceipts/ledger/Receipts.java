@@ -7,9 +7,9 @@ import org.springframework.data.jpa.repository.JpaSpecificationExecutor;
 import org.springframework.data.repository.Repository;
 
 /** Finds receipts. In specifications, let {@code project("event")} load the events with them. */
-public interface Receipts extends Repository<Receipt, UUID>, JpaSpecificationExecutor<Receipt> {
+public interface Receipts extends Repository<StoredReceipt, UUID>, JpaSpecificationExecutor<StoredReceipt> {
 
     /** A receipt with its event and that event's data. */
     @EntityGraph(attributePaths = {"event", "event.content"})
-    Optional<Receipt> findById(UUID id);
+    Optional<StoredReceipt> findById(UUID id);
 }

@@ -304,7 +304,7 @@ public class RecordedEvent implements Sized {
                 + (data == null ? 0 : data.length);
     }
 
-    /** See {@link Receipt#forgetContent}. No event has an empty type. */
+    /** See {@link StoredReceipt#forgetContent}. No event has an empty type. */
     void forgetContent() {
         type = "";
         subject = null;

@@ -1,6 +1,8 @@
 package dev.eventreceipts.ledger;
 
 import dev.eventreceipts.cloudevent.Delivery;
+import dev.eventreceipts.database.Database;
+import dev.eventreceipts.database.DatabaseClock;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -30,7 +32,7 @@ import org.springframework.util.unit.DataSize;
 
 /**
  * Keeps refused inputs within the space that they may take, and changes what becomes of them. Methods that change a
- * rejection must be called in {@link Ledger#inWriteTransaction}.
+ * rejection must be called in {@link Database#inWriteTransaction}.
  */
 @Component
 public class RejectionStore {
@@ -108,9 +110,9 @@ public class RejectionStore {
             @DefaultValue("1GB") DataSize maxSize,
             @DefaultValue("256MB") DataSize maxSizePerProducer) {}
 
-    RejectionStore(Limits limits, LedgerDatabase database, DatabaseClock clock, MeterRegistry registry) {
+    RejectionStore(Limits limits, Database database, DatabaseClock clock, MeterRegistry registry) {
         this.limits = limits;
-        this.sql = database.background;
+        this.sql = new LedgerSql(database.dialect(), database.shared());
         this.clock = clock;
         this.unkept = Counter.builder("event_receipts.rejections.unkept")
                 .description("Refused inputs for which there was no space")
@@ -340,7 +342,8 @@ public class RejectionStore {
                 break;
             }
             String delete = "delete from event_receipts_rejection where id = any(?) and resolution <> 'open'";
-            sql.writeWithoutWaiting(() -> sql.jdbc.update(delete, LedgerSql.ids(oldest, Map.Entry::getKey)));
+            sql.writer.inTransactionWithShortLockTimeout(
+                    () -> sql.jdbc.update(delete, LedgerSql.ids(oldest, Map.Entry::getKey)));
             freed += oldest.stream().mapToLong(Map.Entry::getValue).sum();
         }
         return freed > 0;

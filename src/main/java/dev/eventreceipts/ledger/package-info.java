@@ -1,6 +1,6 @@
 /** Records events, receipts and rejections: group commit for writing, Spring Data JPA for reading. */
 @NullMarked
-@ApplicationModule(allowedDependencies = {"cloudevent", "host", "contract", "traffic", "web"})
+@ApplicationModule(allowedDependencies = {"cloudevent", "database", "host", "contract", "traffic", "web"})
 package dev.eventreceipts.ledger;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,6 @@
 package dev.eventreceipts.outbox;
 
-import dev.eventreceipts.ledger.Receipt;
+import dev.eventreceipts.ledger.StoredReceipt;
 import io.cloudevents.CloudEvent;
 
 /**
@@ -18,5 +18,5 @@ public interface EventHandler {
      * @param receipt with the values that the contract reads
      * @param event as it was received
      */
-    void handle(Receipt receipt, CloudEvent event);
+    void handle(StoredReceipt receipt, CloudEvent event);
 }

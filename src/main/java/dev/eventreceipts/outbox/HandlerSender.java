@@ -2,7 +2,7 @@ package dev.eventreceipts.outbox;
 
 import dev.eventreceipts.cloudevent.CloudEventWriter;
 import dev.eventreceipts.host.Host;
-import dev.eventreceipts.ledger.Receipt;
+import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.outbox.HandlerTransactions.Transaction;
 import dev.eventreceipts.outbox.TargetProperties.Target;
 import io.cloudevents.CloudEvent;
@@ -61,7 +61,7 @@ final class HandlerSender implements TargetWorker.Sender {
     static void requireSameTransaction(String bean, EventHandler handler, HandlerTransactions transactions) {
         Class<?> type = AopProxyUtils.ultimateTargetClass(handler);
         transactions.requireSameTransaction(
-                bean, type, ClassUtils.getMethod(type, "handle", Receipt.class, CloudEvent.class));
+                bean, type, ClassUtils.getMethod(type, "handle", StoredReceipt.class, CloudEvent.class));
     }
 
     @Override
@@ -99,7 +99,7 @@ final class HandlerSender implements TargetWorker.Sender {
         }
     }
 
-    private void handle(Receipt receipt) {
+    private void handle(StoredReceipt receipt) {
         handler.handle(receipt, CloudEventWriter.toSdkEvent(receipt.event().toCloudEvent()));
     }
 }

@@ -5,7 +5,7 @@ import dev.eventreceipts.cloudevent.CloudEventWriter;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.Header;
 import dev.eventreceipts.cloudevent.ValidEvent;
-import dev.eventreceipts.ledger.Receipt;
+import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.outbox.Attempt.Outcome;
 import dev.eventreceipts.outbox.TargetProperties.Body;
 import dev.eventreceipts.outbox.TargetProperties.Target;
@@ -80,7 +80,8 @@ final class HttpSender implements TargetWorker.Sender {
 
     HttpSender(Target target, SslBundles sslBundles, JsonMapper json, Clock clock) {
         this.target = target;
-        this.json = json.rebuild().addMixIn(Receipt.class, Unchanging.class).build();
+        this.json =
+                json.rebuild().addMixIn(StoredReceipt.class, Unchanging.class).build();
         this.clock = clock;
         Timeout timeout = Timeout.of(target.timeout());
         HttpClientBuilder builder = HttpClientBuilder.create()
@@ -129,7 +130,7 @@ final class HttpSender implements TargetWorker.Sender {
 
     @Override
     public Attempt send(OutboxMessage message) {
-        Receipt receipt = message.receipt();
+        StoredReceipt receipt = message.receipt();
         Delivery delivery = toDelivery(receipt);
         byte[] body = delivery.body();
         HttpPost request = new HttpPost(target.url());
@@ -190,7 +191,7 @@ final class HttpSender implements TargetWorker.Sender {
                 response.getCode(), retryAfter == null ? null : retryAfter.getValue(), clock.instant());
     }
 
-    private Delivery toDelivery(Receipt receipt) {
+    private Delivery toDelivery(StoredReceipt receipt) {
         if (target.send() == Body.RECEIPT) {
             Header type = new Header(HttpHeaders.CONTENT_TYPE, "application/json");
             return new Delivery(null, List.of(type), json.writeValueAsBytes(receipt));

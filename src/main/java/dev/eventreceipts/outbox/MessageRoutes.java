@@ -2,7 +2,7 @@ package dev.eventreceipts.outbox;
 
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
-import dev.eventreceipts.ledger.Ledger;
+import dev.eventreceipts.database.Database;
 import dev.eventreceipts.outbox.OutboxMessages.Cause;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ class MessageRoutes {
     private static final Logger log = LoggerFactory.getLogger(MessageRoutes.class);
 
     private final ContractRegistry contracts;
-    private final Ledger ledger;
+    private final Database database;
     private final JdbcTemplate jdbc;
 
     /** The consumers that the log has named as having no target. */
@@ -53,9 +53,9 @@ class MessageRoutes {
     /** The messages of a consumer that name the same target and have the same state. */
     private record Route(boolean keepsData, String state, String target, String consumer) {}
 
-    MessageRoutes(ContractRegistry contracts, Ledger ledger, JdbcTemplate jdbc) {
+    MessageRoutes(ContractRegistry contracts, Database database, JdbcTemplate jdbc) {
         this.contracts = contracts;
-        this.ledger = ledger;
+        this.database = database;
         this.jdbc = jdbc;
     }
 
@@ -123,7 +123,7 @@ class MessageRoutes {
                 update event_receipts_outbox set target = ? %s
                 where receipt = any(array(select receipt from event_receipts_outbox where %s %s
                     order by %s limit ? for update skip locked))""".formatted(afresh, ON_ROUTE, expired, ROUTE);
-        return ledger.inWriteTransaction(() -> jdbc.update(
+        return database.inWriteTransaction(() -> jdbc.update(
                 sql, target, route.keepsData, route.state, route.target, route.consumer, route.consumer, BATCH));
     }
 

@@ -3,8 +3,8 @@ package dev.eventreceipts.outbox;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import dev.eventreceipts.cloudevent.EventSummary;
-import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.ledger.RecordedEvent;
+import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.web.Links;
 import dev.eventreceipts.web.Sized;
 import jakarta.persistence.Column;
@@ -63,7 +63,7 @@ public class OutboxMessage implements Sized {
 
     @OneToOne(fetch = FetchType.LAZY, optional = false)
     @JoinColumn(name = "receipt", insertable = false, updatable = false)
-    private Receipt receipt;
+    private StoredReceipt receipt;
 
     @SuppressWarnings("NullAway.Init")
     protected OutboxMessage() {}
@@ -152,7 +152,7 @@ public class OutboxMessage implements Sized {
                 .formatted(StringUtils.truncate(event.eventId()), StringUtils.truncate(event.source()), id);
     }
 
-    Receipt receipt() {
+    StoredReceipt receipt() {
         return receipt;
     }
 

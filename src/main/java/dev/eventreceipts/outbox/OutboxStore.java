@@ -1,6 +1,7 @@
 package dev.eventreceipts.outbox;
 
 import dev.eventreceipts.audit.AuditLog;
+import dev.eventreceipts.database.Database;
 import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.outbox.OutboxMessage.PastAttempt;
 import dev.eventreceipts.outbox.TargetProperties.Target;
@@ -51,6 +52,7 @@ public class OutboxStore {
     private static final Logger log = LoggerFactory.getLogger(OutboxStore.class);
 
     private final Ledger ledger;
+    private final Database database;
     private final JdbcTemplate jdbc;
     private final AuditLog audit;
     private final OutboxMessages messages;
@@ -59,12 +61,14 @@ public class OutboxStore {
 
     OutboxStore(
             Ledger ledger,
+            Database database,
             JdbcTemplate jdbc,
             AuditLog audit,
             OutboxMessages messages,
             MessageRoutes routes,
             Traffic traffic) {
         this.ledger = ledger;
+        this.database = database;
         this.jdbc = jdbc;
         this.audit = audit;
         this.messages = messages;
@@ -103,7 +107,7 @@ public class OutboxStore {
      * @param claim by which {@link OutboxMessages#findClaimed} finds the messages
      */
     void exchange(Target target, Collection<Result> results, int slots, List<Share> shares, UUID claim) {
-        ledger.runInWriteTransaction(() -> {
+        database.runInWriteTransaction(() -> {
             store(target, results);
             double lease = seconds(target.timeout().plus(GRACE));
             SqlArrayValue consumers = texts(routes.findConsumersOf(target.name()));
@@ -148,7 +152,7 @@ public class OutboxStore {
                         failed_at = case when ? <> 'confirmed' then (select current_timestamp) end,
                         history = (select h.entries from unnest(cast(? as uuid array), cast(? as varchar array)) h (id, entries)
                             where h.id = receipt limit 1)
-                    where receipt = any(?) and claim = any(?)""".formatted(ledger.schema(), LATER),
+                    where receipt = any(?) and claim = any(?)""".formatted(database.schema(), LATER),
                     change.state(),
                     change.delay(),
                     change.result(),
@@ -169,7 +173,7 @@ public class OutboxStore {
      */
     void expire(Target target) {
         Attempt lost = target.handler() == null ? Attempt.LOST : Attempt.HANDLER_LOST;
-        List<OutboxMessage> expired = ledger.inWriteTransaction(() -> {
+        List<OutboxMessage> expired = database.inWriteTransaction(() -> {
             List<UUID> ids = jdbc.query("""
                     select receipt from event_receipts_outbox
                     where target = ? and state = 'sending' and retry = false and due_at < current_timestamp
@@ -213,7 +217,7 @@ public class OutboxStore {
      */
     void confirm(Target target, OutboxMessage message, Instant start) {
         Result handled = new Result(message, Attempt.HANDLED, message.historyWith(Attempt.HANDLED, start));
-        ledger.joinAsWriter();
+        database.joinAsWriter();
         if (store(target, List.of(handled)) == 0) {
             throw new IllegalStateException("The handler took too long, or somebody has decided about the message");
         }
@@ -272,7 +276,7 @@ public class OutboxStore {
     public int decide(List<UUID> messages, Command command) {
         ProblemType.INVALID_PARAMETER.throwIf(!StringUtils.hasText(command.reason), "reason is required.");
         String state = command.decision.state;
-        return ledger.inWriteTransaction(() -> {
+        return database.inWriteTransaction(() -> {
             // In "where", these conditions could lead to an index in which millions match. Other messages become null.
             var states = texts(command.states);
             var consumers = texts(routes.findConsumersWithTarget());

@@ -7,6 +7,7 @@
         allowedDependencies = {
             "audit",
             "cloudevent",
+            "database",
             "host",
             "contract",
             "ledger",

@@ -1,11 +1,11 @@
 package dev.eventreceipts.query;
 
 import dev.eventreceipts.cloudevent.EventSummary;
-import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.ledger.Receipts;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
+import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
@@ -39,7 +39,7 @@ public class EventHistories {
      * @param rejections the latest
      */
     public record History(
-            EventSummary event, List<RecordedEvent> events, List<Receipt> receipts, List<Rejection> rejections) {}
+            EventSummary event, List<RecordedEvent> events, List<StoredReceipt> receipts, List<Rejection> rejections) {}
 
     /**
      * The history of the event with this source and id.
@@ -47,7 +47,7 @@ public class EventHistories {
      * @throws ProblemException with 404 if no such event was delivered
      */
     public History find(String source, String id) {
-        List<Receipt> recorded = MOST.newestFirst(
+        List<StoredReceipt> recorded = MOST.newestFirst(
                         receipts, RecordedEvent.isAbout("event.", source, id), "recordedAt", "event")
                 .items();
         List<Rejection> refused = MOST.newestFirst(rejections, RecordedEvent.isAbout("", source, id), "firstSeenAt")
@@ -66,7 +66,7 @@ public class EventHistories {
         var page =
                 MOST.newestFirst(receipts, RecordedEvent.isAbout("event.", source, id), "recordedAt", "event.content");
         return reverse(page.items()).stream()
-                .map(Receipt::event)
+                .map(StoredReceipt::event)
                 .sorted(Comparator.comparing(RecordedEvent::dataRemoved))
                 .filter(event -> seen.add(event.contentHash()))
                 .toList();

@@ -7,8 +7,8 @@ import dev.eventreceipts.contract.AcceptedVersion;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Field;
-import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.ledger.Receipts;
+import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.traffic.Kind;
 import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.traffic.Traffic.Row;
@@ -114,7 +114,8 @@ public class EventTypes {
 
     /** The schema versions of a type, the oldest first. */
     public List<Version> findVersions(String type) {
-        var all = group(rows(type).stream().filter(row -> !row.kind().isRest()).toList(), this::version);
+        var all = group(
+                rows(type).stream().filter(row -> !row.kind().isOverflow()).toList(), this::version);
         List<Version> versions = new ArrayList<>();
         Map<String, DataField> before = Map.of();
         for (List<Row> rows : all) {
@@ -141,7 +142,7 @@ public class EventTypes {
                             .toList();
             long events = count(shape);
             for (int i = 0; i < sample.size(); i++) {
-                Receipt receipt = receipts.findById(sample.get(i)).orElse(null);
+                StoredReceipt receipt = receipts.findById(sample.get(i)).orElse(null);
                 if (receipt != null && !receipt.event().dataRemoved()) {
                     long weight = (events + i) / sample.size();
                     examined += weight;
@@ -252,7 +253,7 @@ public class EventTypes {
     }
 
     private List<Row> rows(@Nullable String type) {
-        return traffic.count(new Traffic.Filter(null, null, null, type, null, null, null)).stream()
+        return traffic.flushAndFind(new Traffic.Filter(null, null, null, type, null, null, null)).stream()
                 .sorted(Comparator.comparing(row -> row.kind().schemaVersion()))
                 .toList();
     }

@@ -6,11 +6,11 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.eventreceipts.cloudevent.CloudEventWriter;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
-import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.ledger.Receipts;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
+import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.security.ProducerAuthentication;
 import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.web.Page;
@@ -76,19 +76,19 @@ class QueryController {
 
     /** Receipts, newest first. */
     @GetMapping("/receipts")
-    Page<Receipt> listReceipts(ReceiptFilter filter, Paging paging) {
+    Page<StoredReceipt> listReceipts(ReceiptFilter filter, Paging paging) {
         return search.find(filter, paging);
     }
 
     /** A receipt with its event as received. */
     @GetMapping("/receipts/{id}")
     Details getReceipt(@PathVariable UUID id) {
-        Receipt receipt = receipts.findById(id).orElseThrow(() -> ProblemException.notFound("receipt"));
+        StoredReceipt receipt = receipts.findById(id).orElseThrow(() -> ProblemException.notFound("receipt"));
         return new Details(receipt, receipt.event());
     }
 
     record Details(
-            @JsonUnwrapped @JsonIgnoreProperties("event") Receipt receipt, RecordedEvent event) {}
+            @JsonUnwrapped @JsonIgnoreProperties("event") StoredReceipt receipt, RecordedEvent event) {}
 
     /**
      * Everything about one event: its contents, receipts and latest rejections, oldest first. With {@code Accept:

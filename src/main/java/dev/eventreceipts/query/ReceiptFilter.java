@@ -1,7 +1,7 @@
 package dev.eventreceipts.query;
 
-import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.ledger.RecordedEvent;
+import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.web.Conditions;
 import java.time.Instant;
@@ -36,7 +36,7 @@ public record ReceiptFilter(
         return new Traffic.Filter(consumer, producer, source, type, Objects.toString(schemaVersion, null), from, to);
     }
 
-    Specification<Receipt> conditions() {
+    Specification<StoredReceipt> conditions() {
         return Specification.allOf(
                 RecordedEvent.isAbout("event.", source, id),
                 Conditions.equal("event.type", type),

@@ -2,9 +2,9 @@ package dev.eventreceipts.query;
 
 import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.ledger.Ledger;
-import dev.eventreceipts.ledger.Receipt;
 import dev.eventreceipts.ledger.Receipts;
 import dev.eventreceipts.ledger.RecordedEvent;
+import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.traffic.Kind;
 import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.web.Conditions;
@@ -59,7 +59,7 @@ public class ReceiptSearch {
     }
 
     /** Receipts with their events, newest first. Where no index helps, a short or empty page may have a next one. */
-    public Page<Receipt> find(ReceiptFilter filter, Paging paging) {
+    public Page<StoredReceipt> find(ReceiptFilter filter, Paging paging) {
         if (filter.hasOnlyTimes()) {
             return paging.newestFirst(receipts, filter.conditions(), "recordedAt", "event");
         }
@@ -93,7 +93,7 @@ public class ReceiptSearch {
         }
 
         List<Traffic.Row> rows = traffic.find(filter.kinds());
-        if (rows.stream().anyMatch(row -> row.kind().isRest())) {
+        if (rows.stream().anyMatch(row -> row.kind().isOverflow())) {
             return null;
         }
         return filter.subject() == null || rows.isEmpty() ? findNewest(rows, filter, paging) : null;
@@ -162,7 +162,7 @@ public class ReceiptSearch {
             }
             Paging.all(receipts, filter.conditions().and(Conditions.idIn(ids)), "recordedAt", "event.content")
                     .filter(each -> each.recordedAt().equals(each.event().receivedAt()))
-                    .map(Receipt::event)
+                    .map(StoredReceipt::event)
                     .filter(event ->
                             !event.dataRemoved() && previous.getAndSet(event.contentHash()) != event.contentHash())
                     .forEach(action);

@@ -1,6 +1,6 @@
 package dev.eventreceipts.query;
 
-import dev.eventreceipts.ledger.Receipt;
+import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.traffic.Kind;
 import dev.eventreceipts.traffic.Traffic;
 import java.time.Instant;
@@ -17,7 +17,7 @@ import org.springframework.data.jpa.repository.Query;
 import org.springframework.data.repository.Repository;
 
 /** Counts who sends what to a consumer. */
-public interface Usages extends Repository<Receipt, UUID> {
+public interface Usages extends Repository<StoredReceipt, UUID> {
 
     Limit MAX_ROWS = Limit.of(1000);
 
@@ -49,10 +49,11 @@ public interface Usages extends Repository<Receipt, UUID> {
      */
     default List<Usage> find(Traffic traffic, String consumer, @Nullable String source) {
         Map<List<Object>, Usage> recorded = new HashMap<>();
-        for (Traffic.Row row : traffic.count(new Traffic.Filter(consumer, null, source, null, null, null, null))) {
+        for (Traffic.Row row :
+                traffic.flushAndFind(new Traffic.Filter(consumer, null, source, null, null, null, null))) {
             Kind kind = row.kind();
-            String sender = kind.isRest() ? "(other sources)" : kind.source();
-            String version = kind.isRest() ? null : Long.toString(kind.schemaVersion());
+            String sender = kind.isOverflow() ? "(other sources)" : kind.source();
+            String version = kind.isOverflow() ? null : Long.toString(kind.schemaVersion());
             Usage usage = new Usage(sender, version, null, row.events(), row.first(), row.last());
             recorded.merge(List.of(sender, kind.schemaVersion()), usage, Usage::plus);
         }

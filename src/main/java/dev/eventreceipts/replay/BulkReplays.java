@@ -4,10 +4,10 @@ import dev.eventreceipts.audit.AuditLog;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Contracts;
+import dev.eventreceipts.database.Database;
+import dev.eventreceipts.database.DatabaseClock;
 import dev.eventreceipts.delivery.DeliveryService.Result;
-import dev.eventreceipts.ledger.DatabaseClock;
 import dev.eventreceipts.ledger.Events;
-import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
@@ -72,7 +72,7 @@ public class BulkReplays implements SchedulingConfigurer {
     private final Events events;
     private final Traffic traffic;
     private final ContractRegistry contracts;
-    private final Ledger ledger;
+    private final Database database;
     private final AuditLog audit;
     private final TransactionTemplate transactions;
     private final DatabaseClock clock;
@@ -85,7 +85,7 @@ public class BulkReplays implements SchedulingConfigurer {
             Events events,
             Traffic traffic,
             ContractRegistry contracts,
-            Ledger ledger,
+            Database database,
             AuditLog audit,
             TransactionTemplate transactions,
             DatabaseClock clock) {
@@ -96,7 +96,7 @@ public class BulkReplays implements SchedulingConfigurer {
         this.events = events;
         this.traffic = traffic;
         this.contracts = contracts;
-        this.ledger = ledger;
+        this.database = database;
         this.audit = audit;
         this.transactions = transactions;
         this.clock = clock;
@@ -121,7 +121,7 @@ public class BulkReplays implements SchedulingConfigurer {
             return events.count(filter.conditions(consumer));
         }
         Set<Kind> counted = new HashSet<>();
-        return takenBy(consumer, traffic.count(filter.kinds())).stream()
+        return takenBy(consumer, traffic.flushAndFind(filter.kinds())).stream()
                 .filter(row -> counted.add(row.kind().withoutConsumer()))
                 .mapToLong(Traffic.Row::events)
                 .sum();
@@ -129,7 +129,8 @@ public class BulkReplays implements SchedulingConfigurer {
 
     private static List<Traffic.Row> takenBy(ConsumerContract consumer, List<Traffic.Row> kinds) {
         return kinds.stream()
-                .filter(row -> row.kind().isRest() || consumer.takes(row.kind().type()))
+                .filter(row ->
+                        row.kind().isOverflow() || consumer.takes(row.kind().type()))
                 .toList();
     }
 
@@ -198,7 +199,7 @@ public class BulkReplays implements SchedulingConfigurer {
     }
 
     private void changeIfDue(UUID id, Consumer<Replay> change) {
-        ledger.runInWriteTransaction(() -> replays.findLockedById(id)
+        database.runInWriteTransaction(() -> replays.findLockedById(id)
                 .filter(replay -> replay.isDue(clock.instant()))
                 .ifPresent(change));
     }

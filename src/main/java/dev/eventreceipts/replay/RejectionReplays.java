@@ -1,6 +1,7 @@
 package dev.eventreceipts.replay;
 
 import dev.eventreceipts.audit.AuditLog;
+import dev.eventreceipts.database.Database;
 import dev.eventreceipts.delivery.DeliveryService.Result;
 import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.ledger.Outcome;
@@ -35,6 +36,7 @@ public class RejectionReplays {
     private final RejectionStore store;
     private final DryRuns dryRuns;
     private final Ledger ledger;
+    private final Database database;
     private final AuditLog audit;
     private final EntityManager entities;
 
@@ -43,12 +45,14 @@ public class RejectionReplays {
             RejectionStore store,
             DryRuns dryRuns,
             Ledger ledger,
+            Database database,
             AuditLog audit,
             EntityManager entities) {
         this.rejections = rejections;
         this.store = store;
         this.dryRuns = dryRuns;
         this.ledger = ledger;
+        this.database = database;
         this.audit = audit;
         this.entities = entities;
     }
@@ -58,7 +62,7 @@ public class RejectionReplays {
      * afterwards; otherwise it stays open and counts one more try.
      */
     public Result replay(UUID rejection, String operator, @Nullable String reason) {
-        return ledger.inWriteTransaction(() -> {
+        return database.inWriteTransaction(() -> {
             Result result =
                     replay(List.of(find(rejection))).stream().findFirst().orElseThrow(RejectionReplays::closed);
             audit.add(operator, "replay", path(rejection), reason, result.summary());
@@ -76,7 +80,7 @@ public class RejectionReplays {
 
     /** Closes a rejection without an effect. */
     public Rejection dismiss(UUID rejection, String operator, String reason) {
-        ledger.runInWriteTransaction(() -> {
+        database.runInWriteTransaction(() -> {
             if (store.dismiss(List.of(rejection)) == 0) {
                 find(rejection);
                 throw closed();
@@ -96,7 +100,7 @@ public class RejectionReplays {
         return Paging.change(
                 cursor,
                 paging -> paging.newestFirst(rejections, which, "firstSeenAt"),
-                batch -> ledger.inWriteTransaction(() -> {
+                batch -> database.inWriteTransaction(() -> {
                     int dismissed =
                             store.dismiss(batch.stream().map(Rejection::id).toList());
                     audit.add(operator, "dismiss", "/rejections", reason, dismissed + " dismissed");

@@ -1,6 +1,6 @@
 package dev.eventreceipts.replay;
 
-import dev.eventreceipts.ledger.Ledger;
+import dev.eventreceipts.database.Database;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.RejectionStore;
 import dev.eventreceipts.ledger.Rejections;
@@ -36,15 +36,15 @@ public class RejectionResolver {
     private final RejectionStore store;
     private final Rejections rejections;
     private final DryRuns dryRuns;
-    private final Ledger ledger;
+    private final Database database;
 
     private UUID lastChecked = START;
 
-    RejectionResolver(RejectionStore store, Rejections rejections, DryRuns dryRuns, Ledger ledger) {
+    RejectionResolver(RejectionStore store, Rejections rejections, DryRuns dryRuns, Database database) {
         this.store = store;
         this.rejections = rejections;
         this.dryRuns = dryRuns;
-        this.ledger = ledger;
+        this.database = database;
     }
 
     /** Checks the next open rejections, for about a second at most. */
@@ -82,7 +82,7 @@ public class RejectionResolver {
             }
         }
         if (!settled.isEmpty()) {
-            ledger.runInWriteTransaction(() -> store.resolve(settled));
+            database.runInWriteTransaction(() -> store.resolve(settled));
         }
     }
 }

@@ -4,6 +4,7 @@
         allowedDependencies = {
             "audit",
             "cloudevent",
+            "database",
             "contract",
             "delivery",
             "ledger",

@@ -1,7 +1,8 @@
 package dev.eventreceipts.retention;
 
 import dev.eventreceipts.cloudevent.Ids;
-import dev.eventreceipts.ledger.DatabaseClock;
+import dev.eventreceipts.database.Database;
+import dev.eventreceipts.database.DatabaseClock;
 import dev.eventreceipts.ledger.Ledger;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -45,6 +46,7 @@ class RetentionJob implements SchedulingConfigurer {
 
     private final Limits limits;
     private final Ledger ledger;
+    private final Database database;
     private final JdbcTemplate jdbc;
     private final DatabaseClock clock;
 
@@ -74,9 +76,10 @@ class RetentionJob implements SchedulingConfigurer {
         }
     }
 
-    RetentionJob(Limits limits, Ledger ledger, JdbcTemplate jdbc, DatabaseClock clock) {
+    RetentionJob(Limits limits, Ledger ledger, Database database, JdbcTemplate jdbc, DatabaseClock clock) {
         this.limits = limits;
         this.ledger = ledger;
+        this.database = database;
         this.jdbc = jdbc;
         this.clock = clock;
     }
@@ -106,7 +109,7 @@ class RetentionJob implements SchedulingConfigurer {
      * @return whether there is more
      */
     boolean removeBatch(Instant now) {
-        return ledger.inWriteTransaction(() -> {
+        return database.inWriteTransaction(() -> {
             List<Row> last = jdbc.query("""
                     select recorded_at, receipt, receipt from event_receipts_retention
                     where not exists (select 1 from event_receipts_replay where state = 'RUNNING') for update skip locked""", Row::new);

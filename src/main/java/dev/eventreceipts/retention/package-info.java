@@ -1,6 +1,6 @@
 /** Removes old data in small batches. */
 @NullMarked
-@ApplicationModule(allowedDependencies = {"cloudevent", "ledger"})
+@ApplicationModule(allowedDependencies = {"cloudevent", "database", "ledger"})
 package dev.eventreceipts.retention;
 
 import org.jspecify.annotations.NullMarked;

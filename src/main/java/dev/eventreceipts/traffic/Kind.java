@@ -48,7 +48,7 @@ public record Kind(
                 row.getString("producer"),
                 row.getString("consumer"),
                 row.getLong("shape"));
-        return kind.isRest() ? kind.toRest() : kind;
+        return kind.isOverflow() ? kind.toOverflow() : kind;
     }
 
     boolean hasLongNames() {
@@ -56,7 +56,7 @@ public record Kind(
     }
 
     /** The kind that counts all other events of its consumer and month. */
-    Kind toRest() {
+    Kind toOverflow() {
         return new Kind(period, "", "", 0, null, consumer, 0);
     }
 
@@ -69,7 +69,7 @@ public record Kind(
     }
 
     /** Whether it stands for events of any source, type, schema version and producer. */
-    public boolean isRest() {
+    public boolean isOverflow() {
         return source.isEmpty();
     }
 

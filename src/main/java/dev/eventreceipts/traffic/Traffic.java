@@ -50,7 +50,7 @@ public class Traffic {
     public record Row(long id, Kind kind, long events, Instant first, Instant last) {}
 
     /** Like {@link #find}, with all counts of this receiver, unless it is called in a transaction. */
-    public List<Row> count(Filter filter) {
+    public List<Row> flushAndFind(Filter filter) {
         counter.merge();
         return find(filter);
     }
@@ -91,7 +91,7 @@ public class Traffic {
         }
         List<Kind> kinds = find(filter).stream().map(Row::kind).toList();
         var keys = kinds.stream().map(Kind::source).distinct().map(source -> Ids.lowest(source, id));
-        return kinds.stream().anyMatch(Kind::isRest) ? null : keys.toList();
+        return kinds.stream().anyMatch(Kind::isOverflow) ? null : keys.toList();
     }
 
     /** The newest receipts of a kind in a range, newest first. */

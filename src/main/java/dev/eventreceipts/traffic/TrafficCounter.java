@@ -142,7 +142,7 @@ public class TrafficCounter implements AutoCloseable {
     private Kind withinLimits(Kind kind) {
         int others = shapes.getOrDefault(kind.withoutShape(), 0);
         if (kind.hasLongNames() || (others == 0 && known.size() >= MAX_KINDS)) {
-            return kind.toRest();
+            return kind.toOverflow();
         }
         return others < MAX_SHAPES && known.size() < MAX_KINDS / 2 ? kind : kind.withoutShape();
     }

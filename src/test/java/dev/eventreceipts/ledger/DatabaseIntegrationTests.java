@@ -12,6 +12,8 @@ import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.Together;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.Header;
+import dev.eventreceipts.database.Database;
+import dev.eventreceipts.database.DatabaseClock;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -204,7 +206,7 @@ class DatabaseIntegrationTests {
     private static RejectionStore store(DataSize all, DataSize perProducer) {
         return new RejectionStore(
                 new RejectionStore.Limits(all, perProducer),
-                running.bean(LedgerDatabase.class),
+                running.bean(Database.class),
                 running.bean(DatabaseClock.class),
                 new SimpleMeterRegistry());
     }

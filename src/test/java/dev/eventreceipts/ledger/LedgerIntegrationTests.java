@@ -15,6 +15,9 @@ import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.contract.Verdict;
+import dev.eventreceipts.database.Database;
+import dev.eventreceipts.database.DatabaseClock;
+import dev.eventreceipts.database.SqlWriter;
 import dev.eventreceipts.ledger.Outcome.State;
 import dev.eventreceipts.query.EventHistories;
 import dev.eventreceipts.traffic.TrafficCounter;
@@ -57,15 +60,16 @@ class LedgerIntegrationTests {
 
         @Test
         void eventsWithoutAConsumerAreLookedUpByOneStatement(
-                @Autowired DataSource database, @Autowired TrafficCounter traffic) {
+                @Autowired DataSource dataSource, @Autowired Database database, @Autowired TrafficCounter traffic) {
             AtomicInteger statements = new AtomicInteger();
-            var sql = new PostgresSql(new DelegatingDataSource(database) {
-                @Override
-                public Connection getConnection() throws SQLException {
-                    statements.incrementAndGet(); // outside a transaction, each takes a connection
-                    return super.getConnection();
-                }
-            });
+            var sql = new LedgerSql(
+                    database.dialect(), new SqlWriter(database.dialect(), new DelegatingDataSource(dataSource) {
+                        @Override
+                        public Connection getConnection() throws SQLException {
+                            statements.incrementAndGet(); // outside a transaction, each takes a connection
+                            return super.getConnection();
+                        }
+                    }));
             var group =
                     IntStream.range(0, 1_900).mapToObj(n -> with(paid(id + n))).toList();
 
@@ -77,11 +81,16 @@ class LedgerIntegrationTests {
 
         @Test
         void twoWritersThatStoreAnEventInTheSameMicrosecondShareIt(
-                @Autowired LedgerDatabase database, @Autowired TrafficCounter traffic, @Autowired DatabaseClock clock) {
+                @Autowired Database database, @Autowired TrafficCounter traffic, @Autowired DatabaseClock clock) {
             Instant now = clock.instant();
 
             List<Outcome> outcomes = Stream.of("orders@1", "billing@1")
-                    .map(consumer -> new GroupTransaction(database.deliveries, traffic, store, now, false)
+                    .map(consumer -> new GroupTransaction(
+                                    new LedgerSql(database.dialect(), database.deliveries()),
+                                    traffic,
+                                    store,
+                                    now,
+                                    false)
                             .record(List.of(with(paid(id), accepted(consumer, "paid"))))
                             .get(0))
                     .toList();
@@ -96,7 +105,7 @@ class LedgerIntegrationTests {
          */
         @Test
         @Tag("plan")
-        void duplicatesReadFewRowsThoughTheTablesWereAnalyzedWhileEmpty(@Autowired LedgerDatabase database) {
+        void duplicatesReadFewRowsThoughTheTablesWereAnalyzedWhileEmpty(@Autowired Database database) {
             String add = receipts(3_000) + """
                     insert into event_receipts_event (id, received_at, data_is_json, source, event_id, type)
                     select event, now(), true, 's', id, 't' from event_receipts_receipt;""";
@@ -114,8 +123,10 @@ class LedgerIntegrationTests {
                         .list();
                 long before = jdbc.sql(rowsRead).query(Long.class).single();
 
-                assertThat(database.background.find(ids)).hasSize(100);
-                database.background.count(List.of(new LedgerSql.Duplicates(ids.get(0), 1, false)), Instant.now());
+                assertThat(new LedgerSql(database.dialect(), database.shared()).find(ids))
+                        .hasSize(100);
+                new LedgerSql(database.dialect(), database.shared())
+                        .count(List.of(new LedgerSql.Duplicates(ids.get(0), 1, false)), Instant.now());
 
                 assertThat(jdbc.sql(rowsRead).query(Long.class).single() - before)
                         .isBetween(200L, 10_000L);
@@ -196,7 +207,7 @@ class LedgerIntegrationTests {
             assertThat(first.state()).isEqualTo(State.EFFECT_RECORDED);
             assertThat(second.state()).isEqualTo(State.DUPLICATE_OR_REPLAY_SUPPRESSED);
             assertThat(third.receipts().get(0).receipt().repeats()).isEqualTo(2);
-            Receipt stored = receipt(first);
+            StoredReceipt stored = receipt(first);
             assertThat(stored.repeats()).isEqualTo(2);
             assertThat(stored.lastRepeatedAt()).isNotNull();
             assertThat(stored.inputDiffered()).isFalse();
@@ -229,8 +240,8 @@ class LedgerIntegrationTests {
 
             for (int n = 0; n < 20; n++) {
                 assertThat(receipt(first.get(n)))
-                        .returns(Math.max(n, 1L), Receipt::repeats)
-                        .returns(n == 0, Receipt::inputDiffered);
+                        .returns(Math.max(n, 1L), StoredReceipt::repeats)
+                        .returns(n == 0, StoredReceipt::inputDiffered);
             }
         }
 
@@ -274,7 +285,7 @@ class LedgerIntegrationTests {
 
         @Test
         void deliveryDoesNotShareAnEventThatRetentionMayBeRemoving() {
-            Receipt first = receipt(record(with(paid(id), accepted("a@1", "paid"))));
+            StoredReceipt first = receipt(record(with(paid(id), accepted("a@1", "paid"))));
             UUID old = RecordedEvent.key(
                     first.recordedAt().minusSeconds(3600), first.event().contentHash());
             jdbc.sql("update event_receipts_event set id = ? where id = ?")
@@ -492,7 +503,7 @@ class LedgerIntegrationTests {
             return ledger.record(List.of(request), Ledger.TIMEOUT).get(0);
         }
 
-        Receipt receipt(Outcome outcome) {
+        StoredReceipt receipt(Outcome outcome) {
             return receipts.findById(outcome.receipts().get(0).receipt().id()).orElseThrow();
         }
 

@@ -1,7 +1,8 @@
 package dev.eventreceipts.retention;
 
 import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.ledger.DatabaseClock;
+import dev.eventreceipts.database.Database;
+import dev.eventreceipts.database.DatabaseClock;
 import dev.eventreceipts.ledger.Ledger;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,6 +19,7 @@ public final class ManualRetention {
         RetentionJob job = new RetentionJob(
                 new RetentionJob.Limits(day, receiptsToo ? day : null, null),
                 running.bean(Ledger.class),
+                running.bean(Database.class),
                 running.bean(JdbcTemplate.class),
                 running.bean(DatabaseClock.class));
         Instant later = Instant.now().plus(day.multipliedBy(2));

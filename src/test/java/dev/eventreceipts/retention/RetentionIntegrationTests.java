@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.within;
 import dev.eventreceipts.OnH2;
 import dev.eventreceipts.OnPostgres;
 import dev.eventreceipts.Receiver;
-import dev.eventreceipts.ledger.DatabaseClock;
+import dev.eventreceipts.database.Database;
+import dev.eventreceipts.database.DatabaseClock;
 import dev.eventreceipts.ledger.Ledger;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -49,6 +50,7 @@ class RetentionIntegrationTests {
         void storedTimesAndRetentionFollowTheDatabase(
                 @LocalServerPort int port,
                 @Autowired Ledger ledger,
+                @Autowired Database database,
                 @Autowired JdbcTemplate jdbc,
                 @Autowired DatabaseClock databaseClock) {
             ReflectionTestUtils.setField(databaseClock, "local", wrongClock());
@@ -56,7 +58,7 @@ class RetentionIntegrationTests {
             String receipt =
                     receiver.binary(Receiver.newId(), Receiver.data(1, "paid")).at("/receipts/0/href");
 
-            new RetentionJob(Retention.LIMITS, ledger, jdbc, databaseClock).run();
+            new RetentionJob(Retention.LIMITS, ledger, database, jdbc, databaseClock).run();
 
             assertThat(receiver.get(receipt).at("/event/data/status")).isEqualTo("paid");
             assertThat(Instant.parse(receiver.get(receipt).at("/recordedAt")))
@@ -87,6 +89,9 @@ class RetentionIntegrationTests {
 
         @Autowired
         private DatabaseClock clock;
+
+        @Autowired
+        private Database database;
 
         private Receiver receiver;
 
@@ -248,7 +253,7 @@ class RetentionIntegrationTests {
                     select cast(lpad(cast(n as varchar), 32, '0') as uuid), cast(repeat('0', 32) as uuid),
                         current_timestamp - (n + 60) * interval '1' second, current_timestamp + interval '20' day, 0, 1, 1, 'a', '{}'
                     from generate_series(1, 10100) as s (n)""");
-            RetentionJob job = new RetentionJob(LIMITS, ledger, jdbc, clock);
+            RetentionJob job = new RetentionJob(LIMITS, ledger, database, jdbc, clock);
             Instant later = Instant.now().plus(Duration.ofDays(31));
 
             job.removeBatch(later);
@@ -300,7 +305,7 @@ class RetentionIntegrationTests {
         }
 
         private boolean removeBatch(int daysLater) {
-            return new RetentionJob(LIMITS, ledger, jdbc, clock)
+            return new RetentionJob(LIMITS, ledger, database, jdbc, clock)
                     .removeBatch(Instant.now().plus(Duration.ofDays(daysLater)));
         }
     }

@@ -1,6 +1,6 @@
 package dev.eventreceipts.standalone;
 
-import dev.eventreceipts.ledger.Receipt;
+import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.outbox.EventHandler;
 import io.cloudevents.CloudEvent;
 import org.springframework.context.annotation.Profile;
@@ -19,7 +19,7 @@ class RowHandler implements EventHandler {
     }
 
     @Override
-    public void handle(Receipt receipt, CloudEvent event) {
+    public void handle(StoredReceipt receipt, CloudEvent event) {
         jdbc.update("insert into handled values (?)", receipt.id());
     }
 }

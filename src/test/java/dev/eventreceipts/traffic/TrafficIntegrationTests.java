@@ -84,7 +84,7 @@ class TrafficIntegrationTests {
             new TransactionTemplate(transactions).executeWithoutResult(status -> {
                 jdbc.update("insert into event_receipts_traffic_minute (id) values (99999999)");
                 counter.count(Map.of(), new TrafficCounter.Minute(0, 0, 0), Instant.now());
-                traffic.count(ofThisTest);
+                traffic.flushAndFind(ofThisTest);
                 status.setRollbackOnly();
             });
 
@@ -115,7 +115,7 @@ class TrafficIntegrationTests {
             deliver(4, n -> source, members::get);
             deliver(4, n -> source, members::get);
 
-            assertThat(traffic.count(ofThisTest))
+            assertThat(traffic.flushAndFind(ofThisTest))
                     .extracting(Traffic.Row::events)
                     .containsExactly(2L, 1L, 1L);
         }
@@ -130,7 +130,7 @@ class TrafficIntegrationTests {
             assertThat(harmless.at("/verdict")).isEqualTo("no-difference-in-sample");
             assertThat(harmless.at("/known")).isEqualTo("6000");
             assertThat(harmless.body().path("tried").intValue()).isBetween(180, 202);
-            Traffic.Row frequent = traffic.count(ofThisTest).get(0);
+            Traffic.Row frequent = traffic.flushAndFind(ofThisTest).get(0);
             assertThat(traffic.sample(frequent))
                     .isEqualTo(jdbc.queryForList(
                             "select id from event_receipts_receipt where kind = ? order by id limit 100",
@@ -144,7 +144,7 @@ class TrafficIntegrationTests {
             List<OffsetDateTime> batches = jdbc.queryForList(
                     "select distinct recorded_at from event_receipts_receipt where kind = ? order by 1",
                     OffsetDateTime.class,
-                    traffic.count(ofThisTest).get(0).id());
+                    traffic.flushAndFind(ofThisTest).get(0).id());
             String from = "&from=" + batches.get(1).toInstant();
 
             assertThat(summarize(check("status", from + "&to=" + batches.get(15).toInstant())))
@@ -167,7 +167,7 @@ class TrafficIntegrationTests {
         @Test
         void eventsOfConsumersThatReplaceEachOtherAddUpAndThoseOfTheSameTimeDoNot() {
             deliver(5_100, n -> source, n -> n < 3_000 ? "\"a\":1" : "\"b\":1");
-            List<Traffic.Row> rows = traffic.count(ofThisTest);
+            List<Traffic.Row> rows = traffic.flushAndFind(ofThisTest);
             jdbc.update(
                     "update event_receipts_traffic set consumer = 'next', shape = ? where id = ?",
                     rows.get(0).kind().shape(),
@@ -205,7 +205,7 @@ class TrafficIntegrationTests {
         @Test
         void twoReceiversMergeTheirCountsAndSamplesIntoOneRow() throws Exception {
             deliver(150, n -> source, n -> "\"a\":1");
-            Traffic.Row row = traffic.count(ofThisTest).get(0);
+            Traffic.Row row = traffic.flushAndFind(ofThisTest).get(0);
             List<UUID> before = traffic.sample(row);
             UUID smallest = new UUID(1, 0);
 
@@ -215,7 +215,7 @@ class TrafficIntegrationTests {
                 other.count(Map.of(smallest, tally), new TrafficCounter.Minute(1, 0, 0), row.last());
             }
 
-            assertThat(traffic.count(ofThisTest))
+            assertThat(traffic.flushAndFind(ofThisTest))
                     .extracting(Traffic.Row::events)
                     .containsExactly(151L);
             assertThat(traffic.sample(row)).hasSize(100).startsWith(smallest).containsSequence(before.subList(0, 99));
@@ -248,7 +248,7 @@ class TrafficIntegrationTests {
 
             jdbc.execute("alter table event_receipts_traffic drop constraint failing");
 
-            assertThat(traffic.count(ofThisTest))
+            assertThat(traffic.flushAndFind(ofThisTest))
                     .extracting(Traffic.Row::events)
                     .containsExactly(3L);
         }
@@ -257,7 +257,7 @@ class TrafficIntegrationTests {
         void inventedFieldNamesAreCountedTogether() {
             deliver(TrafficCounter.MAX_SHAPES + 30, n -> source, n -> "\"field" + n + "\":1");
 
-            assertThat(traffic.count(ofThisTest))
+            assertThat(traffic.flushAndFind(ofThisTest))
                     .hasSize(TrafficCounter.MAX_SHAPES + 1)
                     .first()
                     .extracting(Traffic.Row::events)

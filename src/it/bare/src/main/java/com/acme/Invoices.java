@@ -1,6 +1,6 @@
 package com.acme;
 
-import dev.eventreceipts.ledger.Receipt;
+import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.outbox.EventHandler;
 import io.cloudevents.CloudEvent;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -10,7 +10,7 @@ import org.springframework.stereotype.Component;
 record Invoices(JdbcTemplate jdbc) implements EventHandler {
 
     @Override
-    public void handle(Receipt receipt, CloudEvent event) {
+    public void handle(StoredReceipt receipt, CloudEvent event) {
         jdbc.update("insert into invoice (order_id) values (?)", event.getSubject()); // exactly once
     }
 }

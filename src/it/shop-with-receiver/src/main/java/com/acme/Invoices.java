@@ -26,7 +26,7 @@ class Invoices implements EventHandler {
     }
 
     @Override
-    public void handle(dev.eventreceipts.ledger.Receipt receipt, CloudEvent event) {
+    public void handle(dev.eventreceipts.ledger.StoredReceipt receipt, CloudEvent event) {
         Order order = CloudEventUtils.mapData(event, orders).getValue();
         Receipt sale = new Receipt();
         sale.orderId = order.orderId();

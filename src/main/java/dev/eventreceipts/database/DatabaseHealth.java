@@ -1,4 +1,4 @@
-package dev.eventreceipts.ledger;
+package dev.eventreceipts.database;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -12,19 +12,19 @@ import org.springframework.stereotype.Component;
 import org.springframework.transaction.TransactionException;
 
 /**
- * Whether the database accepts writes, and whether queries and the outbox reach it, which have connections of their
- * own. Tries both once a second at most, however many ask: strangers may.
+ * Tells whether both pools work: that of deliveries must commit a write, and that of queries and the outbox must reach
+ * the database. Anybody may ask for the health, so it is checked once a second at most.
  */
 @Component("ledgerHealthIndicator")
-class LedgerHealth implements HealthIndicator {
+class DatabaseHealth implements HealthIndicator {
 
-    private final LedgerSql sql;
+    private final SqlWriter deliveries;
     private final DataSource queries;
     private final AtomicLong nextCheck = new AtomicLong(System.nanoTime());
     private volatile Health last = Health.up().build();
 
-    LedgerHealth(LedgerDatabase database, DataSource queries) {
-        this.sql = database.deliveries;
+    DatabaseHealth(Database database, DataSource queries) {
+        this.deliveries = database.deliveries();
         this.queries = queries;
     }
 
@@ -44,7 +44,7 @@ class LedgerHealth implements HealthIndicator {
             if (!connection.isValid(1)) {
                 throw new SQLException("no answer within 1 s");
             }
-            sql.tryToWrite();
+            deliveries.atomically(() -> deliveries.jdbc().update("update event_receipts_turn set id = id"));
             long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
             return Health.up().withDetail("insertMillis", took).build();
         } catch (DataAccessException | TransactionException e) {

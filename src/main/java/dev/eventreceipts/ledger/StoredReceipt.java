@@ -13,6 +13,7 @@ import dev.eventreceipts.contract.Verdict;
 import dev.eventreceipts.ledger.Outcome.State;
 import dev.eventreceipts.web.Links;
 import dev.eventreceipts.web.Sized;
+import io.swagger.v3.oas.annotations.media.Schema;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;
@@ -32,13 +33,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The durable record that one consumer accepted one event. One type from the table to the response. */
 @Entity
+@Schema(name = "Receipt")
 @Immutable
 @Table(name = "event_receipts_receipt")
 @JsonPropertyOrder({
     "id", "consumer", "key", "state", "inputSchemaVersion", "resultVersion", "projection", "applied",
     "producer", "event", "messageState", "recordedAt", "repeats", "lastRepeatedAt", "inputDiffered", "href"
 })
-public class Receipt implements Sized {
+public class StoredReceipt implements Sized {
 
     @Id
     private UUID id;
@@ -66,14 +68,14 @@ public class Receipt implements Sized {
     private @Nullable String messageState;
 
     @SuppressWarnings("NullAway.Init")
-    protected Receipt() {}
+    protected StoredReceipt() {}
 
     /**
      * A first delivery.
      *
      * @param id from {@link Ids#receiptId}
      */
-    Receipt(UUID id, RecordedEvent event, Verdict.Accepted verdict, Instant recordedAt) {
+    StoredReceipt(UUID id, RecordedEvent event, Verdict.Accepted verdict, Instant recordedAt) {
         this.id = id;
         this.event = event;
         this.recordedAt = recordedAt;
@@ -85,7 +87,7 @@ public class Receipt implements Sized {
     }
 
     /** @param row with the columns of {@link LedgerSql#RECEIPTS_BY_ID} */
-    Receipt(ResultSet row) throws SQLException {
+    StoredReceipt(ResultSet row) throws SQLException {
         this.id = row.getObject("id", UUID.class);
         this.event = new RecordedEvent(row);
         this.recordedAt = row.getObject("recorded_at", OffsetDateTime.class).toInstant();

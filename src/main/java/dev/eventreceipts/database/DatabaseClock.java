@@ -1,4 +1,4 @@
-package dev.eventreceipts.ledger;
+package dev.eventreceipts.database;
 
 import java.time.Clock;
 import java.time.Duration;
@@ -37,7 +37,10 @@ public final class DatabaseClock {
         this.origin = readOrigin();
     }
 
-    /** The time in microseconds. The local clock tells it while both agree within a second: it runs more evenly. */
+    /**
+     * Returns the time in whole microseconds. While both clocks agree within a second, it is the local one, which runs
+     * more evenly.
+     */
     public Instant instant() {
         Instant own = local.instant();
         Instant database = origin.plusNanos(System.nanoTime());
@@ -50,11 +53,11 @@ public final class DatabaseClock {
         try {
             long start = System.nanoTime();
             Instant read = readOrigin();
-            if (System.nanoTime() - start < TOLERANCE.toNanos()) { // a slow answer is out of date
+            if (System.nanoTime() - start < TOLERANCE.toNanos()) { // A slow answer is out of date.
                 origin = read;
             }
         } catch (DataAccessException e) {
-            log.debug("The database's time is read later", e);
+            log.debug("Reading the database's time failed; retrying in 10 s", e);
         }
     }
 
