@@ -56,7 +56,7 @@ public final class AttributeSyntax {
         return !text.isEmpty() && isText(text);
     }
 
-    /** Like a stream of code points, but several times as fast. */
+    /** A loop, because a stream of code points is several times slower. */
     private static boolean all(String text, IntPredicate isAllowed) {
         for (int i = 0; i < text.length(); i++) {
             int codePoint = text.codePointAt(i);
@@ -125,7 +125,7 @@ public final class AttributeSyntax {
      */
     static @Nullable String decodeHeader(String value) {
         if (all(value, c -> c <= '~' && c != '%' && c != '"')) {
-            return value; // as nearly all are
+            return value; // nothing to decode
         }
         Matcher quoted = QUOTED.matcher(value);
         String content = quoted.matches() ? quoted.group(1).replaceAll("\\\\(.)", "$1") : value;

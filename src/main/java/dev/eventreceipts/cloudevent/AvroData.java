@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What can be said of Avro data without their schema. */
+/** Recognises Avro data, and reads the id of their schema. Decoding needs a contract. */
 public final class AvroData {
 
     /** In the format of schema registries, a zero byte and the schema's id come before the data. */

@@ -85,7 +85,7 @@ public final class CloudEventWriter {
         return builder.build();
     }
 
-    /** As an extension, the time keeps its text. */
+    /** Gives the SDK the time as an extension, because it would reformat the attribute. */
     private static CloudEventBuilder withTimeAsText(ValidEvent event) {
         return event.time() == null ? withoutTime(event) : withoutTime(event).withExtension("time", event.time());
     }
@@ -113,7 +113,7 @@ public final class CloudEventWriter {
         return event.data() == null ? builder : builder.withData(event.data());
     }
 
-    /** The very text of the data. JSON has line breaks only where a space may stand. */
+    /** Keeps the text of the data as received. In JSON, any line break can be replaced by a space. */
     private static RawValue toRawValue(byte[] json) {
         return new RawValue(
                 new String(json, StandardCharsets.UTF_8).replace('\n', ' ').replace('\r', ' '));

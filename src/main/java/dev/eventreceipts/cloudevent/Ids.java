@@ -106,7 +106,7 @@ public final class Ids {
     private static void addContent(ValidEvent event, Fingerprint parts) {
         parts.text(event.type()).text(event.subject());
         if (event.schemaVersion() == null) {
-            // it alone tells the version
+            // without a named version, the dataschema tells it
             parts.text(event.dataschema());
         } else {
             parts.json(event.schemaVersion());

@@ -57,7 +57,10 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
 
     private static final int MAX_DEPTH = 64;
 
-    /** Of a decimal, and of its scale. Stored projections are parsed with Jackson's limit of 1,000 for a number. */
+    /**
+     * The most digits of a decimal, and its largest scale. Stored projections are parsed with Jackson's limit of 1,000
+     * for a number.
+     */
     private static final int MAX_DIGITS = 900;
 
     /**
@@ -124,7 +127,7 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
 
         private final BinaryDecoder decoder;
 
-        /** Values that may still follow: an array of a billion nulls takes six bytes. */
+        /** How many more values may be read. Without this limit, six bytes could make an array of a billion nulls. */
         private int budget;
 
         Reader(BinaryDecoder decoder, int budget) {
@@ -166,7 +169,8 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
                     }
                     yield map;
                 }
-                case UNION -> read(schema.getTypes().get(decoder.readIndex()), depth); // no level in JSON
+                case UNION ->
+                    read(schema.getTypes().get(decoder.readIndex()), depth); // a union adds no nesting to the JSON
                 case ENUM -> JSON.stringNode(schema.getEnumSymbols().get(decoder.readEnum()));
                 case STRING -> JSON.stringNode(readText());
                 case BYTES -> toJson(decoder.readBytes(null), schema);

@@ -33,13 +33,13 @@ import tools.jackson.databind.JsonNode;
  */
 public record JsonSchema(@JsonValue String location, String text, Schema schema) {
 
-    /** One wrong type in a long array is thousands of violations. */
+    /** Without this limit, a long array of wrong items would make thousands of violations. */
     private static final int MAX_VIOLATIONS = 20;
 
     /** Longer locations are left out: their names come from the producer. */
     private static final int MAX_LOCATION_LENGTH = 200;
 
-    /** Before or after the point. {@code 1e999999999} has nine characters, and its remainder a billion digits. */
+    /** The most digits before or after the point. {@code multipleOf} would expand {@code 1e999999999} to a billion. */
     private static final int MAX_DIGITS = 1_000;
 
     private static final Schema METASCHEMA =
@@ -84,7 +84,9 @@ public record JsonSchema(@JsonValue String location, String text, Schema schema)
         return new InvalidContractException("", problem.lines().findFirst().orElse(""));
     }
 
-    /** Neither look-around nor back-references, which {@code java.util.regex} can spend hours on. */
+    /**
+     * Matches in linear time. It has no look-around or back-references, which can take {@code java.util.regex} hours.
+     */
     private static RegularExpression linearTimePattern(String regex) {
         Pattern pattern = Pattern.compile(regex);
         return text -> pattern.matcher(text).find();

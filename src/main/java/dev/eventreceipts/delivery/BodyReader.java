@@ -34,7 +34,7 @@ final class BodyReader {
     /** Memory that a body of many short JSON tokens takes while it is processed, for each of its bytes (measured). */
     private static final int PARSED = 20;
 
-    /** The same for Avro, which needs no byte for names: each may become a record of its own. */
+    /** The same for Avro, where a single byte can stand for a whole record with its field names. */
     private static final int PARSED_AVRO = 250;
 
     /** Bytes that each event of a list counts for at least. */
@@ -87,7 +87,7 @@ final class BodyReader {
             byte[] body = stream.readNBytes(length < 0 ? SMALL : (int) Math.min(length, SMALL));
             if (body.length == SMALL) {
                 ByteArrayOutputStream all = new ByteArrayOutputStream();
-                // counted as it arrives: strangers can announce any length, and then send nothing
+                // Memory is reserved as the bytes arrive, because a stranger can announce any length and send nothing.
                 for (byte[] part = body; part.length > 0; part = stream.readNBytes(SMALL)) {
                     if (all.size() + part.length > limit) {
                         throw tooLarge();

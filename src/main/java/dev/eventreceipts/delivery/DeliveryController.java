@@ -48,21 +48,25 @@ class DeliveryController {
     @DeliveryOperation
     @PostMapping("/events")
     ResponseEntity<byte[]> receive(HttpServletRequest request) {
-        Function<byte[], @Nullable String> producer = producers.authenticate(request);
-        DeliveryResponses.Response result = bodies.read(
-                request,
-                body -> DeliveryResponses.respond(
-                        deliveries.process(new Delivery(producer.apply(body), eventHeaders(request), body))));
+        Function<byte[], @Nullable String> findProducer = producers.authenticate(request);
+        DeliveryService.Result result = bodies.read(request, body -> {
+            String producer = findProducer.apply(body); // a signature can be checked only with the body
+            var delivery = new Delivery(producer, eventHeaders(request), body);
+            return deliveries.process(delivery, events -> producers.countEvents(producer, events));
+        });
+        return respond(DeliveryResponses.respond(result), Preferences.from(request));
+    }
+
+    private ResponseEntity<byte[]> respond(DeliveryResponses.Response result, Preferences preferences) {
         HttpHeaders headers = new HttpHeaders();
         if (result.location() != null) {
             headers.set(HttpHeaders.LOCATION, result.location());
         }
-        Preferences preferences = Preferences.from(request);
         if (preferences.wantsNoBody() && (result.status() == 200 || result.status() == 201)) {
             if (preferences.wantsMinimalResponse()) {
                 headers.set("Preference-Applied", "return=minimal");
             }
-            // a 200 without a body is no success for senders (CloudEvents webhooks 1.0.2 section 2.2), a 204 is
+            // A response without a body must be 201 or 204, not 200 (CloudEvents webhooks 1.0.2 section 2.2).
             return ResponseEntity.status(result.status() == 200 ? 204 : 201)
                     .headers(headers)
                     .build();
@@ -76,10 +80,10 @@ class DeliveryController {
     @Operation(summary = "Tells a sender whether it may deliver")
     @RequestMapping(path = "/events", method = RequestMethod.OPTIONS)
     ResponseEntity<Void> validate(
-            HttpServletRequest request, // allows any query, as for deliveries: it may have their token
+            HttpServletRequest request, // allows any query, which may have the sender's token
             @RequestHeader(name = "WebHook-Request-Origin", required = false) @Nullable String origin,
             @RequestHeader(name = "WebHook-Request-Callback", required = false) @Nullable URI callback) {
-        // Azure Event Grid asks so (CloudEvents webhooks 1.0.2 section 4): permission is in the headers, not the status
+        // The headers give the permission, not the status (CloudEvents webhooks 1.0.2 section 4). Event Grid asks.
         ResponseEntity.HeadersBuilder<?> response =
                 ResponseEntity.ok().header(HttpHeaders.ALLOW, "POST, GET, HEAD, OPTIONS");
         Producer producer =

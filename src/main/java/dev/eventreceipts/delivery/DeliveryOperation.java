@@ -18,7 +18,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Describes {@code POST /events}, whose signature says nothing: it reads the raw request. */
+/** The OpenAPI description of {@code POST /events}. The method takes the raw request, so springdoc cannot derive it. */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @Operation(

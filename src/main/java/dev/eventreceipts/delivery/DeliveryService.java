@@ -9,35 +9,30 @@ import dev.eventreceipts.database.DatabaseUnavailableException;
 import dev.eventreceipts.ledger.Candidate;
 import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.ledger.Outcome;
-import dev.eventreceipts.security.ProducerAuthentication;
-import dev.eventreceipts.web.ProblemException;
-import dev.eventreceipts.web.ProblemType;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.IntConsumer;
 import org.springframework.stereotype.Component;
 
-/** The path of a delivery: validate the event, ask the consumers' contracts, record the result. */
+/**
+ * The path of a delivery: validate the event, ask the consumers' contracts, record the result. It knows no transport.
+ * The controllers and the readers of topics call it, and turn its results into responses and offsets.
+ */
 @Component
 public class DeliveryService {
 
     private final ValidationService validation;
     private final ContractRegistry contracts;
     private final Ledger ledger;
-    private final ProducerAuthentication producers;
     private final DeliveryMetrics metrics;
 
-    DeliveryService(
-            ValidationService validation,
-            ContractRegistry contracts,
-            Ledger ledger,
-            ProducerAuthentication producers,
-            DeliveryMetrics metrics) {
+    DeliveryService(ValidationService validation, ContractRegistry contracts, Ledger ledger, DeliveryMetrics metrics) {
         this.validation = validation;
         this.contracts = contracts;
         this.ledger = ledger;
-        this.producers = producers;
         this.metrics = metrics;
     }
 
@@ -64,46 +59,42 @@ public class DeliveryService {
     }
 
     /**
-     * Processes a delivery.
+     * Processes a delivery whose sender learns of a refusal, and can send the delivery again.
      *
+     * @param rateLimit gets the number of events before anything is recorded, and may end the delivery by throwing
      * @throws DatabaseUnavailableException if nothing is known to be recorded
      */
-    public Result process(Delivery delivery) {
+    Result process(Delivery delivery, IntConsumer rateLimit) {
         Contracts snapshot = contracts.current();
         ReadResult read = validation.validate(delivery, snapshot);
-        producers.countEvents(delivery.producer(), Math.max(1, read.events().size()));
+        rateLimit.accept(Math.max(1, read.events().size()));
         if (read instanceof ReadResult.Invalid invalid
                 && invalid.violations().get(0).kind() == Reason.SOURCE_NOT_ALLOWED) {
-            // not kept: the source may belong to another producer, who would find it there
+            // This input is not kept, because it would appear among the events of the producer that owns the source.
             Outcome outcome = new Outcome(invalid);
             metrics.count(outcome);
             return new Result(List.of(outcome), false);
         }
-        return new Result(
-                record(validation.askConsumers(delivery, read, snapshot), Ledger.TIMEOUT),
-                read instanceof ReadResult.Valid valid && valid.batch());
+        List<Outcome> outcomes = record(validation.askConsumers(delivery, read, snapshot), Ledger.TIMEOUT);
+        return new Result(outcomes, read instanceof ReadResult.Valid valid && valid.batch());
     }
 
     /**
      * Processes deliveries together whose sender will not send a refused one again: those of a topic or a provider.
      *
      * @return the outcomes of all their events
-     * @throws ProblemException with 503 unless each is recorded, or kept as a rejection
+     * @throws NoSpaceException if a refused event could not be kept
+     * @throws DatabaseUnavailableException if nothing is known to be recorded
      */
     List<Outcome> keepAll(List<Delivery> deliveries, Duration timeout) {
         Contracts snapshot = contracts.current();
-        List<Outcome> outcomes = record(
-                deliveries.stream()
-                        .flatMap(delivery ->
-                                validation
-                                        .askConsumers(delivery, validation.validate(delivery, snapshot), snapshot)
-                                        .stream())
-                        .toList(),
-                timeout);
+        List<Candidate> candidates = new ArrayList<>();
+        for (Delivery delivery : deliveries) {
+            candidates.addAll(validation.askConsumers(delivery, validation.validate(delivery, snapshot), snapshot));
+        }
+        List<Outcome> outcomes = record(candidates, timeout);
         if (outcomes.stream().flatMap(each -> each.refusals().stream()).anyMatch(each -> each.rejection() == null)) {
-            throw new ProblemException(
-                    ProblemType.OVERLOADED,
-                    "There is no space for refused events: dismiss some, or raise event-receipts.rejections.max-size and max-size-per-producer.");
+            throw new NoSpaceException();
         }
         return outcomes;
     }

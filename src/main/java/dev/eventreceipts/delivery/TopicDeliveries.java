@@ -7,7 +7,6 @@ import dev.eventreceipts.host.Host;
 import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.security.SecurityProperties;
 import dev.eventreceipts.security.SecurityProperties.Topic;
-import dev.eventreceipts.web.ProblemException;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -75,7 +74,7 @@ class TopicDeliveries implements SmartLifecycle, HealthIndicator {
         settings.putAll(configured.getConfigurationProperties());
         settings.putAll(Map.of("isolation.level", "read_committed", "enable.auto.commit", false));
         if (!"consumer".equalsIgnoreCase(String.valueOf(settings.get("group.protocol")))) {
-            // then other receivers take over the records of a killed one; the new protocol forbids this key
+            // Other receivers take over from a killed one after this time. The new protocol forbids this key.
             settings.putIfAbsent("session.timeout.ms", 10_000);
         }
         this.deliveries = deliveries;
@@ -126,16 +125,13 @@ class TopicDeliveries implements SmartLifecycle, HealthIndicator {
                         .map(record -> toDelivery(topic, record));
                 deliveries.keepAll(step.toList(), Ledger.TIMEOUT);
             }
-        } catch (DatabaseUnavailableException e) {
+        } catch (DatabaseUnavailableException | NoSpaceException e) {
             log.warn("The topic {} waits. {}", topic.name(), e.getMessage());
-            throw e;
-        } catch (ProblemException e) {
-            log.warn("The topic {} waits. {}", topic.name(), e.getBody().getDetail());
             throw e;
         }
     }
 
-    /** The same event over HTTP, whose headers are percent-encoded (CloudEvents Kafka binding 1.0.2 section 3). */
+    /** Renames the headers as in HTTP, and percent-encodes their values (CloudEvents Kafka binding 1.0.2 section 3). */
     private static Delivery toDelivery(Topic topic, ConsumerRecord<byte[], byte[]> record) {
         List<Header> headers = new ArrayList<>();
         for (var header : record.headers()) {
@@ -149,7 +145,9 @@ class TopicDeliveries implements SmartLifecycle, HealthIndicator {
         return new Delivery(topic.producer(), headers, record.value() == null ? new byte[0] : record.value());
     }
 
-    /** A failure ends when the container still runs at the next check: brokers refuse only after the start. */
+    /**
+     * Brokers refuse a reader only after its start. So a failure is over if the container still runs at the next check.
+     */
     @Scheduled(initialDelay = 10, fixedDelay = 10, timeUnit = TimeUnit.SECONDS)
     synchronized void startStoppedContainers() {
         if (!running) {
@@ -166,7 +164,7 @@ class TopicDeliveries implements SmartLifecycle, HealthIndicator {
                     container.start();
                 }
             } catch (RuntimeException e) {
-                container.stop(); // otherwise it takes itself for running
+                container.stop(); // after a failed start, it would still report that it is running
                 fail(container, NestedExceptionUtils.getMostSpecificCause(e).toString());
             }
         }

@@ -106,6 +106,10 @@ class WebhookController {
         List<Delivery> events =
                 webhook.toDeliveries(producer.name(), received, Collections.list(request.getHeaderNames()));
         authentication.countEvents(producer.name(), events.size());
-        return DeliveryResponses.respondToWebhook(deliveries.keepAll(events, TIMEOUT));
+        try {
+            return DeliveryResponses.respondToWebhook(deliveries.keepAll(events, TIMEOUT));
+        } catch (NoSpaceException e) {
+            throw new ProblemException(ProblemType.OVERLOADED, Objects.requireNonNull(e.getMessage()));
+        }
     }
 }
