@@ -449,7 +449,6 @@
                 <exclude>dev/eventreceipts/standalone/**</exclude>
                 <exclude>application.yaml</exclude>
                 <exclude>META-INF/build-info.properties</exclude>
-                <exclude>META-INF/spring.factories</exclude>
                 <exclude>META-INF/sbom/**</exclude>
               </excludes>
             </configuration>

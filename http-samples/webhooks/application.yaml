@@ -5,9 +5,9 @@ server:
 event-receipts:
   contracts: http-samples/webhooks/contracts
   producers:
-    - { name: stripe, webhook: stripe, secrets: [whsec_sample-secret] }
-    - { name: github, webhook: github, secrets: [sample-secret] }
-    - { name: shopify, webhook: shopify, secrets: [sample-secret] }
-    - { name: slack, webhook: slack, secrets: [sample-secret] }
+    stripe: { secrets: [whsec_sample-secret] }
+    github: { secrets: [sample-secret] }
+    shopify: { secrets: [sample-secret] }
+    slack: { secrets: [sample-secret] }
   operators:
-    - { name: ada, role: act, password: "$2a$10$WCA2594VzNk9Wepo/zqaIe4iB9v2p2c5ptxNM/ddARYxaih0jL6Cy" } # ada-for-the-samples
+    ada: { role: act, password: "$2a$10$WCA2594VzNk9Wepo/zqaIe4iB9v2p2c5ptxNM/ddARYxaih0jL6Cy" } # ada-for-the-samples

@@ -7,13 +7,23 @@ event-receipts:
 
 standalone:
   program: true # has the sample contract; without credentials, a tunnel on this machine may deliver events
-  unused: springdoc|data|hibernate|persistence|thymeleaf|task # packages of auto-configurations
 
 spring:
   application:
     name: event-receipts
   autoconfigure:
     exclude:
+      # The receiver sets these up in its own context.
+      - org.springdoc.core.configuration.SpringDocConfiguration
+      - org.springframework.boot.data.autoconfigure.metrics.DataRepositoryMetricsAutoConfiguration
+      - org.springframework.boot.data.autoconfigure.web.DataWebAutoConfiguration
+      - org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration
+      - org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration
+      - org.springframework.boot.persistence.autoconfigure.PersistenceExceptionTranslationAutoConfiguration
+      - org.springframework.boot.thymeleaf.autoconfigure.ThymeleafAutoConfiguration
+      # The receiver has its own threads.
+      - org.springframework.boot.autoconfigure.task.TaskExecutionAutoConfiguration
+      - org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration
       # Jackson 2 is only here for the CloudEvents SDK.
       - org.springframework.boot.actuate.autoconfigure.endpoint.jackson.Jackson2EndpointAutoConfiguration
   main:
@@ -34,7 +44,7 @@ spring:
       data-source-properties:
         socketTimeout: 20 # seconds; PostgreSQL's server may hang. Deliveries have 5
         "[TRACE_LEVEL_FILE]": 0 # H2 would fill a full disk again with its errors
-  kafka: # only used where bootstrap-servers is set
+  kafka: # connects only if a topic is configured
     properties:
       reconnect.backoff.max.ms: 10000 # each attempt logs a line
   servlet:

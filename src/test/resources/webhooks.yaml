@@ -2,18 +2,18 @@
 event-receipts:
   rejections.max-size-per-producer: 300KB
   producers:
-    - { name: stripe, webhook: stripe, secrets: [whsec_old-secret, "whsec_new-secret\n"] }
-    - { name: stripe-test, webhook: stripe, secrets: [whsec_test-secret] }
-    - { name: slack, webhook: slack, secrets: [made-up-secret] }
-    - { name: square, webhook: square, secrets: [made-up-secret], url: "https://hooks.example/webhooks/square" }
-    - { name: adyen, webhook: adyen, secrets: ["ABCDEF0123456789"] }
-    - { name: standard, webhook: standard, secrets: [whsec_3kCyXr9iHTSZ0vAKnaBw1hQsRLD6mOfE] }
-    - { name: whatsapp, webhook: whatsapp, secrets: [made-up-secret], verify-token: chosen }
-    - { name: zoom, webhook: zoom, secrets: [made-up-secret] }
-    - { name: github, webhook: github, secrets: "k,with-a-comma" }
-    - { name: shopify, webhook: shopify, secrets: [made-up-secret] }
-    - { name: notion, webhook: notion, secrets: [made-up-secret] }
-    - name: acme
+    stripe: { secrets: [whsec_old-secret, "whsec_new-secret\n"] }
+    stripe-test: { webhook: stripe, secrets: [whsec_test-secret] }
+    slack: { secrets: [made-up-secret] }
+    square: { secrets: [made-up-secret], url: "https://hooks.example/webhooks/square" }
+    adyen: { secrets: ["ABCDEF0123456789"] }
+    standard: { secrets: [whsec_3kCyXr9iHTSZ0vAKnaBw1hQsRLD6mOfE] }
+    whatsapp: { secrets: [made-up-secret], verify-token: chosen }
+    zoom: { secrets: [made-up-secret] }
+    github: { secrets: "k,with-a-comma" }
+    shopify: { secrets: [made-up-secret] }
+    notion: { secrets: [made-up-secret] }
+    acme:
       webhook:
         source: https://acme.example
         signature: { from: "{?token}", value: "{secret}" }
@@ -22,20 +22,20 @@ event-receipts:
         time: "{/at}"
         schema-version: "{X-Acme-Version}"
       secrets: [made-up-token]
-    - name: lists
+    lists:
       webhook: { events: "/", signature: { from: "{?token}", value: "{secret}" } }
       secrets: [made-up-token]
-    - name: shop
+    shop:
       sources: ["urn:shop", "urn:till:"]
       tokens: [88cc4600551e64b7cb97dd7f63ebad405255e5d17bdd71ee9fe1ed5cc20d0b3b]
       origins: [eventgrid.azure.net]
-    - name: eventarc
+    eventarc:
       sources: ["urn:google:"]
       jwt: { issuer: "${issuer}", audience: receiver, subject: sender@example.test }
-    - name: pubsub
+    pubsub:
       webhook: { id: "{/message/messageId}", type: acme.published }
       jwt: { issuer: "${issuer}", audience: receiver, subject: "1234" }
   targets:
-    - { name: unused, url: "http://localhost:1", idempotent: true }
+    unused: { url: "http://localhost:1", idempotent: true }
   operators:
-    - { name: ada, role: act, password: $2a$04$Jfm9agZO2Rj5AD6RgO0jdueirOBvSWhavj64TJ.TC6Rd92effxSpW }
+    ada: { role: act, password: $2a$04$Jfm9agZO2Rj5AD6RgO0jdueirOBvSWhavj64TJ.TC6Rd92effxSpW }

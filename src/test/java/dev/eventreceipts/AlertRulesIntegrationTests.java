@@ -30,9 +30,8 @@ class AlertRulesIntegrationTests {
                 OnH2.Database.newDatabase(),
                 "--spring.config.additional-location=classpath:secured.yaml",
                 "--event-receipts.contracts=" + contracts,
-                "--event-receipts.targets[0].name=billing",
-                "--event-receipts.targets[0].url=http://127.0.0.1:1/",
-                "--event-receipts.targets[0].idempotent=true")) {
+                "--event-receipts.targets.billing.url=http://127.0.0.1:1/",
+                "--event-receipts.targets.billing.idempotent=true")) {
             Map<String, String> headers = Receiver.headers(Receiver.newId());
             headers.putAll(Map.of("ce-type", "billing", "ce-source", "urn:checkout:shop:1"));
             for (String token : List.of("shop-token", "wrong")) {

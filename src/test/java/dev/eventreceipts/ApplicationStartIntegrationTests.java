@@ -78,9 +78,8 @@ class ApplicationStartIntegrationTests {
     void programWithProducersGeneratesAPasswordAndWarnsOfTheTrialDatabase(CapturedOutput log) {
         try (var program = RunningReceiver.start(
                 OnH2.Database.newDatabase(),
-                "--event-receipts.producers[0].name=github",
-                "--event-receipts.producers[0].webhook=github",
-                "--event-receipts.producers[0].secrets=7c1e5b0d94a3f2688e41d7b6")) {
+                "--event-receipts.producers.github.webhook=github",
+                "--event-receipts.producers.github.secrets=7c1e5b0d94a3f2688e41d7b6")) {
             Receiver stranger = program.client();
             assertThat(stranger.get("/receipts").status()).isEqualTo(401);
             assertThat(stranger.post("/webhooks/github/", Map.of(), "{}").at("/detail"))

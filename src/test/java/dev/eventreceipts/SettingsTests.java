@@ -36,12 +36,12 @@ class SettingsTests {
             BeanUtils.instantiateClass(
                     EventReceiptsApplication.class.getDeclaredConstructors()[0], settings, environment);
             Constructor<?> contracts = ContractFiles.class.getDeclaredConstructors()[0];
-            settings.explainingFailures(() -> ((ContractFiles) BeanUtils.instantiateClass(
-                            contracts,
-                            settings.get(contracts.getParameterTypes()[0]),
-                            (TargetNames) Set::of,
-                            new Host(context)))
-                    .declarations());
+            var files = (ContractFiles) BeanUtils.instantiateClass(
+                    contracts,
+                    settings.get(contracts.getParameterTypes()[0]),
+                    (TargetNames) Set::of,
+                    new Host(context));
+            files.declarations();
         }
     }
 
@@ -50,23 +50,21 @@ class SettingsTests {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            `event-receipts:\\n  boundary:\\n\\t  name: a`   | 3:1: not valid YAML: found character '\\t(TAB)' that cannot start any token
-            `event-receipts:\\n  boundary: {}\\n boundry:`   | 3:2: not valid YAML: expected <block end>, but found '<block mapping start>'
             `event-receipts:\\n  boundry:\\n    name: a`     | 3:11: event-receipts.boundry is not a setting. Allowed below event-receipts: api-description, boundary
             `event-receipt:\\n  boundary:\\n    name: a`    | 3:11: event-receipt is not a setting. The settings of this program begin with event-receipts
             `boundary:\\n  name: a`                    | 2:9: boundary belongs below event-receipts. Check the indentation
             `server:\\n  event-receipts:\\n    contracts: a` | 3:16: server.event-receipts belongs at the top level. Check the indentation
             `event-receipts:\\n  server:\\n    port: 1`      | 3:11: event-receipts.server is not a setting. Allowed below event-receipts:
-            `event-receipts.producers: [{ name: a, webhook: strpe }]` | 1:48: event-receipts.producers[0].webhook must be a description, or one of adyen,
-            `event-receipts.producers: [{ name: a, webhook: stripe }]` | 1:36: event-receipts.producers[0].secrets is missing
-            `event-receipts.producers: [{ name: a, webhook: square, secrets: [a] }]` | 1:36: event-receipts.producers[0].url is missing
-            `event-receipts.producers: [{ name: a, webhook: adyen, secrets: [xy] }]` | 1:65: event-receipts.producers[0].secrets must have the form {hex}
-            `event-receipts.producers: [{ name: a, webhook: slack, secrets: ["${UNSET}"] }]` | 1:65: event-receipts.producers[0].secrets has a placeholder
-            `event-receipts.producers: [{ name: a, webhook: slack, secrets: [4821937e5520918344] }]` | 1:65: event-receipts.producers[0].secrets[0] was not read as a text: put the secret in quotes
-            `event-receipts.producers: [{ name: a, webhook: slack, secrets: 012345670123 }]` | 1:64: event-receipts.producers[0].secrets was not read as a text
-            `event-receipts.producers: [{ name: a, webhook: slack, secrets: [k,8HqZ3vLm0w] }]` | 1:65: event-receipts.producers[0].secrets is easy to guess
-            `event-receipts.producers: [{ name: a, webhook: meta, verify-token: "${UNSET:}" }]` | 1:68: event-receipts.producers[0].verify-token has a placeholder
-            `event-receipts.targets: [{ name: a, url: "http://a", idempotent: true, signing-key: "whsec_${UNSET}" }]` | 1:85: event-receipts.targets[0].signing-key must be whsec_ and at least 24 bytes
+            `event-receipts.producers.a:\\n  { webhook: strpe }` | 2:14: event-receipts.producers.a.webhook must be a description, or one of adyen,
+            `event-receipts.producers.a:\\n  { webhook: stripe }` | 2:14: event-receipts.producers.a.secrets is missing
+            `event-receipts.producers.a:\\n  { webhook: square, secrets: [a] }` | 2:14: event-receipts.producers.a.url is missing
+            `event-receipts.producers.a:\\n  { webhook: adyen, secrets: [xy] }` | 2:31: event-receipts.producers.a.secrets must have the form {hex}
+            `event-receipts.producers.a:\\n  { webhook: slack, secrets: ["${UNSET}"] }` | 2:31: event-receipts.producers.a.secrets has a placeholder
+            `event-receipts.producers.a:\\n  { webhook: slack, secrets: [4821937e5520918344] }` | 2:31: event-receipts.producers.a.secrets[0] was not read as a text: put the secret in quotes
+            `event-receipts.producers.a:\\n  { webhook: slack, secrets: 012345670123 }` | 2:30: event-receipts.producers.a.secrets was not read as a text
+            `event-receipts.producers.a:\\n  { webhook: slack, secrets: [k,8HqZ3vLm0w] }` | 2:31: event-receipts.producers.a.secrets is easy to guess
+            `event-receipts.producers.a:\\n  { webhook: meta, verify-token: "${UNSET:}" }` | 2:34: event-receipts.producers.a.verify-token has a placeholder
+            `event-receipts.targets.a:\\n  { url: "http://a", idempotent: true, signing-key: "whsec_${UNSET}" }` | 2:53: event-receipts.targets.a.signing-key must be whsec_ and at least 24 bytes
             `event-receipts:\\n  boundary: orders`           | 2:13: event-receipts.boundary must be a group of keys
             `event-receipts:\\n  boundary:\\n    name: A b`  | 3:11: event-receipts.boundary.name must consist of lower-case letters, digits and hyphens
             `event-receipts:\\n  max-event-size: big`        | 2:19: event-receipts.max-event-size must be a size, such as 256KB
@@ -74,16 +72,39 @@ class SettingsTests {
             `event-receipts:\\n  require-subject: maybe`     | 2:20: event-receipts.require-subject must be true or false
             `event-receipts:\\n  schema-version:\\n    default: v1` | 3:14: event-receipts.schema-version.default must be an integer
             `event-receipts:\\n  schema-version:\\n    pointer: version` | 3:14: event-receipts.schema-version.pointer must be a JSON Pointer, such as /schemaVersion
-            `event-receipts:\\n  operators:\\n    - { nam: a }`  | 3:14: event-receipts.operators[0].nam is not a setting. Allowed below event-receipts.operators[0]: name, password, role
-            `event-receipts.targets:\\n  - { name: a, url: "http://me:secret@a_b" }` | 2:21: event-receipts.targets[0].url must be a valid http:// or https:// URL
-            `event-receipts.targets:\\n  - { name: a, url: "http://a/b c" }` | 2:21: event-receipts.targets[0].url must be a valid http:// or https:// URL
-            `event-receipts.targets:\\n  - { name: a, url: "http://a_b:port" }` | 2:21: event-receipts.targets[0].url must be a valid http:// or https:// URL
-            `event-receipts.targets:\\n  - { name: a, url: "http://a", ssl-bundle: b }` | 2:45: event-receipts.targets[0].ssl-bundle needs a url that begins with https://
+            `event-receipts.operators:\\n  ada: { pasword: 8HqZ3vLm0w }` | 2:19: event-receipts.operators.ada.pasword is not a setting. Allowed below event-receipts.operators.ada: password, role
+            `event-receipts.operators:\\n  ada: { password: 8HqZ3vLm0w }` | 2:20: event-receipts.operators.ada.password must be a bcrypt hash
+            `event-receipts.operators:\\n  ada: { role: boss }` | 2:16: event-receipts.operators.ada.role must be one of [look, act]
+            `event-receipts.producers:\\n  stripe: 8HqZ3vLm0w` | 2:11: event-receipts.producers.stripe must be a group of keys
+            `event-receipts.producers:\\n  stripe.secret: 8HqZ3vLm0w` | 2:18: event-receipts.producers.stripe.secret is not a setting
+            `event-receipts.producers:\\n  stripe.secrets[1]: 8HqZ3vLm0w` | 2:22: event-receipts.producers.stripe.secrets must be a whole list
+            `event-receipts.producers:\\n  stripe.secrets: "${UNSET:}"` | 2:19: event-receipts.producers.stripe.secrets has a placeholder or a variable that is not set
+            `event-receipts.producers:\\n  strpe.secrets: 8HqZ3vLm0w` | 2:18: event-receipts.producers.strpe.webhook is missing, and strpe is not the name of a known provider. Set webhook to a description, or to one of adyen,
+            `event-receipts.producers:\\n  a.webhook.id: {X-Id: a}` | 2:24: event-receipts.producers.a.webhook.id.X-Id is not a setting. event-receipts.producers.a.webhook.id has no keys below it; a text that begins with { needs quotes
+            `event-receipts.producers:\\n  - { name: a, secrets: 8HqZ3vLm0w }` | 2:13: event-receipts.producers is a map by name, not a list as in version 1.0. Write event-receipts.producers.<name>.<key>
+            `receiver.producers:\\n  - { name: a, secrets: 8HqZ3vLm0w }` | 2:13: receiver.producers is a setting of version 1.0. Write event-receipts.producers;
+            `event-receipts.topics:\\n  orders` | 2:3: event-receipts.topics must be a group of keys
+            `event-receipts:\\n  retention: 30d` | 2:14: event-receipts.retention must be a group of keys
+            `event-receipts.targets.a:\\n  { url: "http://me:secret@a_b" }` | 2:10: event-receipts.targets.a.url must be a valid http:// or https:// URL
+            `event-receipts.targets.a:\\n  { url: "http://a/b c" }` | 2:10: event-receipts.targets.a.url must be a valid http:// or https:// URL
+            `event-receipts.targets.a:\\n  { url: "http://a_b:port" }` | 2:10: event-receipts.targets.a.url must be a valid http:// or https:// URL
+            `event-receipts.targets.a:\\n  { url: "http://a", ssl-bundle: b }` | 2:34: event-receipts.targets.a.ssl-bundle needs a url that begins with https://
             """)
     void wrongSettingIsReportedWithItsPlace(String yaml, String message, CapturedOutput output) throws IOException {
         Path file = write("application.yaml", yaml.replace("\\n", "\n").replace("\\t", "\t"));
 
         assertFailedStart(output, "file:" + file + "] - " + message, "--spring.config.additional-location=" + file);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --receiver.contracts=contracts          | receiver.contracts is a setting of version 1.0. Write event-receipts.contracts;
+            --event-receipts.topics.orders.group=a  | topics of targets need spring.kafka.bootstrap-servers
+            --event-receipts.targets.orders.topic=a | topics of targets need spring.kafka.bootstrap-servers
+            --spring.datasource.url=jdbc:h2:mem:a   | This H2 database would lose events
+            """)
+    void wrongArgumentIsReported(String argument, String message, CapturedOutput output) {
+        assertFailedStart(output, message, argument);
     }
 
     @ParameterizedTest
@@ -109,7 +130,7 @@ class SettingsTests {
         assertThat(output.toString().replaceAll("\\s+", " "))
                 .contains("Description: ")
                 .contains(message)
-                .doesNotContain(".java:", "Exception", "WARN");
+                .doesNotContain(".java:", "Exception", "WARN", "8HqZ3vLm0w");
     }
 
     private Path write(String name, String text) throws IOException {

@@ -36,9 +36,8 @@ class UpgradeIntegrationTests {
                 RunningReceiver running = RunningReceiver.start(
                         url,
                         "--event-receipts.contracts=" + RELEASE.resolve("contracts"),
-                        "--event-receipts.targets[0].name=billing",
-                        "--event-receipts.targets[0].idempotent=true",
-                        "--event-receipts.targets[0].url=" + billing.url())) {
+                        "--event-receipts.targets.billing.idempotent=true",
+                        "--event-receipts.targets.billing.url=" + billing.url())) {
             Receiver receiver = running.client();
             assertThat(receiver.get("/receipts").at("/items/0/repeats")).isEqualTo("1");
             assertThat(receiver.get("/incidents").text()).containsOnlyOnce("\"schema-version-not-accepted\"");

@@ -54,19 +54,15 @@ final class OutboxBenchmark {
                     contracts.toString(),
                     "SPRING_KAFKA_BOOTSTRAPSERVERS",
                     BROKER.getBrokersAsString(),
-                    "EVENTRECEIPTS_TARGETS_0_NAME",
-                    "bench",
-                    "EVENTRECEIPTS_TARGETS_0_TOPIC",
+                    "EVENTRECEIPTS_TARGETS_BENCH_TOPIC",
                     "bench");
         }
         return Map.of(
                 "EVENTRECEIPTS_CONTRACTS",
                 contracts.toString(),
-                "EVENTRECEIPTS_TARGETS_0_NAME",
-                "bench",
-                "EVENTRECEIPTS_TARGETS_0_URL",
+                "EVENTRECEIPTS_TARGETS_BENCH_URL",
                 "http://127.0.0.1:" + port + "/",
-                "EVENTRECEIPTS_TARGETS_0_IDEMPOTENT",
+                "EVENTRECEIPTS_TARGETS_BENCH_IDEMPOTENT",
                 System.getProperty("bench.idempotent", "true"));
     }
 

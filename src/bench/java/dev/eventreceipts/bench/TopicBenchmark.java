@@ -35,7 +35,10 @@ final class TopicBenchmark {
         Map<String, Object> producing = KafkaTestUtils.producerProps(broker);
         producing.put("transactional.id", "benchmark");
         Map<String, String> settings = Map.of(
-                "SPRING_KAFKA_BOOTSTRAPSERVERS", broker.getBrokersAsString(), "EVENTRECEIPTS_TOPICS_0_NAME", "orders");
+                "SPRING_KAFKA_BOOTSTRAPSERVERS",
+                broker.getBrokersAsString(),
+                "EVENTRECEIPTS_TOPICS_ORDERS_GROUP",
+                "event-receipts");
         try (Databases databases = new Databases();
                 PackagedReceiver receiver = databases.receiver("topics", settings);
                 Producer<byte[], byte[]> producer =

@@ -51,8 +51,8 @@ public final class EventReceiptsAutoConfiguration {
     }
 
     @Bean
-    StartupLog eventReceiptsStartupLog(ReceiverContext receiver) {
-        return new StartupLog(receiver);
+    StartupLog eventReceiptsStartupLog(ReceiverContext receiver, Settings settings) {
+        return new StartupLog(receiver, settings);
     }
 
     /** With the jar that reads contracts, the host's controllers would offer YAML and ignore their JSON settings. */

@@ -79,7 +79,7 @@ public final class ReceiverContext implements SmartLifecycle, BeanNameAware, Aut
                 .forEach(bean -> context.getBeanFactory()
                         .registerSingleton(bean.getClass().getName(), bean));
         context.register(ReceiverConfiguration.class);
-        settings.explainingFailures(context::refresh);
+        context.refresh();
 
         endpoints.setPublishEvents(false);
         endpoints.onApplicationEvent(new ContextRefreshedEvent(context));

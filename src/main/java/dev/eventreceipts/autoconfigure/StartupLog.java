@@ -30,6 +30,7 @@ final class StartupLog {
 
     private static final String SOURCES = "event-receipts.boundary.sources";
 
+    private final Settings settings;
     private final ApplicationContext beans;
     private final String path;
     private final Host host;
@@ -40,7 +41,8 @@ final class StartupLog {
     private final Boundary boundary;
     private final ContractRegistry contracts;
 
-    StartupLog(ReceiverContext receiver) {
+    StartupLog(ReceiverContext receiver, Settings settings) {
+        this.settings = settings;
         this.beans = receiver.context();
         this.path = receiver.path();
         this.host = beans.getBean(Host.class);
@@ -68,6 +70,7 @@ final class StartupLog {
                 consumers.isEmpty() ? "none" : String.join(", ", consumers),
                 contracts.origin());
         LOG.info("Producers send to {}. Console: {}", String.join(", ", deliveryAddresses(address)), console(address));
+        settings.findSettingOfVersion1().ifPresent(mistake -> LOG.warn("This is ignored: {}", mistake.problem()));
         warnAboutAccess();
         warnAboutContracts();
         warnAboutSources();
@@ -93,7 +96,7 @@ final class StartupLog {
 
     private List<String> deliveryAddresses(String address) {
         List<String> addresses = new ArrayList<>(List.of(address + "/events"));
-        security.producers().stream()
+        security.producers().values().stream()
                 .filter(producer -> producer.webhook() != null)
                 .forEach(producer -> addresses.add(address + "/webhooks/" + producer.name()));
         return addresses;
@@ -135,7 +138,7 @@ final class StartupLog {
 
     private void warnAboutSources() {
         Set<String> sources = new TreeSet<>(boundary.sources());
-        for (SecurityProperties.Producer producer : security.producers()) {
+        for (SecurityProperties.Producer producer : security.producers().values()) {
             if (producer.webhook() == null) {
                 sources.addAll(producer.sources());
             } else {

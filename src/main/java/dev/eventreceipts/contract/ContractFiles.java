@@ -1,6 +1,7 @@
 package dev.eventreceipts.contract;
 
 import dev.eventreceipts.host.Host;
+import dev.eventreceipts.host.InvalidSetupException;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +16,6 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.core.io.Resource;
@@ -76,8 +76,7 @@ public class ContractFiles implements ContractSource {
     private static Path findOnClassPath(String location) throws IOException {
         Resource packaged = new DefaultResourceLoader().getResource(location);
         if (!packaged.exists()) {
-            throw new InvalidConfigurationPropertyValueException(
-                    "event-receipts.contracts", location, "must be a directory on the class path");
+            throw new InvalidSetupException("event-receipts.contracts must be a directory on the class path");
         }
         URI uri = packaged.getURI();
         try {

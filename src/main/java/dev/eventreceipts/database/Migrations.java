@@ -1,12 +1,12 @@
 package dev.eventreceipts.database;
 
+import dev.eventreceipts.host.InvalidSetupException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
-import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.boot.jdbc.DataSourceBuilder;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.Environment;
@@ -42,7 +42,7 @@ final class Migrations {
         } catch (FlywayException e) {
             if (NestedExceptionUtils.getRootCause(e) instanceof SQLException refusal
                     && INSUFFICIENT_PRIVILEGE.equals(refusal.getSQLState())) {
-                throw new FailureAnalyzedException(
+                throw new InvalidSetupException(
                         "The database user lacks a right. " + refusal.getMessage(),
                         "Grant it, or set spring.flyway.user and spring.flyway.password to a user who may create tables.");
             }

@@ -1,5 +1,6 @@
 package dev.eventreceipts.database;
 
+import dev.eventreceipts.host.InvalidSetupException;
 import java.sql.SQLWarning;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,7 +13,6 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -61,7 +61,7 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     public void ensureDurability(JdbcTemplate jdbc) {
         if ("off".equals(jdbc.queryForObject("show fsync", String.class))) {
             if (!allowFsyncOff) {
-                throw new FailureAnalyzedException(
+                throw new InvalidSetupException(
                         "PostgreSQL's fsync is off: it would lose events that were acknowledged.",
                         "Set fsync to on in postgresql.conf. In tests, as with Testcontainers, set"
                                 + " event-receipts.database.allow-fsync-off=true instead.");
@@ -71,7 +71,7 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
         }
         String encoding = jdbc.queryForObject("show server_encoding", String.class);
         if (!"UTF8".equals(encoding)) {
-            throw new FailureAnalyzedException(
+            throw new InvalidSetupException(
                     "The database's encoding is %s: it cannot store every event.".formatted(encoding),
                     "Create the database with: create database … encoding 'UTF8' template template0");
         }

@@ -32,7 +32,7 @@ class DeliveryConfiguration {
             EventRules rules, SecurityProperties security, Environment environment, Host host) {
         List<String> sources = new ArrayList<>();
         Map<String, Function<Delivery, Map<String, Object>>> webhooks = new HashMap<>();
-        for (SecurityProperties.Producer producer : security.producers()) {
+        for (SecurityProperties.Producer producer : security.producers().values()) {
             sources.addAll(producer.sources());
             Webhook webhook = producer.webhook();
             if (webhook != null) {

@@ -25,10 +25,10 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.kafka.core.ConsumerFactory;
 import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
@@ -51,7 +51,7 @@ import org.springframework.util.backoff.ExponentialBackOff;
  * fail it.
  */
 @Component("topicsHealthIndicator")
-@ConditionalOnProperty("event-receipts.topics[0].name")
+@Conditional(TopicsAreConfigured.class)
 class TopicDeliveries implements SmartLifecycle, HealthIndicator {
 
     /** Records that the ledger gets at once. They are in memory several times, and share one timeout. */
@@ -82,7 +82,8 @@ class TopicDeliveries implements SmartLifecycle, HealthIndicator {
                 new DefaultKafkaConsumerFactory<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
         host.find(MeterRegistry.class)
                 .ifPresent(metrics -> consumers.addListener(new MicrometerConsumerListener<>(metrics)));
-        this.containers = properties.topics().stream().map(this::container).toList();
+        this.containers =
+                properties.topics().values().stream().map(this::container).toList();
     }
 
     private ConcurrentMessageListenerContainer<byte[], byte[]> container(Topic topic) {

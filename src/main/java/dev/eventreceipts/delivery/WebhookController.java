@@ -63,10 +63,7 @@ class WebhookController {
             path = "/webhooks/{producer}",
             method = {RequestMethod.POST, RequestMethod.GET})
     ResponseEntity<Object> receiveWebhook(@PathVariable("producer") String name, HttpServletRequest request) {
-        Producer producer = security.producers().stream()
-                .filter(each -> each.name().equals(name))
-                .findFirst()
-                .orElse(null);
+        Producer producer = security.producers().get(name);
         Webhook webhook = producer == null ? null : producer.webhook();
         if (producer == null || webhook == null) {
             String detail = "The path must end in the name of a producer that is configured with a webhook.";

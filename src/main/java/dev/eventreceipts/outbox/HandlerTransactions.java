@@ -3,6 +3,7 @@ package dev.eventreceipts.outbox;
 import com.zaxxer.hikari.HikariConfigMXBean;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.eventreceipts.host.Host;
+import dev.eventreceipts.host.InvalidSetupException;
 import dev.eventreceipts.outbox.TargetProperties.Target;
 import java.lang.reflect.Method;
 import java.sql.Connection;
@@ -18,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
-import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.boot.jdbc.DataSourceUnwrapper;
 import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadata;
 import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider;
@@ -128,18 +128,18 @@ final class HandlerTransactions {
      * Checks that a handler's method runs in the transaction of its caller.
      *
      * @param type the class of the bean behind its proxies
-     * @throws FailureAnalyzedException if an annotation of the method or its class makes it leave that transaction
+     * @throws InvalidSetupException if an annotation of the method or its class makes it leave that transaction
      */
     void requireSameTransaction(String bean, Class<?> type, Method method) {
         if (AnnotatedElementUtils.hasAnnotation(method, Async.class)
                 || AnnotatedElementUtils.hasAnnotation(type, Async.class)) {
-            throw new FailureAnalyzedException(
+            throw new InvalidSetupException(
                     "The handler %s is @Async. Its events would be confirmed even if it fails.".formatted(bean),
                     "Remove @Async from %s. Handlers already run in the background.".formatted(type.getName()));
         }
         var declared = new AnnotationTransactionAttributeSource(false).getTransactionAttribute(method, type);
         if (declared != null && !joinsTransaction(declared)) {
-            throw new FailureAnalyzedException(
+            throw new InvalidSetupException(
                     ("The @Transactional of the handler %s leaves the transaction that confirms its events. Its changes"
                                     + " could happen twice.")
                             .formatted(bean),

@@ -5,6 +5,7 @@ import dev.eventreceipts.cloudevent.CloudEventWriter;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.Header;
 import dev.eventreceipts.cloudevent.ValidEvent;
+import dev.eventreceipts.host.InvalidSetupException;
 import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.outbox.Attempt.Outcome;
 import dev.eventreceipts.outbox.TargetProperties.Body;
@@ -40,7 +41,6 @@ import org.apache.hc.core5.reactor.ssl.SSLBufferMode;
 import org.apache.hc.core5.util.TimeValue;
 import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import tools.jackson.databind.json.JsonMapper;
@@ -113,10 +113,8 @@ final class HttpSender implements TargetWorker.Sender {
 
     private static DefaultClientTlsStrategy tls(@Nullable String name, SslBundles bundles) {
         if (name != null && !bundles.getBundleNames().contains(name)) {
-            throw new InvalidConfigurationPropertyValueException(
-                    "event-receipts.targets",
-                    name,
-                    "has the ssl-bundle " + name + ", which is not in spring.ssl.bundle");
+            throw new InvalidSetupException(
+                    "event-receipts.targets has the ssl-bundle " + name + ", which is not in spring.ssl.bundle");
         }
         SslBundle bundle = name == null ? SslBundle.systemDefault() : bundles.getBundle(name);
         return new DefaultClientTlsStrategy(

@@ -111,7 +111,7 @@ public class Outbox implements SmartLifecycle, DisposableBean, HealthIndicator {
                 .baseUnit("seconds")
                 .register(registry);
         List<Target> handlers = new ArrayList<>();
-        for (Target target : properties.targets()) {
+        for (Target target : properties.targets().values()) {
             if (target.url() != null) {
                 SslBundles bundles = host.find(SslBundles.class).orElseGet(DefaultSslBundleRegistry::new);
                 senders.put(target, new HttpSender(target, bundles, json, clock));

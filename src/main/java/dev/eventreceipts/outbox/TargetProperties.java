@@ -2,15 +2,16 @@ package dev.eventreceipts.outbox;
 
 import dev.eventreceipts.contract.TargetNames;
 import dev.eventreceipts.host.Dependency;
+import dev.eventreceipts.host.InvalidSetupException;
 import dev.eventreceipts.webhook.StandardWebhooks;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hc.core5.net.URIAuthority;
 import org.jspecify.annotations.Nullable;
@@ -21,29 +22,36 @@ import org.springframework.util.Assert;
 /**
  * Where recorded events go.
  *
- * @param targets contracts name them in {@code deliver-to}
+ * @param targets by the name that contracts use in {@code deliver-to}
  */
 @ConfigurationProperties("event-receipts")
-record TargetProperties(@DefaultValue List<Target> targets) implements TargetNames {
-
-    TargetProperties {
-        targets = List.copyOf(targets);
-        long names = targets.stream().map(Target::name).distinct().count();
-        Assert.isTrue(names == targets.size(), "targets has the same name twice");
-    }
+public record TargetProperties(@DefaultValue Map<String, Target> targets) implements TargetNames {
 
     @Override
     public Set<String> names() {
-        return targets.stream().map(Target::name).collect(Collectors.toCollection(TreeSet::new));
+        return new TreeSet<>(targets.keySet());
+    }
+
+    /** Whether one of the targets is a Kafka topic. */
+    public boolean hasTopic() {
+        return targets.values().stream().anyMatch(target -> target.topic != null);
     }
 
     /** Adds a target for each handler that has none configured. */
     TargetProperties withHandlers(String... beans) {
-        Stream<Target> more = Stream.of(beans)
-                .filter(bean -> targets.stream().noneMatch(target -> bean.equals(target.handler)))
-                .map(bean ->
+        Map<String, Target> all = new LinkedHashMap<>(targets);
+        for (String bean : beans) {
+            if (targets.values().stream().noneMatch(target -> bean.equals(target.handler))) {
+                if (targets.containsKey(bean)) {
+                    throw new InvalidSetupException(
+                            "The target " + bean + " has the name of an EventHandler bean.", "Rename one of them.");
+                }
+                all.put(
+                        bean,
                         new Target(bean, null, null, bean, null, null, null, Duration.ofSeconds(10), 0, Body.EVENT));
-        return new TargetProperties(Stream.concat(targets.stream(), more).toList());
+            }
+        }
+        return new TargetProperties(all);
     }
 
     /** What the body of a request is. */
@@ -55,7 +63,7 @@ record TargetProperties(@DefaultValue List<Target> targets) implements TargetNam
     /**
      * A URL, a Kafka topic or a bean that takes recorded events.
      *
-     * @param name as contracts call it
+     * @param name its key in the map
      * @param url takes each event as a POST request; either this, {@code topic} or {@code handler}
      * @param topic the name of a Kafka topic; needs {@code spring.kafka.bootstrap-servers}
      * @param handler the name of an {@link EventHandler} bean
@@ -68,7 +76,7 @@ record TargetProperties(@DefaultValue List<Target> targets) implements TargetNam
      * @param send the event as it was received, or the receipt with the values that the contract reads
      */
     record Target(
-            @DefaultValue("") String name,
+            String name,
             @Nullable String url, // Spring would percent-encode a URI again
             @Nullable String topic,
             @Nullable String handler,
@@ -80,7 +88,6 @@ record TargetProperties(@DefaultValue List<Target> targets) implements TargetNam
             @DefaultValue("event") Body send) {
 
         Target {
-            Assert.isTrue(!name.isBlank(), "name is missing");
             Dependency.HTTP_CLIENT.requireIf(url != null, "url");
             Dependency.KAFKA.requireIf(topic != null, "topic");
             var destinations = Stream.of(url, topic, handler).filter(Objects::nonNull);

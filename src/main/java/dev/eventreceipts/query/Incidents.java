@@ -128,7 +128,8 @@ public class Incidents {
 
     /** Whether a producer sends webhooks in its own form. */
     public boolean isProvider(@Nullable String producer) {
-        return security.producers().stream().anyMatch(each -> each.name().equals(producer) && each.webhook() != null);
+        return security.producers().values().stream()
+                .anyMatch(each -> each.name().equals(producer) && each.webhook() != null);
     }
 
     /** The number of events that these open incidents keep; empty if there are too many to compare. */

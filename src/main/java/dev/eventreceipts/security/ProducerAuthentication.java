@@ -76,7 +76,7 @@ public class ProducerAuthentication {
         this.isInHost = !host.isProgram();
         this.clock = clock;
         this.metrics = metrics;
-        for (Producer producer : properties.producers()) {
+        for (Producer producer : properties.producers().values()) {
             Account account = new Account(
                     producer,
                     producer.jwt() == null ? null : new IdentityTokens(producer.jwt()),

@@ -3,6 +3,7 @@ package dev.eventreceipts.security;
 import dev.eventreceipts.security.SecurityProperties.Operator;
 import dev.eventreceipts.security.SecurityProperties.Role;
 import jakarta.servlet.http.HttpServletRequest;
+import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 import org.slf4j.Logger;
@@ -132,8 +133,9 @@ class SecurityConfiguration {
 
     @Bean
     UserDetailsService users() {
-        List<Operator> operators =
-                properties.operators().isEmpty() && !open ? List.of(generateOperator()) : properties.operators();
+        Collection<Operator> operators = properties.operators().isEmpty() && !open
+                ? List.of(generateOperator())
+                : properties.operators().values();
         return new InMemoryUserDetailsManager(operators.stream()
                 .map(operator -> User.withUsername(operator.name())
                         .password(operator.password())

@@ -2,78 +2,80 @@ package dev.eventreceipts.security;
 
 import dev.eventreceipts.cloudevent.Fingerprint;
 import dev.eventreceipts.host.Dependency;
+import dev.eventreceipts.host.InvalidSetupException;
 import dev.eventreceipts.webhook.Secrets;
 import dev.eventreceipts.webhook.StandardWebhooks;
 import dev.eventreceipts.webhook.Webhook;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
-import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.convert.Delimiter;
 import org.springframework.util.Assert;
 
 /**
  * Who may deliver, and who may read and act. With neither producers nor operators, {@link LocalAccess} decides.
- * Messages about invalid settings begin with the key and never quote a secret.
  *
- * @param producers who may deliver events
- * @param operators who may read everything and, with the role {@code act}, replay and dismiss rejections
- * @param topics Kafka topics whose records are deliveries
+ * @param producers who may deliver events, by name
+ * @param operators who may read everything and, with the role {@code act}, make changes, by name
+ * @param topics Kafka topics whose records are deliveries, by name
  */
 @ConfigurationProperties("event-receipts")
 public record SecurityProperties(
-        @DefaultValue List<Producer> producers,
-        @DefaultValue List<Operator> operators,
-        @DefaultValue List<Topic> topics) {
+        @DefaultValue Map<String, Producer> producers,
+        @DefaultValue Map<String, Operator> operators,
+        @DefaultValue Map<String, Topic> topics) {
 
     public SecurityProperties {
-        requireDistinct("event-receipts.producers", producers.stream().map(Producer::name));
-        requireDistinct("event-receipts.producers", producers.stream().flatMap(producer -> producer.tokens.stream()));
-        requireDistinct(
-                "event-receipts.producers", producers.stream().flatMap(producer -> producer.signingKeys.stream()));
-        requireDistinct("event-receipts.operators", operators.stream().map(Operator::name));
-        Set<String> names = producers.stream().map(Producer::name).collect(Collectors.toSet());
-        Set<String> withTopic = topics.stream().map(Topic::producer).collect(Collectors.toSet());
-        Assert.isTrue(
-                withTopic.stream().allMatch(name -> names.isEmpty() ? name == null : names.contains(name)),
-                "event-receipts.topics must name a producer of event-receipts.producers, if there are any");
-        Assert.isTrue(
-                producers.stream()
-                        .allMatch(producer -> producer.hasCredentials() || withTopic.contains(producer.name())),
-                "event-receipts.producers.tokens is missing: a producer needs tokens, jwt, signing-keys, a webhook with secrets, or a topic");
+        Set<@Nullable String> producersWithTopic = new HashSet<>();
+        for (Topic topic : topics.values()) {
+            Assert.isTrue(
+                    topic.producer == null ? producers.isEmpty() : producers.containsKey(topic.producer),
+                    "event-receipts.topics must name a producer of event-receipts.producers, if there are any");
+            producersWithTopic.add(topic.producer);
+        }
+        Set<String> credentials = new HashSet<>();
+        for (Producer producer : producers.values()) {
+            String key = "event-receipts.producers." + producer.name;
+            Assert.isTrue(
+                    producer.hasCredentials() || producersWithTopic.contains(producer.name),
+                    key + " needs tokens, jwt, signing-keys, secrets, or a topic");
+            Assert.isTrue(
+                    producer.tokens.stream().allMatch(credentials::add)
+                            && producer.signingKeys.stream().allMatch(credentials::add),
+                    key + " has a token or signing key that is configured twice");
+        }
     }
 
     /**
      * A Kafka topic. Needs {@code spring.kafka.bootstrap-servers}.
      *
-     * @param name the topic's name
+     * @param name the topic's name in Kafka; by default its key in the map
      * @param producer the producer that owns its records; required if producers are configured
      * @param group the consumer group: receivers with the same one share the records
      */
     public record Topic(
-            @DefaultValue("") String name,
+            String name,
             @Nullable String producer,
             @DefaultValue("event-receipts") String group) {
 
         public Topic {
             Dependency.KAFKA.requireIf(true, "name");
-            Assert.isTrue(!name.isEmpty(), "name is missing");
+            Assert.hasText(name, "name must not be empty");
         }
 
         /** To be thrown where a topic is configured and Kafka is not. */
-        public static RuntimeException missingKafka() {
-            return new InvalidConfigurationPropertyValueException(
-                    "event-receipts.topics", null, "and topics of targets need spring.kafka.bootstrap-servers");
+        public static InvalidSetupException missingKafka() {
+            return new InvalidSetupException(
+                    "event-receipts.topics and topics of targets need spring.kafka.bootstrap-servers");
         }
     }
 
-    /** Whether anybody needs credentials; then everybody does. */
+    /** Whether a producer or an operator is configured. Then every request needs credentials. */
     public boolean hasCredentials() {
         return !producers.isEmpty() || !operators.isEmpty();
     }
@@ -82,7 +84,7 @@ public record SecurityProperties(
      * A producer needs tokens, signing keys or both, unless its events come from a topic. With both, each delivery must
      * have a token and a signature.
      *
-     * @param name the producer's name in receipts and rejections
+     * @param name its key in the map; receipts and rejections show it
      * @param sources the sources that it may use, with the same syntax as {@code event-receipts.boundary.sources}
      * @param tokens the SHA-256 of each valid token, in hexadecimal digits
      * @param signingKeys its valid keys for Standard Webhooks signatures: {@code whsec_} or {@code whpk_}
@@ -90,13 +92,14 @@ public record SecurityProperties(
      *     number
      * @param origins the names under which it asks for permission to deliver ({@code WebHook-Request-Origin})
      * @param jwt the identity tokens that count as its tokens
-     * @param webhook the name of a known provider or a description, if it sends no CloudEvents
+     * @param webhook the name of a known provider or a description, if it sends no CloudEvents. With {@code secrets},
+     *     the default is the provider of the producer's name
      * @param secrets the valid secrets or public keys of its webhooks; a comma is a part of a secret
      * @param url the address that the provider was given, if it signs that
      * @param verifyToken what Meta sends in its verification request
      */
     public record Producer(
-            @DefaultValue("") String name,
+            String name,
             @DefaultValue List<String> sources,
             @DefaultValue List<String> tokens,
             @DefaultValue List<String> signingKeys,
@@ -108,12 +111,12 @@ public record SecurityProperties(
             @Nullable String url,
             @Nullable String verifyToken) {
 
-        /** What printf and echo make of a shell variable that is not set. */
+        /** The hashes that result if the shell variable with the token is not set. */
         private static final Set<String> SHA_256_OF_NOTHING =
                 Set.of(Fingerprint.sha256(new byte[0]), Fingerprint.sha256(new byte[] {'\n'}));
 
         public Producer {
-            // a secret that comes from a file often ends in a newline
+            // A secret that comes from a file often ends in a newline.
             tokens = tokens.stream()
                     .map(token -> token.strip().toLowerCase(Locale.ROOT))
                     .toList();
@@ -123,18 +126,27 @@ public record SecurityProperties(
                 verifyToken = verifyToken.strip();
                 Secrets.requireReal("verify-token", verifyToken);
             }
-            requireName(name);
+            Assert.isTrue(
+                    name.matches("[\\w.-]{1,64}"),
+                    "name must consist of up to 64 letters, digits, dots, hyphens and underscores");
+            if (webhook == null && !secrets.isEmpty()) {
+                webhook = findProvider(name);
+            }
             if (webhook == null) {
-                Assert.isTrue(secrets.isEmpty() && url == null, "webhook is missing: secrets and url belong to one");
+                Assert.isTrue(url == null, "secrets is missing: url belongs to a provider's webhook");
+                Assert.isTrue(
+                        !sources.isEmpty(),
+                        "sources is missing: a producer of CloudEvents needs sources, and a provider needs secrets");
             } else {
                 Assert.isTrue(signingKeys.isEmpty(), "signing-keys are for CloudEvents: a webhook has secrets");
                 webhook.checkSettings(secrets, url);
-                // two accounts at one provider may use the same ids
-                sources = webhook.source() != null
-                        ? List.of(webhook.source())
-                        : sources.isEmpty() ? List.of("urn:webhook:" + name) : sources;
+                if (webhook.source() != null) {
+                    sources = List.of(webhook.source());
+                } else if (sources.isEmpty()) {
+                    // Each producer has a source of its own, because two accounts at one provider may use the same ids.
+                    sources = List.of("urn:webhook:" + name);
+                }
             }
-            Assert.isTrue(!sources.isEmpty(), "sources must have at least one entry");
             Assert.isTrue(
                     tokens.stream().allMatch(token -> token.matches("[0-9a-f]{64}"))
                             && tokens.stream().noneMatch(SHA_256_OF_NOTHING::contains),
@@ -142,6 +154,15 @@ public record SecurityProperties(
                             + " To make one: printf %s \"$token\" | sha256sum");
             signingKeys.forEach(key -> StandardWebhooks.requireKey("signing-keys", key));
             Assert.isTrue(rate == null || rate > 0, "rate must be positive");
+        }
+
+        private static Webhook findProvider(String name) {
+            List<String> known = Webhook.knownProviders();
+            Assert.isTrue(
+                    known.contains(name.toLowerCase(Locale.ROOT)),
+                    "webhook is missing, and " + name + " is not the name of a known provider. Set webhook to a"
+                            + " description, or to one of " + String.join(", ", known));
+            return Webhook.valueOf(name);
         }
 
         /** Whether it may send deliveries over HTTP. */
@@ -184,18 +205,20 @@ public record SecurityProperties(
     /**
      * An operator.
      *
-     * @param name the name to log in with, and in the audit log
+     * @param name its key in the map: the name to log in with, and in the audit log
      * @param password the bcrypt hash of the password
      * @param role {@code look} to read everything, {@code act} to change something as well
      */
     public record Operator(
-            @DefaultValue("") String name,
+            String name,
             @DefaultValue("") String password,
             @DefaultValue("look") Role role) {
 
         public Operator {
             password = password.strip();
-            requireName(name);
+            Assert.isTrue(
+                    name.matches("[\\w.@-]{1,64}"),
+                    "name must consist of up to 64 letters, digits, dots, hyphens, underscores and @");
             Assert.isTrue(
                     password.matches("\\$2[aby]\\$(0[4-9]|1[0-6])\\$[./A-Za-z0-9]{53}"),
                     "password must be a bcrypt hash (starts with $2), not the password itself."
@@ -207,16 +230,5 @@ public record SecurityProperties(
     public enum Role {
         LOOK,
         ACT
-    }
-
-    private static void requireName(String name) {
-        Assert.isTrue(
-                name.matches("[A-Za-z0-9._-]{1,64}"),
-                "name must consist of up to 64 letters, digits, dots, hyphens and underscores");
-    }
-
-    private static void requireDistinct(String key, Stream<String> values) {
-        Set<String> seen = new HashSet<>();
-        Assert.isTrue(values.allMatch(seen::add), key + " has the same name, token or signing key twice");
     }
 }

@@ -13,13 +13,10 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
-import org.springframework.beans.PropertyMatches;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.boot.tomcat.TomcatConnectorCustomizer;
 import org.springframework.boot.web.server.ConfigurableWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
@@ -37,35 +34,13 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 @SpringBootApplication(proxyBeanMethods = false)
 public class EventReceiptsApplication implements WebMvcConfigurer {
 
-    /** Has the one name that top-level keys are compared with. */
-    private record TopLevel(String eventReceipts) {}
-
     public static void main(String[] args) {
-        Locale.setDefault(Locale.ROOT); // some languages write numbers with other digits
+        Locale.setDefault(Locale.ROOT); // Some languages would write numbers with other digits.
         SpringApplication.run(EventReceiptsApplication.class, args);
     }
 
-    /** The configuration file is the receiver's alone, so a key that resembles one of its settings is a mistake. */
     EventReceiptsApplication(Settings settings, Environment environment) {
-        settings.keys().filter(key -> !settings.isKnown(key)).forEach(key -> {
-            ConfigurationPropertyName first = key.chop(1);
-            if (settings.isKnown(ConfigurationPropertyName.of("event-receipts").append(first))) {
-                throw settings.mistake(first + " belongs below event-receipts. Check the indentation");
-            }
-            if (key.getNumberOfElements() > 2 && settings.isKnown(key.subName(1).chop(2))) {
-                throw settings.mistake(key.chop(2) + " belongs at the top level. Check the indentation");
-            }
-            if (PropertyMatches.forField(first.toString(), TopLevel.class).getPossibleMatches().length > 0) {
-                throw settings.mistake(
-                        first + " is not a setting. The settings of this program begin with event-receipts");
-            }
-        });
-        String database = environment.getProperty("spring.datasource.url", "");
-        if (database.matches("(?i)jdbc:h2:(.*mem:|(?!.*;WRITE_DELAY=0(;|$))).*")) {
-            throw new FailureAnalyzedException(
-                    "This H2 database would lose events that were acknowledged.",
-                    "Use a file with WRITE_DELAY=0 in spring.datasource.url, as in jdbc:h2:file:./data/receiver;WRITE_DELAY=0");
-        }
+        new ProgramChecks(settings, environment).run();
     }
 
     /** Without credentials configured, the receiver listens on this machine only. */
@@ -82,8 +57,8 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
     }
 
     /**
-     * The actuator is for operators, and every error is a problem. By this name, the actuator finds it for a port of
-     * its own.
+     * Lets only operators use the actuator, and lets the receiver answer all errors as problems. The name of the bean
+     * matters: the actuator looks it up when it runs on a port of its own.
      */
     @Bean
     @FilterRegistration(
@@ -100,7 +75,7 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
         };
     }
 
-    /** The default would start Hibernate Validator, of which springdoc needs only the annotations. */
+    /** Keeps Spring MVC from starting Hibernate Validator. It is on the class path only because of springdoc. */
     @Override
     public Validator getValidator() {
         return Validator.forInstanceOf(Void.class, (value, errors) -> {});
@@ -118,7 +93,10 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
         return connector -> connector.setProperty("continueResponseTiming", "onRead");
     }
 
-    /** Tomcat does not replace the threads that accept and poll connections, and tells them only by their names. */
+    /**
+     * Makes liveness fail if a thread that accepts or polls connections dies. Tomcat does not replace these threads,
+     * and they can only be found by their names.
+     */
     @Bean
     ApplicationListener<ApplicationReadyEvent> watchTomcat(ObjectProvider<ReceiverContext> receiver) {
         return ready -> Thread.getAllStackTraces().keySet().stream()
@@ -126,7 +104,7 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
                 .forEach(receiver.getObject().context().getBean(VitalThreads.class)::watch);
     }
 
-    /** Deliveries have metrics of their own. */
+    /** Leaves deliveries out of Spring's metrics of requests, because they have metrics of their own. */
     @Bean
     static ObservationPredicate unobservedDeliveries() {
         return (name, context) -> !(context instanceof ServerRequestObservationContext server

@@ -100,7 +100,8 @@ public record Webhook(
         return new Binder(PROVIDERS).bind(name, Webhook.class).get();
     }
 
-    static List<String> knownProviders() {
+    /** The names that {@link #valueOf} takes, in lower case and sorted. */
+    public static List<String> knownProviders() {
         return PROVIDERS.stream()
                 .map(key -> key.chop(1).toString())
                 .distinct()

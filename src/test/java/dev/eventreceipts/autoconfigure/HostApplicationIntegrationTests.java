@@ -191,9 +191,9 @@ class HostApplicationIntegrationTests {
                         "spring.jpa.open-in-view=false",
                         "spring.jpa.properties.jakarta.persistence.validation.mode=none")
                 .properties("event-receipts.trust-localhost=true", "event-receipts.contracts=" + contracts)
-                .properties("event-receipts.targets[0].name=third", "event-receipts.targets[0].handler=third")
-                .properties("event-receipts.targets[1].name=hasty", "event-receipts.targets[1].handler=third")
-                .properties("event-receipts.targets[1].timeout=2s")
+                .properties("event-receipts.targets.third.handler=third")
+                .properties("event-receipts.targets.hasty.handler=third")
+                .properties("event-receipts.targets.hasty.timeout=2s")
                 .run();
         int port = application.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
         receiver = new Receiver(port).below("/event-receipts");

@@ -86,9 +86,8 @@ class ConsoleBrowserTests {
         running = RunningReceiver.start(
                 OnH2.Database.newDatabase(),
                 "--event-receipts.contracts=" + contracts,
-                "--event-receipts.targets[0].name=billing",
-                "--event-receipts.targets[0].url=http://127.0.0.1:1/", // never answers
-                "--event-receipts.targets[0].idempotent=true");
+                "--event-receipts.targets.billing.url=http://127.0.0.1:1/", // never answers
+                "--event-receipts.targets.billing.idempotent=true");
         Receiver receiver = running.client();
         for (String text : List.of("paid", SCRIPT, LONG)) {
             String id = text + Receiver.newId();

@@ -67,9 +67,8 @@ class ConsoleIntegrationTests {
         target = new WebServer(WebServer.answer(422));
         running = RunningReceiver.start(
                 OnH2.Database.newDatabase(),
-                "--event-receipts.targets[0].name=parcels",
-                "--event-receipts.targets[0].url=" + target.url(),
-                "--event-receipts.targets[0].idempotent=true",
+                "--event-receipts.targets.parcels.url=" + target.url(),
+                "--event-receipts.targets.parcels.idempotent=true",
                 "--event-receipts.contracts=" + contracts,
                 "--server.servlet.context-path=/shop");
         receiver = running.client();
@@ -655,10 +654,9 @@ class ConsoleIntegrationTests {
             try (RunningReceiver other = RunningReceiver.start(
                             database,
                             "--spring.config.additional-location=classpath:secured.yaml",
-                            "--event-receipts.producers[0].name=acme",
-                            "--event-receipts.producers[0].tokens=88cc4600551e64b7cb97dd7f63ebad405255e5d17bdd71ee9fe1ed5cc20d0b3b",
-                            "--event-receipts.producers[0].webhook.type=" + Receiver.TYPE,
-                            "--event-receipts.producers[0].webhook.id={" + header + "}");
+                            "--event-receipts.producers.acme.tokens=88cc4600551e64b7cb97dd7f63ebad405255e5d17bdd71ee9fe1ed5cc20d0b3b",
+                            "--event-receipts.producers.acme.webhook.type=" + Receiver.TYPE,
+                            "--event-receipts.producers.acme.webhook.id={" + header + "}");
                     WebClient browser = browser()) {
                 boolean isWrong = header.equals("X-Wrong");
                 other.client()

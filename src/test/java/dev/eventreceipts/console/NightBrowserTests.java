@@ -59,9 +59,8 @@ class NightBrowserTests {
                 OnH2.Database.newDatabase(),
                 "--spring.config.additional-location=classpath:secured.yaml",
                 "--event-receipts.contracts=" + contracts,
-                "--event-receipts.targets[0].name=billing",
-                "--event-receipts.targets[0].url=" + billing.url(),
-                "--event-receipts.targets[0].idempotent=true");
+                "--event-receipts.targets.billing.url=" + billing.url(),
+                "--event-receipts.targets.billing.idempotent=true");
         browser = new ChromeDriver(
                 new ChromeDriverService.Builder()
                         .usingDriverExecutable(new File("/usr/bin/chromedriver"))

@@ -78,9 +78,8 @@ class OperatorIntegrationTests {
         target = new WebServer(WebServer.answer(422));
         running = RunningReceiver.start(
                 PostgresServer.newDatabase(),
-                "--event-receipts.targets[0].name=parcels",
-                "--event-receipts.targets[0].url=" + target.url(),
-                "--event-receipts.targets[0].idempotent=true",
+                "--event-receipts.targets.parcels.url=" + target.url(),
+                "--event-receipts.targets.parcels.idempotent=true",
                 "--event-receipts.contracts=" + contracts.path(),
                 "--event-receipts.contracts-editable=true",
                 "--server.max-http-request-header-size=8KB"); // as in an application, and behind nginx

@@ -75,10 +75,8 @@ class TopicIntegrationTests {
                 "--spring.config.additional-location=classpath:secured.yaml",
                 "--spring.kafka.bootstrap-servers=" + broker.getBrokersAsString(),
                 "--event-receipts.contracts=src/test/resources/topic-contracts",
-                "--event-receipts.topics[0].name=orders",
-                "--event-receipts.topics[0].producer=shop",
-                "--event-receipts.targets[0].name=events",
-                "--event-receipts.targets[0].topic=events");
+                "--event-receipts.topics.orders.producer=shop",
+                "--event-receipts.targets.events.topic=events");
         producer = running.client().as("Bearer shop-token");
         operator = running.client()
                 .as("Basic "
@@ -135,7 +133,7 @@ class TopicIntegrationTests {
         }
 
         running.bean(TopicDeliveries.class)
-                .receive(running.bean(SecurityProperties.class).topics().get(0), poll);
+                .receive(running.bean(SecurityProperties.class).topics().get("orders"), poll);
 
         for (int i = 0; i < 20; i++) {
             Response receipt =
@@ -279,8 +277,7 @@ class TopicIntegrationTests {
                 OnH2.Database.newDatabase(),
                 "--spring.kafka.bootstrap-servers=" + broker.getBrokersAsString(),
                 "--spring.kafka.consumer.properties.group.protocol=consumer",
-                "--event-receipts.topics[0].name=orders",
-                "--event-receipts.topics[0].group=new-protocol")) {
+                "--event-receipts.topics.orders.group=new-protocol")) {
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> other.client().items("/receipts", id).size() == 1);
             assertThat(other.client().get(READINESS).status()).isEqualTo(200);
@@ -344,10 +341,9 @@ class TopicIntegrationTests {
                 "--management.endpoint.health.show-details=always",
                 "--spring.kafka.bootstrap-servers=" + broker.getBrokersAsString(),
                 "--spring.kafka.consumer.auto-offset-reset=none",
-                "--event-receipts.topics[0].name=orders",
-                "--event-receipts.topics[0].group=without-offset",
-                "--event-receipts.topics[1].name=..",
-                "--event-receipts.topics[1].group=illegal-topic")) {
+                "--event-receipts.topics.orders.group=without-offset",
+                "--event-receipts.topics.illegal.name=..",
+                "--event-receipts.topics.illegal.group=illegal-topic")) {
             await().atMost(Duration.ofSeconds(30))
                     .untilAsserted(
                             () -> assertThat(other.client().get(READINESS).text())

@@ -49,9 +49,8 @@ class CitusFaultTests {
                 """.formatted(
                         Receiver.TYPE));
         Map<String, String> environment = new HashMap<>(Database.environment(coordinator.port()));
-        environment.put("EVENTRECEIPTS_TARGETS_0_NAME", "unreachable");
-        environment.put("EVENTRECEIPTS_TARGETS_0_URL", "http://127.0.0.1:1");
-        environment.put("EVENTRECEIPTS_TARGETS_0_IDEMPOTENT", "true");
+        environment.put("EVENTRECEIPTS_TARGETS_UNREACHABLE_URL", "http://127.0.0.1:1");
+        environment.put("EVENTRECEIPTS_TARGETS_UNREACHABLE_IDEMPOTENT", "true");
         receiver = PackagedReceiver.start(directory, environment);
         producers = new Producers(attempt -> receiver.client());
         assertThat(portsOfSchema()).containsExactly(worker.port());

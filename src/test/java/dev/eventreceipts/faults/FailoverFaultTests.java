@@ -56,9 +56,8 @@ class FailoverFaultTests {
                 "SPRING_DATASOURCE_URL",
                 "jdbc:postgresql://127.0.0.1:%d,127.0.0.1:%d/postgres?targetServerType=primary"
                         .formatted(primary.port(), standby.port()));
-        environment.put("EVENTRECEIPTS_TARGETS_0_NAME", "target");
-        environment.put("EVENTRECEIPTS_TARGETS_0_URL", target.url());
-        environment.put("EVENTRECEIPTS_TARGETS_0_IDEMPOTENT", "true");
+        environment.put("EVENTRECEIPTS_TARGETS_TARGET_URL", target.url());
+        environment.put("EVENTRECEIPTS_TARGETS_TARGET_IDEMPOTENT", "true");
         receiver = PackagedReceiver.start(directory, environment);
         producers = new Producers(attempt -> receiver.client());
     }

@@ -236,9 +236,9 @@ class OutboxFaultTests {
                 spring.profiles.active: faults
                 event-receipts:
                   targets:
-                    - { name: idempotent, url: "%1$s", idempotent: true, timeout: 5s }
-                    - { name: once, url: "%1$s", idempotent: false, timeout: 5s }
-                    - { name: rows, handler: rows, timeout: 5s }
+                    idempotent: { url: "%1$s", idempotent: true, timeout: 5s }
+                    once: { url: "%1$s", idempotent: false, timeout: 5s }
+                    rows: { handler: rows, timeout: 5s }
                 """.formatted(server.url()));
         return directory;
     }
@@ -250,7 +250,7 @@ class OutboxFaultTests {
         configure(List.of("idempotent"));
         Files.writeString(
                 directory.resolve("application.yaml"),
-                "event-receipts.targets: [{ name: idempotent, url: \"http://127.0.0.1:%d\", idempotent: true, timeout: 10m }]"
+                "event-receipts.targets: { idempotent: { url: \"http://127.0.0.1:%d\", idempotent: true, timeout: 10m } }"
                         .formatted(port));
         try (Database database = new Database(directory.resolve("postgres"));
                 PackagedReceiver receiver = PackagedReceiver.start(directory, Database.environment(database.port()))) {

@@ -53,7 +53,7 @@ class TopicFaultTests {
             Map<String, String> environment = new HashMap<>(Database.environment(proxy.port()));
             environment.put("SPRING_KAFKA_BOOTSTRAPSERVERS", broker.getBrokersAsString());
             environment.put("SPRING_KAFKA_CONSUMER_PROPERTIES_SESSION_TIMEOUT_MS", "6000");
-            environment.put("EVENTRECEIPTS_TOPICS_0_NAME", "orders");
+            environment.put("EVENTRECEIPTS_TOPICS_ORDERS_GROUP", "event-receipts");
             PackagedReceiver receiver = PackagedReceiver.start(directory, environment);
             try {
                 JdbcClient jdbc = database.jdbc();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.eventreceipts.host.Host;
+import dev.eventreceipts.host.InvalidSetupException;
 import dev.eventreceipts.ledger.StoredReceipt;
 import io.cloudevents.CloudEvent;
 import java.util.List;
@@ -17,7 +18,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.BeanUtils;
-import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.support.GenericApplicationContext;
@@ -91,7 +91,7 @@ class HandlerTransactionsTests {
             })
     void handlerThatLeavesItsTransactionStopsTheStart(Class<?> handler) {
         assertThatThrownBy(() -> check(handler))
-                .isInstanceOf(FailureAnalyzedException.class)
+                .isInstanceOf(InvalidSetupException.class)
                 .hasMessageContaining("handler invoices");
     }
 

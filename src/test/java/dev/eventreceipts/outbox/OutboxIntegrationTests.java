@@ -220,31 +220,24 @@ class OutboxIntegrationTests {
         static void targets(DynamicPropertyRegistry settings) {
             String url = server.url() + "/";
             settings.add("event-receipts.contracts", () -> "src/test/resources/outbox-contracts");
-            settings.add("event-receipts.targets[0].name", () -> "billing");
-            settings.add("event-receipts.targets[0].url", () -> url);
-            settings.add("event-receipts.targets[0].idempotent", () -> "true");
-            settings.add("event-receipts.targets[1].name", () -> "mail");
-            settings.add("event-receipts.targets[1].url", () -> url);
-            settings.add("event-receipts.targets[1].idempotent", () -> "false");
-            settings.add("event-receipts.targets[2].name", () -> "invoices");
-            settings.add("event-receipts.targets[2].handler", () -> "invoiceHandler");
-            settings.add("event-receipts.targets[3].name", () -> "impatient");
-            settings.add("event-receipts.targets[3].url", () -> url);
-            settings.add("event-receipts.targets[3].idempotent", () -> "false");
-            settings.add("event-receipts.targets[3].timeout", () -> "2s");
-            settings.add("event-receipts.targets[4].name", () -> "signed");
-            settings.add("event-receipts.targets[4].url", () -> url);
-            settings.add("event-receipts.targets[4].idempotent", () -> "true");
-            settings.add("event-receipts.targets[4].send", () -> "receipt");
-            settings.add("event-receipts.targets[4].signing-key", () -> SIGNING_KEY);
-            settings.add("event-receipts.targets[5].name", () -> "serial");
-            settings.add("event-receipts.targets[5].url", () -> url);
-            settings.add("event-receipts.targets[5].idempotent", () -> "true");
-            settings.add("event-receipts.targets[5].concurrency", () -> "1");
-            settings.add("event-receipts.targets[6].name", () -> "hasty");
-            settings.add("event-receipts.targets[6].handler", () -> "invoiceHandler");
-            settings.add("event-receipts.targets[6].timeout", () -> "2s");
-            settings.add("event-receipts.targets[6].concurrency", () -> "3");
+            settings.add("event-receipts.targets.billing.url", () -> url);
+            settings.add("event-receipts.targets.billing.idempotent", () -> "true");
+            settings.add("event-receipts.targets.mail.url", () -> url);
+            settings.add("event-receipts.targets.mail.idempotent", () -> "false");
+            settings.add("event-receipts.targets.invoices.handler", () -> "invoiceHandler");
+            settings.add("event-receipts.targets.impatient.url", () -> url);
+            settings.add("event-receipts.targets.impatient.idempotent", () -> "false");
+            settings.add("event-receipts.targets.impatient.timeout", () -> "2s");
+            settings.add("event-receipts.targets.signed.url", () -> url);
+            settings.add("event-receipts.targets.signed.idempotent", () -> "true");
+            settings.add("event-receipts.targets.signed.send", () -> "receipt");
+            settings.add("event-receipts.targets.signed.signing-key", () -> SIGNING_KEY);
+            settings.add("event-receipts.targets.serial.url", () -> url);
+            settings.add("event-receipts.targets.serial.idempotent", () -> "true");
+            settings.add("event-receipts.targets.serial.concurrency", () -> "1");
+            settings.add("event-receipts.targets.hasty.handler", () -> "invoiceHandler");
+            settings.add("event-receipts.targets.hasty.timeout", () -> "2s");
+            settings.add("event-receipts.targets.hasty.concurrency", () -> "3");
         }
 
         @BeforeEach

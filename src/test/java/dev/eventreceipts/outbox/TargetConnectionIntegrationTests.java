@@ -90,15 +90,15 @@ class TargetConnectionIntegrationTests {
                   keystore: { location: "file:bundle.p12", password: secret }
                   truststore: { location: "file:jvm.p12", password: secret }
                 event-receipts.targets:
-                  - { name: plain, url: "http://shop_billing:PLAIN/a%20b?sp=%2Ftriggers&sig=a%2Bb%3D", idempotent: false }
-                  - { name: moving, url: "http://moving:PLAIN", idempotent: true }
-                  - { name: jvm, url: "https://shop_billing:SECURE", idempotent: false }
-                  - { name: bundle, url: "https://shop_billing:SECURE", idempotent: false, ssl-bundle: own }
-                  - { name: impostor, url: "https://impostor:SECURE", idempotent: false }
-                  - { name: proxied, url: "http://far.example/a?b=%2F", idempotent: false }
-                  - { name: tunnel, url: "https://far.example", idempotent: false }
-                  - { name: both, url: "https://far.example", idempotent: false, ssl-bundle: own }
-                  - { name: forbidden, url: "https://forbidden.example", idempotent: false }
+                  plain: { url: "http://shop_billing:PLAIN/a%20b?sp=%2Ftriggers&sig=a%2Bb%3D", idempotent: false }
+                  moving: { url: "http://moving:PLAIN", idempotent: true }
+                  jvm: { url: "https://shop_billing:SECURE", idempotent: false }
+                  bundle: { url: "https://shop_billing:SECURE", idempotent: false, ssl-bundle: own }
+                  impostor: { url: "https://impostor:SECURE", idempotent: false }
+                  proxied: { url: "http://far.example/a?b=%2F", idempotent: false }
+                  tunnel: { url: "https://far.example", idempotent: false }
+                  both: { url: "https://far.example", idempotent: false, ssl-bundle: own }
+                  forbidden: { url: "https://forbidden.example", idempotent: false }
                 """.replace("PLAIN", "" + plain.getLocalPort())
                 .replace("SECURE", "" + secure.getLocalPort()));
         Path contracts = Files.createDirectory(directory.resolve("contracts"));

@@ -78,10 +78,9 @@ class ReplayIntegrationTests {
                         database,
                         contracts,
                         "--event-receipts.schema-version.default=2",
-                        "--event-receipts.targets[0].name=shop",
-                        "--event-receipts.targets[0].concurrency=1",
-                        "--event-receipts.targets[0].idempotent=true",
-                        "--event-receipts.targets[0].url=" + shop.url())) {
+                        "--event-receipts.targets.shop.concurrency=1",
+                        "--event-receipts.targets.shop.idempotent=true",
+                        "--event-receipts.targets.shop.url=" + shop.url())) {
             Receiver receiver = second.client();
             String replay = receiver.post("/replays", JSON, "{\"events\":{\"consumer\":\"mail\"}}")
                     .at("/href");

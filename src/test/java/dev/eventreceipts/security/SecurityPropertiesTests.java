@@ -10,6 +10,7 @@ import dev.eventreceipts.security.SecurityProperties.Producer;
 import dev.eventreceipts.security.SecurityProperties.Role;
 import dev.eventreceipts.security.SecurityProperties.Topic;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,26 +73,24 @@ class SecurityPropertiesTests {
         String key = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLwSw";
         var environment = new StandardEnvironment();
         Map<String, Object> variables = Map.of(
-                "EVENTRECEIPTS_PRODUCERS_0_NAME", "meta",
-                "EVENTRECEIPTS_PRODUCERS_0_WEBHOOK", "meta",
-                "EVENTRECEIPTS_PRODUCERS_0_SECRETS", "k,8HqZ3vLm0w\n",
-                "EVENTRECEIPTS_PRODUCERS_0_VERIFYTOKEN", "chosen\r\n",
-                "EVENTRECEIPTS_PRODUCERS_1_NAME", "shop",
-                "EVENTRECEIPTS_PRODUCERS_1_SOURCES", "urn:shop:",
-                "EVENTRECEIPTS_PRODUCERS_1_TOKENS_0", TOKEN + "\n",
-                "EVENTRECEIPTS_PRODUCERS_1_SIGNINGKEYS_0", key + "\n");
+                "EVENTRECEIPTS_PRODUCERS_META_WEBHOOK", "meta",
+                "EVENTRECEIPTS_PRODUCERS_META_SECRETS", "k,8HqZ3vLm0w\n",
+                "EVENTRECEIPTS_PRODUCERS_META_VERIFYTOKEN", "chosen\r\n",
+                "EVENTRECEIPTS_PRODUCERS_SHOP_SOURCES", "urn:shop:",
+                "EVENTRECEIPTS_PRODUCERS_SHOP_TOKENS_0", TOKEN + "\n",
+                "EVENTRECEIPTS_PRODUCERS_SHOP_SIGNINGKEYS_0", key + "\n");
         environment
                 .getPropertySources()
                 .addFirst(new SystemEnvironmentPropertySource("test-systemEnvironment", variables));
         ConfigurationPropertySources.attach(environment);
 
-        List<Producer> producers =
+        Map<String, Producer> producers =
                 new Settings(environment).get(SecurityProperties.class).producers();
 
-        assertThat(producers.get(0).secrets()).containsExactly("k,8HqZ3vLm0w");
-        assertThat(producers.get(0).verifyToken()).isEqualTo("chosen");
-        assertThat(producers.get(1).tokens()).containsExactly(TOKEN);
-        assertThat(producers.get(1).signingKeys()).containsExactly(key);
+        assertThat(producers.get("meta").secrets()).containsExactly("k,8HqZ3vLm0w");
+        assertThat(producers.get("meta").verifyToken()).isEqualTo("chosen");
+        assertThat(producers.get("shop").tokens()).containsExactly(TOKEN);
+        assertThat(producers.get("shop").signingKeys()).containsExactly(key);
     }
 
     @Test
@@ -108,30 +107,33 @@ class SecurityPropertiesTests {
                         List.of(),
                         null,
                         null))
-                .hasMessage("sources must have at least one entry");
+                .hasMessageStartingWith("sources is missing");
         Producer withoutTokens = new Producer(
                 "shop", List.of("urn:shop:"), List.of(), List.of(), null, List.of(), null, null, List.of(), null, null);
-        assertThatThrownBy(() -> new SecurityProperties(List.of(withoutTokens), List.of(), List.of()))
-                .hasMessage("event-receipts.producers.tokens is missing:"
-                        + " a producer needs tokens, jwt, signing-keys, a webhook with secrets, or a topic");
+        assertThatThrownBy(() -> new SecurityProperties(Map.of("shop", withoutTokens), Map.of(), Map.of()))
+                .hasMessage("event-receipts.producers.shop needs tokens, jwt, signing-keys, secrets, or a topic");
         assertThatNoException()
                 .isThrownBy(() -> new SecurityProperties(
-                        List.of(withoutTokens), List.of(), List.of(new Topic("orders", "shop", "receivers"))));
+                        Map.of("shop", withoutTokens),
+                        Map.of(),
+                        Map.of("orders", new Topic("orders", "shop", "receivers"))));
     }
 
     @Test
     void topicNeedsAKnownProducer() {
         assertThatThrownBy(() -> new SecurityProperties(
-                        List.of(producer("shop", TOKEN)), List.of(), List.of(new Topic("orders", null, "receivers"))))
+                        Map.of("shop", producer("shop", TOKEN)),
+                        Map.of(),
+                        Map.of("orders", new Topic("orders", null, "receivers"))))
                 .hasMessage("event-receipts.topics must name a producer of event-receipts.producers, if there are any");
     }
 
     @Test
     void twoProducersCannotShareAToken() {
-        assertThatThrownBy(() -> new SecurityProperties(
-                        List.of(producer("shop", TOKEN), producer("till", TOKEN.toUpperCase(java.util.Locale.ROOT))),
-                        List.of(),
-                        List.of()))
-                .hasMessage("event-receipts.producers has the same name, token or signing key twice");
+        Map<String, Producer> producers =
+                Map.of("shop", producer("shop", TOKEN), "till", producer("till", TOKEN.toUpperCase(Locale.ROOT)));
+
+        assertThatThrownBy(() -> new SecurityProperties(producers, Map.of(), Map.of()))
+                .hasMessageEndingWith("has a token or signing key that is configured twice");
     }
 }

@@ -223,9 +223,8 @@ class LargeDatabaseIntegrationTests {
                 });
                 RunningReceiver running = RunningReceiver.start(
                         url,
-                        "--event-receipts.targets[0].name=mail",
-                        "--event-receipts.targets[0].url=" + target.url(),
-                        "--event-receipts.targets[0].idempotent=true")) {
+                        "--event-receipts.targets.mail.url=" + target.url(),
+                        "--event-receipts.targets.mail.idempotent=true")) {
             await().atMost(Duration.ofMinutes(1)).until(() -> requests.get() >= 400);
             assertThat(running.client().get("/actuator/health/readiness").status())
                     .isEqualTo(200);

@@ -9,7 +9,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.boot.webmvc.test.autoconfigure.AutoConfigureMockMvc;
@@ -75,19 +74,14 @@ class DefaultsTests {
     @CsvSource(delimiter = '|', textBlock = """
             console=true                              | event-receipts.console needs the dependency spring-boot-starter-thymeleaf
             api-description=true                      | event-receipts.api-description needs the dependency springdoc
-            topics[0].name=a                          | event-receipts.topics[0].name needs the dependency spring-boot-starter-kafka
-            targets[0].name=a targets[0].topic=a      | event-receipts.targets[0].topic needs the dependency spring-boot-starter-kafka
-            targets[0].name=a targets[0].url=http://a | event-receipts.targets[0].url needs the dependency httpclient5
+            topics.a.group=a                          | event-receipts.topics.a.name needs the dependency spring-boot-starter-kafka
+            targets.a.topic=a                         | event-receipts.targets.a.topic needs the dependency spring-boot-starter-kafka
+            targets.a.url=http://a                    | event-receipts.targets.a.url needs the dependency httpclient5
             contracts=classpath:avro                  | needs the dependency avro
             contracts=classpath:missing               | event-receipts.contracts must be a directory on the class path
             """)
     void startSaysWhatIsMissing(String settings, String message) {
-        start(settings)
-                .run(context -> assertThat(context)
-                        .getFailure()
-                        .rootCause()
-                        .isInstanceOf(FailureAnalyzedException.class)
-                        .hasMessageContaining(message));
+        start(settings).run(context -> assertThat(context).getFailure().hasStackTraceContaining(message));
     }
 
     @Test

@@ -1,0 +1,24 @@
+package dev.eventreceipts.autoconfigure;
+
+import dev.eventreceipts.contract.InvalidContractException;
+import dev.eventreceipts.host.InvalidSetupException;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.boot.diagnostics.FailureAnalyzer;
+
+/** Lets Spring Boot report a mistake in the setup or in a contract without a stack trace. */
+class SetupFailureAnalyzer implements FailureAnalyzer {
+
+    @Override
+    public @Nullable FailureAnalysis analyze(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof InvalidSetupException setup) {
+                return new FailureAnalysis(setup.problem(), setup.cure(), setup);
+            }
+            if (cause instanceof InvalidContractException) {
+                return new FailureAnalysis(cause.getMessage(), "Correct the contract, and start again.", cause);
+            }
+        }
+        return null;
+    }
+}

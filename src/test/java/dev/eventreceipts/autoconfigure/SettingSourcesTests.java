@@ -1,0 +1,219 @@
+package dev.eventreceipts.autoconfigure;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.eventreceipts.cloudevent.EventRules;
+import dev.eventreceipts.host.InvalidSetupException;
+import dev.eventreceipts.outbox.TargetProperties;
+import dev.eventreceipts.security.SecurityProperties;
+import dev.eventreceipts.security.SecurityProperties.Producer;
+import dev.eventreceipts.security.SecurityProperties.Topic;
+import dev.eventreceipts.webhook.Webhook;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.env.ConfigTreePropertySource;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.core.io.ByteArrayResource;
+
+/** Files, variables and tests each set a part of the settings, and names arrive as they were written. */
+class SettingSourcesTests {
+
+    private static final String HASH = "$2a$04$Jfm9agZO2Rj5AD6RgO0jdueirOBvSWhavj64TJ.TC6Rd92effxSpW";
+
+    private final StandardEnvironment environment = new StandardEnvironment();
+
+    @BeforeEach
+    void configureTwoProducers() throws IOException {
+        addYaml("""
+                event-receipts.producers:
+                  stripe: { secrets: [whsec_old-secret, whsec_new-secret], rate: 60 }
+                  gitlab-token: { webhook: gitlab, secrets: token-in-the-file }
+                """);
+    }
+
+    @Test
+    void nameIsTheProviderUnlessAWebhookIsSet() {
+        assertThat(producer("stripe").webhook()).isEqualTo(Webhook.valueOf("stripe"));
+        assertThat(producer("stripe").sources()).containsExactly("urn:webhook:stripe");
+        assertThat(producer("gitlab-token").webhook()).isEqualTo(Webhook.valueOf("gitlab"));
+    }
+
+    @Test
+    void testOverridesOneSecretAndKeepsTheRest() {
+        TestPropertyValues.of("event-receipts.producers.stripe.secrets=whsec_of-the-test")
+                .applyTo(environment);
+
+        assertThat(producer("stripe").secrets()).containsExactly("whsec_of-the-test");
+        assertThat(producer("stripe").rate()).isEqualTo(60);
+        assertThat(producer("gitlab-token").secrets()).containsExactly("token-in-the-file");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"EVENTRECEIPTS_", "EVENT_RECEIPTS_"})
+    void variablesAddOneProducerAndChangeAnother(String prefix) {
+        addVariables(Map.of(
+                prefix + "PRODUCERS_GITHUB_SECRETS_0", "first-secret",
+                prefix + "PRODUCERS_GITHUB_SECRETS_1", "second-secret",
+                prefix + "PRODUCERS_GITLABTOKEN_SECRETS", "token-in-a-variable"));
+
+        assertThat(security().producers()).containsOnlyKeys("stripe", "github", "gitlab-token");
+        assertThat(producer("github").secrets()).containsExactly("first-secret", "second-secret");
+        assertThat(producer("gitlab-token").secrets()).containsExactly("token-in-a-variable");
+        assertThat(producer("gitlab-token").sources()).containsExactly("urn:webhook:gitlab-token");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"EVENTRECEIPTS_REQUIRESUBJECT", "EVENT_RECEIPTS_REQUIRESUBJECT", "EVENT_RECEIPTS_REQUIRE_SUBJECT"
+            })
+    void variableSetsASingleValue(String name) {
+        addVariables(Map.of(name, "false"));
+
+        assertThat(settings().get(EventRules.class).requireSubject()).isFalse();
+    }
+
+    @Test
+    void filesOfAKubernetesSecretAddOneProducerAndChangeAnother(@TempDir Path secret) throws IOException {
+        Files.writeString(secret.resolve("event-receipts.producers.gitlab-token.secrets"), "token,with-a-comma\n");
+        Files.writeString(secret.resolve("event-receipts.producers.second-shop.secrets"), "0123456701");
+        Files.writeString(secret.resolve("event-receipts.producers.second-shop.webhook"), "shopify");
+        environment.getPropertySources().addFirst(new ConfigTreePropertySource("secret", secret));
+
+        assertThat(security().producers()).containsOnlyKeys("stripe", "second-shop", "gitlab-token");
+        assertThat(producer("gitlab-token").secrets()).containsExactly("token,with-a-comma");
+        assertThat(producer("second-shop").secrets()).containsExactly("0123456701");
+    }
+
+    @Test
+    void namesKeepTheirSpelling() throws IOException {
+        addYaml("""
+                event-receipts:
+                  producers:
+                    Shop_EU: { webhook: shopify, secrets: made-up-secret }
+                  operators:
+                    "[ann@example.com]": { password: "%s" }
+                  targets:
+                    invoiceHandler: { handler: invoiceHandler }
+                  topics:
+                    "[orders.v1]": { producer: Shop_EU }
+                    payments: { name: test.payments, producer: Shop_EU }
+                """.formatted(HASH));
+        addVariables(Map.of("EVENTRECEIPTS_PRODUCERS_SHOPEU_RATE", "5"));
+
+        assertThat(security().producers()).containsOnlyKeys("stripe", "gitlab-token", "Shop_EU");
+        assertThat(producer("Shop_EU").rate()).isEqualTo(5);
+        assertThat(security().operators().get("ann@example.com").name()).isEqualTo("ann@example.com");
+        assertThat(settings().get(TargetProperties.class).names()).containsExactly("invoiceHandler");
+        assertThat(security().topics().values()).extracting(Topic::name).containsExactly("orders.v1", "test.payments");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "{}"})
+    void topicNeedsNoSettings(String nothing) throws IOException {
+        environment.getPropertySources().stream()
+                .filter(source -> source.getName().startsWith("event-receipts"))
+                .forEach(source -> environment.getPropertySources().remove(source.getName()));
+        addYaml("event-receipts.topics:\n  orders: " + nothing);
+
+        assertThat(security().topics().values()).containsExactly(new Topic("orders", null, "event-receipts"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            topics.orders.v1.producer: stripe       | A name with a dot needs brackets
+            operators.ann@example.com.role: act     | Put the whole name in brackets
+            operators.jürgen.role: act              | Put the whole name in brackets
+            producers.gitlabtoken.rate: 1           | has the names gitlabtoken and gitlab-token, which are too similar
+            producers.Stripe.rate: 1                | has the names Stripe and stripe, which are too similar
+            producers.stripe.name: other            | The name is the key below event-receipts.producers
+            targets[0].name: billing                | event-receipts.targets is a map by name, not a list
+            """)
+    void nameThatSpringWouldChangeIsRefused(String setting, String cure) throws IOException {
+        addYaml("event-receipts." + setting);
+
+        assertThatThrownBy(this::settings)
+                .isInstanceOf(InvalidSetupException.class)
+                .hasMessageContaining(cure);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            EVENT_RECEIPTS_PRODUCERS_GITLAB_TOKEN_SECRETS | leave the hyphens out
+            EVENTRECEIPTS_PRODUCERS_STRIPE_SECRET         | event-receipts.producers.stripe.secret is not a setting
+            EVENTRECEIPTS_PRODUCERS_0_SECRETS             | event-receipts.producers is a map by name, not a list
+            EVENTRECEIPTS_TOPICS_ORDERSV1_GROUP           | For a name in brackets, read variables with placeholders
+            """)
+    void variableThatWouldMissItsEntryIsRefused(String name, String cure) throws IOException {
+        addYaml("event-receipts.topics[orders.v1].producer: stripe");
+        addVariables(Map.of(name, "made-up-secret"));
+
+        assertThatThrownBy(this::settings).hasMessageContaining(cure).hasMessageNotContaining("made-up-secret");
+    }
+
+    @Test
+    void keysOfTheApplicationAndOfKubernetesAreLeftAlone() throws IOException {
+        addYaml("receiver.email: ann@example.com");
+        addVariables(Map.of("EVENT_RECEIPTS_PORT", "tcp://10.0.0.1:80", "RECEIVER_SERVICE_HOST", "10.0.0.2"));
+
+        assertThat(settings().findSettingOfVersion1()).isEmpty();
+    }
+
+    @Test
+    void emptyValueLeavesTheDefault() {
+        TestPropertyValues.of("event-receipts.producers.stripe.rate=").applyTo(environment);
+
+        assertThat(producer("stripe").rate()).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "RECEIVER_PRODUCERS_0_NAME, event-receipts.producers",
+        "RECEIVER_CONTRACTS, event-receipts.contracts",
+        "RECEIVER_MAXEVENTSIZE, event-receipts.max-event-size",
+        "RECEIVER_MAX_EVENT_SIZE, event-receipts.max-event-size"
+    })
+    void variableOfVersion1IsFoundWithItsNewKey(String name, String key) {
+        addVariables(Map.of(name, "a"));
+
+        assertThat(settings().findSettingOfVersion1().orElseThrow()).hasMessageContaining("Write " + key + ";");
+    }
+
+    private void addYaml(String yaml) throws IOException {
+        new YamlPropertySourceLoader()
+                .load(yaml, new ByteArrayResource(yaml.getBytes(UTF_8)))
+                .forEach(environment.getPropertySources()::addFirst);
+    }
+
+    private void addVariables(Map<String, Object> variables) {
+        environment
+                .getPropertySources()
+                .addFirst(new SystemEnvironmentPropertySource("test-systemEnvironment", variables));
+    }
+
+    private Settings settings() {
+        ConfigurationPropertySources.attach(environment);
+        return new Settings(environment);
+    }
+
+    private SecurityProperties security() {
+        return settings().get(SecurityProperties.class);
+    }
+
+    private Producer producer(String name) {
+        return security().producers().get(name);
+    }
+}
