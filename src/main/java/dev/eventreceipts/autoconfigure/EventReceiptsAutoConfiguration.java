@@ -1,6 +1,7 @@
 package dev.eventreceipts.autoconfigure;
 
-import dev.eventreceipts.outbox.EventHandler;
+import dev.eventreceipts.EventHandler;
+import dev.eventreceipts.EventReceipts;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletRequest;
@@ -48,6 +49,11 @@ public final class EventReceiptsAutoConfiguration {
             List<PlatformTransactionManager> transactionManagers)
             throws IOException {
         return new ReceiverContext(host, settings, dataSource);
+    }
+
+    @Bean
+    EventReceipts eventReceipts(ObjectProvider<ReceiverContext> receiver) {
+        return new LazyEventReceipts(receiver);
     }
 
     @Bean

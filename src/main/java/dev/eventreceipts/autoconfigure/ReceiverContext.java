@@ -131,7 +131,7 @@ public final class ReceiverContext implements SmartLifecycle, BeanNameAware, Aut
                 .toList();
     }
 
-    /** The receiver's own beans, such as {@link dev.eventreceipts.ledger.Receipts}. */
+    /** The receiver's own beans. They are internal: applications use {@link dev.eventreceipts.EventReceipts}. */
     public ApplicationContext context() {
         return context;
     }

@@ -1,12 +1,16 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.audit.AuditLog;
+import dev.eventreceipts.outbox.MessageDecisions;
+import dev.eventreceipts.outbox.MessageDecisions.Command;
+import dev.eventreceipts.outbox.MessageDecisions.Decision;
 import dev.eventreceipts.outbox.MessageFilter;
+import dev.eventreceipts.outbox.MessageSearch;
+import dev.eventreceipts.outbox.MessageState;
 import dev.eventreceipts.outbox.Outbox;
 import dev.eventreceipts.outbox.OutboxMessages;
-import dev.eventreceipts.outbox.OutboxStore;
-import dev.eventreceipts.outbox.OutboxStore.Command;
-import dev.eventreceipts.outbox.OutboxStore.Decision;
+import dev.eventreceipts.outbox.TargetReports;
+import dev.eventreceipts.outbox.TargetStatus;
 import dev.eventreceipts.security.Operators;
 import dev.eventreceipts.web.BulkActions;
 import dev.eventreceipts.web.Changed;
@@ -29,22 +33,33 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 @Controller
 class OutboxPages {
 
-    private static final List<String> UNDECIDED = List.of("refused", "uncertain");
-    private static final Map<String, List<String>> STATES = Map.of(
-            "undecided", UNDECIDED,
-            "waiting", List.of("pending", "sending"),
-            "done", List.of("confirmed", "dismissed"));
+    /** The states that each tab of the page shows. */
+    private static final Map<String, List<MessageState>> TABS = Map.of(
+            "undecided", MessageState.UNDECIDED,
+            "waiting", MessageState.ON_THE_WAY,
+            "done", MessageState.FINISHED);
 
     private final Outbox outbox;
     private final OutboxMessages messages;
-    private final OutboxStore store;
+    private final MessageSearch search;
+    private final MessageDecisions decisions;
+    private final TargetReports reports;
     private final AuditLog audit;
     private final BulkActions actions;
 
-    OutboxPages(Outbox outbox, OutboxMessages messages, OutboxStore store, AuditLog audit, BulkActions actions) {
+    OutboxPages(
+            Outbox outbox,
+            OutboxMessages messages,
+            MessageSearch search,
+            MessageDecisions decisions,
+            TargetReports reports,
+            AuditLog audit,
+            BulkActions actions) {
         this.outbox = outbox;
         this.messages = messages;
-        this.store = store;
+        this.search = search;
+        this.decisions = decisions;
+        this.reports = reports;
         this.audit = audit;
         this.actions = actions;
     }
@@ -54,13 +69,13 @@ class OutboxPages {
     String outbox(
             @RequestParam(defaultValue = "undecided") String show, MessageFilter filter, Paging paging, Model model) {
         model.addAttribute("seenAt", messages.now());
-        List<String> states = filter.stateOr(STATES.getOrDefault(show, List.of()));
+        List<MessageState> states = filter.stateOr(TABS.getOrDefault(show, List.of()));
         var listing = new Listing<>(
                 "changedAt,event/source,event/id,event/type,event/subject,target,state,attempts,result,id",
-                page -> store.find(filter, states, page, "receipt.event"));
+                page -> search.find(filter, states, page, "receipt.event"));
         model.addAttribute("show", show)
                 .addAttribute(
-                        "causes", filter.target() == null && !"done".equals(show) ? messages.findCauses() : List.of())
+                        "causes", filter.target() == null && !"done".equals(show) ? reports.findFailures() : List.of())
                 .addAttribute("messages", listing.show(paging, model));
         return "outbox";
     }
@@ -74,10 +89,11 @@ class OutboxPages {
     String decide(Form form, MessageFilter filter, Paging paging, Model model, RedirectAttributes next) {
         ProblemType.INVALID_PARAMETER.throwIf(form.decision == null || form.seenAt == null, "Choose a decision.");
         String target = filter.target();
-        List<String> states = "safe".equals(form.all) ? outbox.statesSafeToRetry(target) : filter.stateOr(UNDECIDED);
+        List<MessageState> states =
+                "safe".equals(form.all) ? outbox.statesSafeToRetry(target) : filter.stateOr(MessageState.UNDECIDED);
         Command command = new Command(form.decision, states, form.seenAt, Operators.actingAs(null), form.reason);
         if (form.all != null && target != null) {
-            Changed first = actions.start(cursor -> store.decideMany(filter, cursor, command));
+            Changed first = actions.start(cursor -> decisions.decideMany(filter, cursor, command));
             next.addAttribute("target", target)
                     .addAttribute("decided", first.changed())
                     .addAttribute("goesOn", first.next() != null);
@@ -86,12 +102,12 @@ class OutboxPages {
         }
         if (form.message == null) {
             return outbox(
-                    "pending".equals(filter.state()) ? "waiting" : "undecided",
+                    states.equals(List.of(MessageState.PENDING)) ? "waiting" : "undecided",
                     filter,
                     paging,
                     model.addAttribute("mistake", "Select at least one event."));
         }
-        store.decide(form.message, command);
+        decisions.decide(form.message, command);
         return "redirect:/console/outbox";
     }
 
@@ -102,13 +118,10 @@ class OutboxPages {
             boolean goesOn,
             Model model) {
         model.addAttribute("seenAt", messages.now());
-        Outbox.Status status = outbox.status().stream()
-                .filter(each -> each.name().equals(target))
-                .findFirst()
-                .orElse(new Outbox.Status(target, false, 0, null, 0, 0));
+        TargetStatus status = reports.find(target);
         model.addAttribute("target", status)
-                .addAttribute("outages", outbox.findOutages(List.of(status)))
-                .addAttribute("isIdempotent", outbox.statesSafeToRetry(target).contains("uncertain"))
+                .addAttribute("outages", reports.findOutages(List.of(status)))
+                .addAttribute("isIdempotent", outbox.isIdempotent(target))
                 .addAttribute("decided", decided)
                 .addAttribute("goesOn", goesOn);
         return "outage";

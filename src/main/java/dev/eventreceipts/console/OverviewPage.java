@@ -3,7 +3,9 @@ package dev.eventreceipts.console;
 import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.ledger.Receipts;
 import dev.eventreceipts.ledger.StoredReceipt;
-import dev.eventreceipts.outbox.Outbox;
+import dev.eventreceipts.outbox.Outage;
+import dev.eventreceipts.outbox.TargetReports;
+import dev.eventreceipts.outbox.TargetStatus;
 import dev.eventreceipts.query.Incidents;
 import dev.eventreceipts.query.Incidents.Incident;
 import dev.eventreceipts.security.ProducerAuthentication;
@@ -37,7 +39,7 @@ class OverviewPage {
     private final Receipts receipts;
     private final HealthIndicator database;
     private final Ledger ledger;
-    private final Outbox outbox;
+    private final TargetReports reports;
     private final ProducerAuthentication producers;
     private final Traffic traffic;
 
@@ -46,14 +48,14 @@ class OverviewPage {
             Receipts receipts,
             @Qualifier("ledgerHealthIndicator") HealthIndicator database,
             Ledger ledger,
-            Outbox outbox,
+            TargetReports reports,
             ProducerAuthentication producers,
             Traffic traffic) {
         this.incidents = incidents;
         this.receipts = receipts;
         this.database = database;
         this.ledger = ledger;
-        this.outbox = outbox;
+        this.reports = reports;
         this.producers = producers;
         this.traffic = traffic;
     }
@@ -63,8 +65,8 @@ class OverviewPage {
         List<Incident> open = incidents.findOpen(Limit.of(MAX_INCIDENTS), producers);
         List<StoredReceipt> latest = LATEST.newestFirst(receipts, Specification.unrestricted(), "recordedAt", "event")
                 .items();
-        List<Outbox.Status> targets = outbox.status();
-        List<Outbox.Outage> outages = outbox.findOutages(targets);
+        List<TargetStatus> targets = reports.findAll();
+        List<Outage> outages = reports.findOutages(targets);
         String title = Texts.quantity(open.size() + (long) outages.size(), "open incident");
         if (open.isEmpty() && outages.isEmpty()) {
             title = latest.isEmpty() ? "Waiting for the first event" : "No open incidents";

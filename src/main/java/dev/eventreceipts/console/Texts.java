@@ -7,7 +7,6 @@ import dev.eventreceipts.cloudevent.StrictJson;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.host.HostDatabase;
 import dev.eventreceipts.ledger.Rejection;
-import dev.eventreceipts.outbox.OutboxMessages;
 import dev.eventreceipts.query.Incidents;
 import dev.eventreceipts.replay.Replay;
 import dev.eventreceipts.replay.Replays;
@@ -92,32 +91,7 @@ class Texts {
 
     /** Such as "1 attempt" and "1,200 events". */
     public static String quantity(long count, String noun) {
-        return count(count, false) + " " + noun + (count == 1 ? "" : "s");
-    }
-
-    /** Such as "1,200", or "100,000+" if counting has stopped. */
-    public static String count(long count, boolean mayBeMore) {
-        return NumberFormat.getInstance(Locale.US).format(count) + (mayBeMore ? "+" : "");
-    }
-
-    /** A target's waiting, undecided or delivered messages. */
-    public static String total(long count) {
-        return count(count, count >= OutboxMessages.MAX_COUNT);
-    }
-
-    /** Messages with the same cause. */
-    public static String detail(long count) {
-        return count(count, hasStopped(count));
-    }
-
-    /** Whether there may be more of such messages than were counted. */
-    public static boolean hasStopped(long detail) {
-        return detail >= OutboxMessages.MAX_DETAIL;
-    }
-
-    /** Such as "1 event", or "100,000+ events" if counting has stopped. */
-    public static String events(long count, boolean mayBeMore) {
-        return mayBeMore ? count(count, true) + " events" : quantity(count, "event");
+        return NumberFormat.getInstance(Locale.US).format(count) + " " + noun + (count == 1 ? "" : "s");
     }
 
     /** The page about what an action changed. */

@@ -10,71 +10,89 @@ import org.apache.hc.client5.http.utils.DateUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known after one attempt to deliver a message.
+ * What is known after one attempt to send a message, and what follows from it: the message's next state, and how long
+ * it waits.
  *
- * @param unavailable whether the target gave no answer, or said that it takes nothing now
- * @param retryAfter for how many seconds the target wants no further attempt; 0 if it does not say
- * @param text what happened, in one of few texts: operators see messages grouped by it
+ * @param outcome what the attempt says about the message
+ * @param availability what the attempt says about the target
+ * @param result the text of an {@link AttemptResult}, or the status of a response
  * @param answer the beginning of the response, or what an exception says
+ * @param retryAfter how long the target wants no further attempt; zero if it does not say
  */
-record Attempt(Outcome outcome, boolean unavailable, int retryAfter, String text, String answer) {
+record Attempt(Outcome outcome, Availability availability, String result, String answer, Duration retryAfter) {
 
+    /** How much of an answer is kept, in characters. */
     static final int MAX_ANSWER = 200;
 
-    static final Attempt HANDLED = new Attempt(Outcome.CONFIRMED, "handled");
+    /** After so many attempts with an unknown outcome, a person decides even if the target is idempotent. */
+    private static final int MAX_ATTEMPTS = 75;
 
-    /** The receiver that had claimed the message was killed, or was cut off from the database. */
-    static final Attempt LOST = new Attempt(Outcome.UNKNOWN, "sent, no result: the receiver was stopped");
+    /** Seconds until the next attempt, by the number of attempts so far. The last value repeats. */
+    private static final List<Integer> DELAY_SECONDS = List.of(1, 5, 30, 120, 600, 1800, 3600);
 
-    /** Like {@link #LOST}. The outcome is known, because the handler's transaction has not confirmed the message. */
-    static final Attempt HANDLER_LOST =
-            new Attempt(Outcome.NOT_PROCESSED, "handler called, no result: the receiver was stopped");
+    private static final int MAX_RETRY_AFTER_SECONDS = 3600;
 
-    /** After how many attempts an idempotent target gets no more if the outcome is still unknown. */
-    static final int MAX_ATTEMPTS = 75;
-
-    /** Seconds until the next attempt, by the number of attempts so far; the last one repeats. */
-    private static final List<Integer> DELAYS = List.of(1, 5, 30, 120, 600, 1800, 3600);
-
-    private static final int MAX_RETRY_AFTER = 3600;
-
-    /** Causes may form a circle. */
+    /** Ends the search for a root cause, because the causes of an exception may form a circle. */
     private static final int MAX_CAUSES = 100;
 
-    /** Statuses that are about the target or the way to it, not about one event. */
-    private static final Set<Integer> UNAVAILABLE = Set.of(407, 429, 502, 503, 504);
+    /** These statuses are about the target or the way to it, not about one event. */
+    private static final Set<Integer> UNAVAILABLE_STATUSES = Set.of(407, 429, 502, 503, 504);
 
     enum Outcome {
         /** The target has processed the message. */
-        CONFIRMED("confirmed"),
+        CONFIRMED,
         /** The target has not seen the message, or wants it later. */
-        NOT_PROCESSED("pending"),
+        NOT_PROCESSED,
         /** The target does not take this message. */
-        REFUSED("refused"),
+        REFUSED,
         /** The target may have processed the message or not. */
-        UNKNOWN("uncertain");
+        UNKNOWN
+    }
 
-        private final String state;
+    enum Availability {
+        /** Nothing suggests that other messages would fail too. */
+        AVAILABLE,
+        /** The target gave no answer, or said that it takes nothing now. */
+        UNAVAILABLE
+    }
 
-        Outcome(String state) {
-            this.state = state;
+    /**
+     * Reads an HTTP response. 408 and 409 are no refusals: servers answer 408 when their own code was slow, and 409 to
+     * a retry that meets its first request.
+     *
+     * @param retryAfter the value of the header {@code Retry-After}
+     */
+    static Attempt fromResponse(int status, @Nullable String retryAfter, Instant now) {
+        Outcome outcome = Outcome.REFUSED;
+        if (status >= 200 && status < 300) {
+            outcome = Outcome.CONFIRMED;
+        } else if (status == 407 || status == 425 || status == 429) {
+            outcome = Outcome.NOT_PROCESSED;
+        } else if (status == 408 || status == 409 || status >= 500) {
+            outcome = Outcome.UNKNOWN;
         }
+        var availability = UNAVAILABLE_STATUSES.contains(status) ? Availability.UNAVAILABLE : Availability.AVAILABLE;
+        long seconds = retryAfter == null ? 0 : parseRetryAfter(retryAfter, now);
+        return new Attempt(outcome, availability, "status " + status, "", Duration.ofSeconds(seconds));
     }
 
-    Attempt(Outcome outcome, String text) {
-        this(outcome, false, 0, text, "");
-    }
-
-    static Attempt unanswered(Outcome outcome, String text) {
-        return new Attempt(outcome, true, 0, text, "");
+    /** The header has seconds or a date (RFC 9110 section 10.2.3). Returns seconds, and 0 if the value is invalid. */
+    private static long parseRetryAfter(String value, Instant now) {
+        if (value.matches("\\d+")) {
+            return (long) Math.min(Double.parseDouble(value), MAX_RETRY_AFTER_SECONDS); // may be too large for a long
+        }
+        Instant date = DateUtils.parseStandardDate(value);
+        return date == null || date.isBefore(now)
+                ? 0
+                : Math.min(date.getEpochSecond() - now.getEpochSecond(), MAX_RETRY_AFTER_SECONDS);
     }
 
     Attempt withAnswer(String whole) {
-        return new Attempt(
-                outcome, unavailable, retryAfter, text, whole.substring(0, Math.min(MAX_ANSWER, whole.length())));
+        String beginning = whole.substring(0, Math.min(MAX_ANSWER, whole.length()));
+        return new Attempt(outcome, availability, result, beginning, retryAfter);
     }
 
-    /** The messages of outer exceptions contain the class names of inner ones. */
+    /** Takes the root cause's message as the answer. The messages of outer exceptions mostly repeat class names. */
     Attempt causedBy(Throwable failure) {
         return withAnswer(Objects.toString(findRootCause(failure).getMessage(), ""));
     }
@@ -87,63 +105,28 @@ record Attempt(Outcome outcome, boolean unavailable, int retryAfter, String text
         return root;
     }
 
-    /** The handler's transaction is rolled back, so the outcome is known. */
-    static Attempt handlerTimedOut(Duration timeout) {
-        return unanswered(Outcome.NOT_PROCESSED, timedOut(true, timeout).text);
-    }
-
-    static Attempt timedOut(boolean isSent, Duration timeout) {
-        String time = timeout.toMillisPart() == 0 ? timeout.toSeconds() + " s" : timeout.toMillis() + " ms";
-        return isSent
-                ? unanswered(Outcome.UNKNOWN, "No answer within " + time)
-                : unanswered(Outcome.NOT_PROCESSED, "No connection within " + time);
+    /**
+     * The state of the message after this attempt.
+     *
+     * @param attempts how many attempts the message has had, including this one
+     * @param isIdempotent whether the target may get the message again after an unknown outcome
+     */
+    MessageState nextState(int attempts, boolean isIdempotent) {
+        return switch (outcome) {
+            case CONFIRMED -> MessageState.CONFIRMED;
+            case NOT_PROCESSED -> MessageState.PENDING;
+            case REFUSED -> MessageState.REFUSED;
+            case UNKNOWN -> isIdempotent && attempts < MAX_ATTEMPTS ? MessageState.PENDING : MessageState.UNCERTAIN;
+        };
     }
 
     /**
-     * What a response says. 408 and 409 are no refusals: servers answer 408 when a handler was slow, and 409 to a retry
-     * that meets its first request.
-     *
-     * @param retryAfter the header's value
+     * How long the message waits if it is pending. A random part spreads the retries of messages that failed together.
+     * {@code Retry-After} can only make the delay longer, so that a short outage does not use up all attempts.
      */
-    static Attempt ofResponse(int status, @Nullable String retryAfter, Instant now) {
-        Outcome outcome = Outcome.REFUSED;
-        if (status >= 200 && status < 300) {
-            outcome = Outcome.CONFIRMED;
-        } else if (status == 407 || status == 425 || status == 429) {
-            outcome = Outcome.NOT_PROCESSED;
-        } else if (status == 408 || status == 409 || status >= 500) {
-            outcome = Outcome.UNKNOWN;
-        }
-        int seconds = retryAfter == null ? 0 : parseRetryAfter(retryAfter, now);
-        return new Attempt(outcome, UNAVAILABLE.contains(status), seconds, "status " + status, "");
-    }
-
-    /** Seconds or a date (RFC 9110 section 10.2.3). */
-    private static int parseRetryAfter(String value, Instant now) {
-        if (value.matches("\\d+")) {
-            return (int) Math.min(Double.parseDouble(value), MAX_RETRY_AFTER); // may be too large for a long
-        }
-        Instant date = DateUtils.parseStandardDate(value);
-        return date == null || date.isBefore(now)
-                ? 0
-                : (int) Math.min(date.getEpochSecond() - now.getEpochSecond(), MAX_RETRY_AFTER);
-    }
-
-    /**
-     * The state of the message from now on.
-     *
-     * @param attempts how many there are, this one included
-     * @param idempotent whether the target may get the message again after an unknown outcome
-     */
-    String state(int attempts, boolean idempotent) {
-        boolean again = outcome == Outcome.UNKNOWN && idempotent && attempts < MAX_ATTEMPTS;
-        return again ? Outcome.NOT_PROCESSED.state : outcome.state;
-    }
-
-    /** How long a pending message waits. A target can only make it longer: 75 attempts must outlast its failure. */
     Duration delay(int attempts) {
-        double seconds = DELAYS.get(Math.min(attempts, DELAYS.size()) - 1)
-                * ThreadLocalRandom.current().nextDouble(0.8, 1.2);
-        return Duration.ofMillis((long) (1000 * Math.max(seconds, retryAfter)));
+        int seconds = DELAY_SECONDS.get(Math.min(attempts, DELAY_SECONDS.size()) - 1);
+        long millis = (long) (1000 * seconds * ThreadLocalRandom.current().nextDouble(0.8, 1.2));
+        return Duration.ofMillis(Math.max(millis, retryAfter.toMillis()));
     }
 }

@@ -1,11 +1,16 @@
 package dev.eventreceipts.outbox;
 
+import dev.eventreceipts.EventHandler;
+import dev.eventreceipts.Receipt;
 import dev.eventreceipts.cloudevent.CloudEventWriter;
+import dev.eventreceipts.contract.JsonValues;
 import dev.eventreceipts.host.Host;
+import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.outbox.HandlerTransactions.Transaction;
 import dev.eventreceipts.outbox.TargetProperties.Target;
 import io.cloudevents.CloudEvent;
+import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -28,7 +33,7 @@ import org.springframework.util.ClassUtils;
  * never interrupted, because H2 would close its file. Until it returns, it counts towards the target's concurrency, and
  * the handler is not called again for the same message.
  */
-final class HandlerSender implements TargetWorker.Sender {
+final class HandlerSender implements Sender {
 
     /**
      * Spring cancels a running statement up to a second after the timeout. That must come first: PostgreSQL lets a
@@ -61,7 +66,7 @@ final class HandlerSender implements TargetWorker.Sender {
     static void requireSameTransaction(String bean, EventHandler handler, HandlerTransactions transactions) {
         Class<?> type = AopProxyUtils.ultimateTargetClass(handler);
         transactions.requireSameTransaction(
-                bean, type, ClassUtils.getMethod(type, "handle", StoredReceipt.class, CloudEvent.class));
+                bean, type, ClassUtils.getMethod(type, "handle", Receipt.class, CloudEvent.class));
     }
 
     @Override
@@ -78,7 +83,9 @@ final class HandlerSender implements TargetWorker.Sender {
     @Override
     public Attempt send(OutboxMessage message) throws InterruptedException, ExecutionException {
         if (hanging.containsKey(message.id())) {
-            return Attempt.handlerTimedOut(target.timeout()).withAnswer("An earlier call has still not returned.");
+            return AttemptResult.HANDLER_TIMED_OUT
+                    .toAttempt(target.timeout())
+                    .withAnswer("An earlier call has still not returned.");
         }
         Transaction transaction = transactions.newTransaction(target.timeout());
         Instant start = Instant.now();
@@ -86,7 +93,7 @@ final class HandlerSender implements TargetWorker.Sender {
                 () -> transaction.run(() -> handle(message.receipt()), () -> store.confirm(target, message, start)));
         try {
             call.get(target.timeout().plus(ABORT_DELAY).toMillis(), TimeUnit.MILLISECONDS);
-            return Attempt.HANDLED;
+            return AttemptResult.HANDLED.toAttempt();
         } catch (TimeoutException e) {
             hanging.put(message.id(), call);
             transaction.abort();
@@ -95,11 +102,46 @@ final class HandlerSender implements TargetWorker.Sender {
                             + " handler's own calls a timeout, or raise the timeout in event-receipts.targets",
                     target,
                     message.describeEvent());
-            return Attempt.handlerTimedOut(target.timeout()).withAnswer("The transaction was rolled back.");
+            return AttemptResult.HANDLER_TIMED_OUT
+                    .toAttempt(target.timeout())
+                    .withAnswer("The transaction was rolled back.");
         }
     }
 
-    private void handle(StoredReceipt receipt) {
-        handler.handle(receipt, CloudEventWriter.toSdkEvent(receipt.event().toCloudEvent()));
+    @Override
+    public AttemptResult resultOfException() {
+        return AttemptResult.HANDLER_FAILED;
+    }
+
+    /** The team that reads this has written the handler, so the exception's class helps them. */
+    @Override
+    public String describe(Throwable rootCause) {
+        return rootCause.toString();
+    }
+
+    @Override
+    public AttemptResult resultOfLostAttempt() {
+        return AttemptResult.HANDLER_LOST;
+    }
+
+    private void handle(StoredReceipt stored) {
+        RecordedEvent event = stored.event();
+        Receipt receipt = new Receipt(
+                stored.id(),
+                stored.consumer(),
+                event.source(),
+                event.eventId(),
+                event.producer(),
+                stored.schemaVersion(),
+                stored.resultVersion(),
+                JsonValues.parse(stored.projection()),
+                stored.recordedAt());
+        try {
+            handler.handle(receipt, CloudEventWriter.toSdkEvent(event.toCloudEvent()));
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Exception e) { // A checked exception must roll the transaction back too.
+            throw new UndeclaredThrowableException(e);
+        }
     }
 }

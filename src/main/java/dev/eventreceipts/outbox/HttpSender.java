@@ -7,7 +7,6 @@ import dev.eventreceipts.cloudevent.Header;
 import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.host.InvalidSetupException;
 import dev.eventreceipts.ledger.StoredReceipt;
-import dev.eventreceipts.outbox.Attempt.Outcome;
 import dev.eventreceipts.outbox.TargetProperties.Body;
 import dev.eventreceipts.outbox.TargetProperties.Target;
 import dev.eventreceipts.webhook.StandardWebhooks;
@@ -17,6 +16,7 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -46,11 +46,13 @@ import org.springframework.boot.ssl.SslBundles;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Sends messages as POST requests, each attempt once: Apache's client would otherwise send again on a broken
- * connection, on 429 and on 503. For targets that are not idempotent every request has a connection of its own, so that
- * none is lost on a connection that the target closes at the same moment.
+ * Sends messages as POST requests. An attempt is exactly one request, so the automatic retries of Apache's client are
+ * off.
+ *
+ * <p>If the target is not idempotent, every request has a connection of its own. The target could close a reused
+ * connection at the same moment, and the message would become uncertain.
  */
-final class HttpSender implements TargetWorker.Sender {
+final class HttpSender implements Sender {
 
     /** Only a new connection looks up the target's name. The JVM remembers an address for another 30 seconds. */
     private static final TimeValue CONNECTION_LIFETIME = TimeValue.ofSeconds(10);
@@ -63,11 +65,11 @@ final class HttpSender implements TargetWorker.Sender {
     private final Clock clock;
     private final CloseableHttpClient client;
 
-    /** What duplicates and attempts change: all requests for a message have the same body. */
+    /** Hides the members of a receipt that change, so that all requests for a message have the same body. */
     @JsonIgnoreProperties({"messageState", "repeats", "lastRepeatedAt", "inputDiffered"})
     private interface Unchanging {}
 
-    /** The status counts, even if the headers or the body after it are too long, invalid or lost. */
+    /** Keeps the status as soon as it is read. It counts even if the rest of the response is invalid or lost. */
     private static final class StatusKeeper extends DefaultClassicHttpResponseFactory {
 
         @Override
@@ -128,55 +130,70 @@ final class HttpSender implements TargetWorker.Sender {
 
     @Override
     public Attempt send(OutboxMessage message) {
-        StoredReceipt receipt = message.receipt();
-        Delivery delivery = toDelivery(receipt);
-        byte[] body = delivery.body();
-        HttpPost request = new HttpPost(target.url());
-        delivery.headers().forEach(header -> request.addHeader(header.name(), header.value()));
-        request.addHeader("Idempotency-Key", "\"" + receipt.id() + "\"");
-        String signingKey = target.signingKey();
-        if (signingKey != null) { // Standard Webhooks 1.0.0, "Signature scheme"
-            long timestamp = clock.instant().getEpochSecond();
-            request.addHeader("webhook-id", receipt.id());
-            request.addHeader("webhook-timestamp", timestamp);
-            request.addHeader(
-                    "webhook-signature", StandardWebhooks.sign(signingKey, receipt.id() + "." + timestamp + ".", body));
-        }
-        AtomicBoolean isBegun = new AtomicBoolean();
-        request.setEntity(new EntityTemplate(body.length, null, null, stream -> {
-            isBegun.set(true);
-            RESPONSE.remove(); // a proxy's 200 for a tunnel confirms nothing
-            stream.write(body);
+        Delivery delivery = toDelivery(message.receipt());
+        HttpPost request = toRequest(delivery, message.id());
+        // Until the client writes the body, the target cannot have processed the message.
+        AtomicBoolean isSent = new AtomicBoolean();
+        request.setEntity(new EntityTemplate(delivery.body().length, null, null, stream -> {
+            isSent.set(true);
+            RESPONSE.remove(); // An earlier 200 came from a proxy that opened a tunnel, and confirms nothing.
+            stream.write(delivery.body());
         }));
-        // The client's own timeouts are for one read each.
+        // The client's own timeouts are for one read each. This one is for the whole request.
         CompletableFuture<?> timer = new CompletableFuture<>()
                 .completeOnTimeout(null, target.timeout().toMillis(), TimeUnit.MILLISECONDS);
         CompletableFuture<?> unused = timer.thenRun(request::cancel);
         try {
             return client.execute(
                     request,
-                    response -> isBegun.get()
+                    response -> isSent.get()
                             ? toAttempt(response).withAnswer(readBeginning(response.getEntity()))
-                            : Attempt.unanswered(
-                                    Outcome.NOT_PROCESSED, "not sent: the proxy answered " + response.getCode()));
+                            : AttemptResult.PROXY_REFUSED.toAttempt(response.getCode()));
         } catch (IOException | RuntimeException | Error e) {
-            HttpResponse response = RESPONSE.get();
-            if (isBegun.get() && response != null && response.getCode() >= 200) {
-                return toAttempt(response);
-            }
-            if (timer.isDone() || e instanceof InterruptedIOException) {
-                return Attempt.timedOut(isBegun.get(), target.timeout());
-            }
-            String why = e instanceof UnknownHostException
-                    ? "unknown host"
-                    : e instanceof SSLException ? "TLS failed" : "no connection";
-            Outcome outcome = isBegun.get() ? Outcome.UNKNOWN : Outcome.NOT_PROCESSED;
-            String text = isBegun.get() ? "sent, no answer" : "not sent: " + why;
-            return Attempt.unanswered(outcome, text).causedBy(e);
+            boolean hasTimedOut = timer.isDone() || e instanceof InterruptedIOException;
+            return isSent.get() ? failureAfterSending(e, hasTimedOut) : failureBeforeSending(e, hasTimedOut);
         } finally {
             timer.cancel(false);
             RESPONSE.remove();
         }
+    }
+
+    private HttpPost toRequest(Delivery delivery, UUID message) {
+        HttpPost request = new HttpPost(target.url());
+        delivery.headers().forEach(header -> request.addHeader(header.name(), header.value()));
+        request.addHeader("Idempotency-Key", "\"" + message + "\"");
+        String signingKey = target.signingKey();
+        if (signingKey != null) { // Standard Webhooks 1.0.0, "Signature scheme"
+            long timestamp = clock.instant().getEpochSecond();
+            String signature = StandardWebhooks.sign(signingKey, message + "." + timestamp + ".", delivery.body());
+            request.addHeader("webhook-id", message);
+            request.addHeader("webhook-timestamp", timestamp);
+            request.addHeader("webhook-signature", signature);
+        }
+        return request;
+    }
+
+    private Attempt failureBeforeSending(Throwable failure, boolean hasTimedOut) {
+        if (hasTimedOut) {
+            return AttemptResult.CONNECTION_TIMED_OUT.toAttempt(target.timeout());
+        }
+        AttemptResult result = AttemptResult.NO_CONNECTION;
+        if (failure instanceof UnknownHostException) {
+            result = AttemptResult.UNKNOWN_HOST;
+        } else if (failure instanceof SSLException) {
+            result = AttemptResult.TLS_FAILED;
+        }
+        return result.toAttempt().causedBy(failure);
+    }
+
+    private Attempt failureAfterSending(Throwable failure, boolean hasTimedOut) {
+        HttpResponse response = RESPONSE.get();
+        if (response != null && response.getCode() >= 200) {
+            return toAttempt(response);
+        }
+        return hasTimedOut
+                ? AttemptResult.ANSWER_TIMED_OUT.toAttempt(target.timeout())
+                : AttemptResult.NO_ANSWER.toAttempt().causedBy(failure);
     }
 
     private static String readBeginning(@Nullable HttpEntity body) throws IOException {
@@ -185,7 +202,7 @@ final class HttpSender implements TargetWorker.Sender {
 
     private Attempt toAttempt(HttpResponse response) {
         var retryAfter = response.getFirstHeader(HttpHeaders.RETRY_AFTER);
-        return Attempt.ofResponse(
+        return Attempt.fromResponse(
                 response.getCode(), retryAfter == null ? null : retryAfter.getValue(), clock.instant());
     }
 

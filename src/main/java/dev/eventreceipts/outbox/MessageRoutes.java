@@ -3,12 +3,10 @@ package dev.eventreceipts.outbox;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.database.Database;
-import dev.eventreceipts.outbox.OutboxMessages.Cause;
+import dev.eventreceipts.web.CappedCount;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -32,6 +30,12 @@ import org.springframework.transaction.TransactionException;
 @Component
 class MessageRoutes {
 
+    /**
+     * Whether a message's consumer is in a list, which is a parameter. A message that version 1.0.0 has inserted may
+     * not name its consumer. The {@code case} keeps this condition from influencing the choice of an index.
+     */
+    static final String IS_OF_CONSUMERS = "case when consumer is null then true else consumer = any(?) end";
+
     private static final int BATCH = 1_000;
     private static final int BATCHES_PER_RUN = 20;
 
@@ -50,8 +54,12 @@ class MessageRoutes {
     /** The consumers that the log has named as having no target. */
     private Set<String> reported = Set.of();
 
-    /** The messages of a consumer that name the same target and have the same state. */
-    private record Route(boolean keepsData, String state, String target, String consumer) {}
+    /**
+     * The messages of a consumer that name the same target and have the same state.
+     *
+     * @param keepsData whether retention waits for these messages; it matters here only because it leads the index
+     */
+    private record Route(boolean keepsData, MessageState state, String target, String consumer) {}
 
     MessageRoutes(ContractRegistry contracts, Database database, JdbcTemplate jdbc) {
         this.contracts = contracts;
@@ -88,7 +96,7 @@ class MessageRoutes {
     @Scheduled(fixedDelay = 3, timeUnit = TimeUnit.SECONDS)
     void moveMessages() {
         try {
-            List<Route> routes = findRoutes(List.of("pending", "sending"));
+            List<Route> routes = findRoutes(MessageState.ON_THE_WAY);
             for (Route route : routes) {
                 String target = findTargetOf(route.consumer);
                 if (target != null && !target.equals(route.target)) {
@@ -97,14 +105,18 @@ class MessageRoutes {
             }
             reportConsumersWithoutTarget(routes);
         } catch (DataAccessException | TransactionException e) {
-            log.debug("Messages are moved later", e);
+            log.debug("Moving messages to their present targets has failed; retrying in 3 s", e);
         }
     }
 
     private void move(Route route, String target) {
         int moved = 0;
-        for (int batches = 0; batches < BATCHES_PER_RUN && moved == batches * BATCH; batches++) {
-            moved += moveBatch(route, target);
+        for (int i = 0; i < BATCHES_PER_RUN; i++) {
+            int batch = moveBatch(route, target);
+            moved += batch;
+            if (batch < BATCH) {
+                break;
+            }
         }
         if (moved > 0) {
             log.info("{} events of {} go to {} now, instead of {}", moved, route.consumer, target, route.target);
@@ -116,7 +128,7 @@ class MessageRoutes {
      * and the new target's worker then treats it as an attempt without a result.
      */
     private int moveBatch(Route route, String target) {
-        boolean isPending = route.state.equals("pending");
+        boolean isPending = route.state == MessageState.PENDING;
         String afresh = isPending ? ", due_at = current_timestamp, attempts = 0, retry = false, failed_at = null" : "";
         String expired = isPending ? "" : "and due_at < current_timestamp";
         String sql = """
@@ -124,7 +136,14 @@ class MessageRoutes {
                 where receipt = any(array(select receipt from event_receipts_outbox where %s %s
                     order by %s limit ? for update skip locked))""".formatted(afresh, ON_ROUTE, expired, ROUTE);
         return database.inWriteTransaction(() -> jdbc.update(
-                sql, target, route.keepsData, route.state, route.target, route.consumer, route.consumer, BATCH));
+                sql,
+                target,
+                route.keepsData,
+                route.state.toString(),
+                route.target,
+                route.consumer,
+                route.consumer,
+                BATCH));
     }
 
     private void reportConsumersWithoutTarget(List<Route> routes) {
@@ -145,43 +164,39 @@ class MessageRoutes {
 
     /** One cause for each target and consumer with unfinished messages that have nowhere to go. */
     List<Cause> findCausesWithoutTarget() {
-        Map<List<String>, Cause> causes = new LinkedHashMap<>();
-        for (Route route : findRoutes(OutboxMessages.UNFINISHED)) {
-            if (findTargetOf(route.consumer) == null) {
-                count(route).forEach(cause -> causes.merge(List.of(route.target, route.consumer), cause, Cause::plus));
-            }
-        }
-        return List.copyOf(causes.values());
+        return Cause.merge(findRoutes(MessageState.UNFINISHED).stream()
+                .filter(route -> findTargetOf(route.consumer) == null)
+                .flatMap(route -> countAsCause(route).stream())
+                .toList());
     }
 
     /** Returns nothing if the route's messages have gone in the meantime. */
-    private List<Cause> count(Route route) {
+    private List<Cause> countAsCause(Route route) {
         String result = "the consumer %s has no target".formatted(route.consumer);
         return jdbc.query(
                 """
                 select count(*), min(changed_at)
                 from (select changed_at from event_receipts_outbox where %s order by %s limit ?) counted
                 having count(*) > 0""".formatted(ON_ROUTE, ROUTE),
-                (row, number) -> new Cause(
+                (row, number) -> Cause.inState(
                         route.target,
                         result,
-                        row.getLong(1),
-                        route.state.equals("refused") ? row.getLong(1) : 0,
-                        route.state.equals("uncertain") ? row.getLong(1) : 0,
+                        route.state,
+                        new CappedCount(row.getLong(1)),
                         row.getObject(2, OffsetDateTime.class).toInstant(),
                         route.consumer),
                 route.keepsData,
-                route.state,
+                route.state.toString(),
                 route.target,
                 route.consumer,
                 route.consumer,
-                OutboxMessages.MAX_DETAIL);
+                CappedCount.LIMIT);
     }
 
     /** Jumps from each route to the next in the index, so a backlog costs nothing. */
-    private List<Route> findRoutes(List<String> states) {
+    private List<Route> findRoutes(List<MessageState> states) {
         List<Route> routes = new ArrayList<>();
-        for (String state : states) {
+        for (MessageState state : states) {
             for (boolean keepsData : List.of(false, true)) {
                 Route beforeFirst = new Route(keepsData, state, "", "");
                 for (Route route = findNext(beforeFirst); route != null; route = findNext(route)) {
@@ -200,7 +215,7 @@ class MessageRoutes {
                 order by %s limit 1""".formatted(ROUTE),
                 (row, number) -> new Route(last.keepsData, last.state, row.getString(1), row.getString(2)),
                 last.keepsData,
-                last.state,
+                last.state.toString(),
                 last.target,
                 last.consumer);
         return next.isEmpty() ? null : next.get(0);

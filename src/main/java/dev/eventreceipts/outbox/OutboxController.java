@@ -1,5 +1,7 @@
 package dev.eventreceipts.outbox;
 
+import dev.eventreceipts.outbox.MessageDecisions.Command;
+import dev.eventreceipts.outbox.MessageDecisions.Decision;
 import dev.eventreceipts.security.Operators;
 import dev.eventreceipts.web.BulkActions;
 import dev.eventreceipts.web.Changed;
@@ -27,17 +29,27 @@ class OutboxController {
     private static final String DECISION = "{decision:retry|confirm|dismiss}";
 
     private final OutboxMessages messages;
-    private final OutboxStore store;
-    private final Outbox outbox;
+    private final MessageSearch search;
+    private final MessageDecisions decisions;
     private final MessageRoutes routes;
+    private final TargetReports reports;
+    private final Outbox outbox;
     private final BulkActions actions;
 
     OutboxController(
-            OutboxMessages messages, OutboxStore store, Outbox outbox, MessageRoutes routes, BulkActions actions) {
+            OutboxMessages messages,
+            MessageSearch search,
+            MessageDecisions decisions,
+            MessageRoutes routes,
+            TargetReports reports,
+            Outbox outbox,
+            BulkActions actions) {
         this.messages = messages;
-        this.store = store;
-        this.outbox = outbox;
+        this.search = search;
+        this.decisions = decisions;
         this.routes = routes;
+        this.reports = reports;
+        this.outbox = outbox;
         this.actions = actions;
     }
 
@@ -51,14 +63,14 @@ class OutboxController {
 
     @GetMapping("/outages")
     @Operation(summary = "Targets with messages that have failed and are not finished")
-    Page<Outbox.Outage> outages() {
-        return new Page<>(outbox.findOutages(outbox.status()), null);
+    Page<Outage> outages() {
+        return new Page<>(reports.findOutages(reports.findAll()), null);
     }
 
     @GetMapping("/outbox")
     @Operation(summary = "Messages to targets, the latest change first")
     Page<OutboxMessage> list(MessageFilter filter, Paging paging) {
-        return store.find(filter, filter.stateOr(OutboxMessages.UNFINISHED), paging, "receipt.event");
+        return search.find(filter, filter.stateOr(MessageState.UNFINISHED), paging, "receipt.event");
     }
 
     @GetMapping("/outbox/{id}")
@@ -75,7 +87,7 @@ class OutboxController {
                 decision.equals("retry") && routes.findTargetOf(message.consumer()) == null,
                 "The consumer %s has no target. Add deliver-to to a contract with this id, or dismiss the message."
                         .formatted(message.consumer()));
-        int changed = store.decide(List.of(id), toCommand(decision, message.state(), request));
+        int changed = decisions.decide(List.of(id), toCommand(decision, message.state(), request));
         ProblemType.MESSAGE_NOT_IN_STATE.throwIf(changed == 0, "The message is being sent, or is confirmed already.");
         return get(id);
     }
@@ -89,16 +101,16 @@ class OutboxController {
         if (filter.state() == null) {
             throw new ProblemException(ProblemType.INVALID_PARAMETER, "state is required.");
         }
-        OutboxStore.Command command = toCommand(decision, filter.state(), request);
-        Changed first = actions.start(cursor -> store.decideMany(filter, cursor, command));
+        Command command = toCommand(decision, MessageState.parse(filter.state()), request);
+        Changed first = actions.start(cursor -> decisions.decideMany(filter, cursor, command));
         outbox.probe(decision.equals("retry") ? filter.target() : null);
         return ResponseEntity.status(first.next() == null ? HttpStatus.OK : HttpStatus.ACCEPTED)
                 .body(first);
     }
 
-    private OutboxStore.Command toCommand(String decision, String state, DecisionRequest request) {
-        var chosen = OutboxStore.Decision.valueOf(decision.toUpperCase(Locale.ROOT));
+    private Command toCommand(String decision, MessageState state, DecisionRequest request) {
+        var chosen = Decision.valueOf(decision.toUpperCase(Locale.ROOT));
         String operator = Operators.actingAs(request.operator);
-        return new OutboxStore.Command(chosen, List.of(state), messages.now(), operator, request.reason);
+        return new Command(chosen, List.of(state), messages.now(), operator, request.reason);
     }
 }

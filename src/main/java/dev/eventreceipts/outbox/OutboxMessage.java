@@ -8,6 +8,7 @@ import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.web.Links;
 import dev.eventreceipts.web.Sized;
 import jakarta.persistence.Column;
+import jakarta.persistence.Convert;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A recorded event on its way to a target. */
+/** A recorded event on its way to a target. This entity only reads; statements change its table. */
 @Entity
 @Immutable
 @Table(name = "event_receipts_outbox")
@@ -45,10 +46,14 @@ public class OutboxMessage implements Sized {
     private UUID id;
 
     private String target;
-    private String state;
+
+    @Convert(converter = MessageState.ColumnConverter.class)
+    private MessageState state;
+
     private @Nullable Instant dueAt;
     private int attempts;
 
+    /** Whether a pending message is in the queue of retries. */
     @SuppressWarnings("UnusedVariable") // queries use it
     private boolean retry;
 
@@ -56,6 +61,7 @@ public class OutboxMessage implements Sized {
     private @Nullable String result;
     private @Nullable String history;
 
+    /** When the last attempt failed; null before that, and once the message is finished. */
     @SuppressWarnings("UnusedVariable") // queries use it
     private @Nullable Instant failedAt;
 
@@ -79,9 +85,8 @@ public class OutboxMessage implements Sized {
         return target;
     }
 
-    /** pending, sending, confirmed, refused, uncertain or dismissed. */
     @JsonProperty
-    public String state() {
+    public MessageState state() {
         return state;
     }
 
@@ -102,24 +107,19 @@ public class OutboxMessage implements Sized {
         return history == null ? List.of() : List.of(JsonMapper.shared().readValue(history, PastAttempt[].class));
     }
 
-    /** The JSON to store after an attempt that ends now. */
-    String historyWith(Attempt attempt, Instant start) {
-        long millis = System.currentTimeMillis() - start.toEpochMilli();
-        return historyWith(new PastAttempt(start, millis, attempt.text(), attempt.answer()));
-    }
-
+    /** The history after one more attempt, as JSON. */
     String historyWith(PastAttempt last) {
         var all = Stream.concat(Stream.of(last), history().stream()).limit(MAX_HISTORY);
         return JsonMapper.shared().writeValueAsString(all.toList());
     }
 
-    /** Since when it waits to be processed, or when that ended; failed attempts do not count. */
+    /** When it began to wait, or when it got a final or undecided state. A retry does not change this time. */
     @JsonProperty
     public Instant changedAt() {
         return changedAt;
     }
 
-    /** The next attempt of a pending message; when a sending one is given up. */
+    /** When a pending message is tried next, or when the claim of a sending one expires. */
     @JsonProperty
     public @Nullable Instant dueAt() {
         return dueAt;
@@ -156,7 +156,7 @@ public class OutboxMessage implements Sized {
         return receipt;
     }
 
-    /** Whose result counts; null if nobody sends the message. */
+    /** The claim whose result may still be stored; null if there is none. */
     @Nullable
     UUID claim() {
         return claim;

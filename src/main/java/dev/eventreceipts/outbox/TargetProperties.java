@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbox;
 
+import dev.eventreceipts.EventHandler;
 import dev.eventreceipts.contract.TargetNames;
 import dev.eventreceipts.host.Dependency;
 import dev.eventreceipts.host.InvalidSetupException;

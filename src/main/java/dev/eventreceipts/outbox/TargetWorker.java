@@ -1,309 +1,248 @@
 package dev.eventreceipts.outbox;
 
 import dev.eventreceipts.host.VitalThreads;
-import dev.eventreceipts.outbox.Attempt.Outcome;
-import dev.eventreceipts.outbox.OutboxStore.Queue;
-import dev.eventreceipts.outbox.OutboxStore.Result;
-import dev.eventreceipts.outbox.OutboxStore.Share;
+import dev.eventreceipts.outbox.ClaimQuota.Queue;
 import dev.eventreceipts.outbox.TargetProperties.Target;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 import org.springframework.dao.DataAccessException;
 import org.springframework.transaction.TransactionException;
 
 /**
- * Sends the messages of one target. One thread stores results and claims a message for each free slot; the messages are
- * sent by threads of their own. A worker runs once: after a pause of the application, a new one takes its place.
+ * Sends the messages of one target. Its thread works in rounds: it stores the results of the attempts that have ended,
+ * claims as many messages as the {@link TargetGate} allows, and starts a thread for each. A round begins when an
+ * attempt has ended or new messages were recorded, and otherwise after a second.
  *
- * <p>A target that is unavailable for {@value #MAX_FAILURES} different messages in a row is paused: single messages are
- * tried until it answers, and the others wait without using up attempts. New messages and retries are tried
- * independently then, because the fault may lie in the messages that have failed.
+ * <p>A worker runs once. After a pause of the application, a new one takes its place.
  */
 final class TargetWorker {
 
-    private static final int MAX_FAILURES = 5;
+    /** Nothing wakes the worker when a retry becomes due, or when another receiver records a message. */
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** Seconds until the next new message is tried while the target is paused; the last one repeats. */
-    private static final List<Integer> PAUSES = List.of(1, 5, 30);
+    /** Lets attempts that end at about the same time share a transaction. */
+    private static final Duration MIN_ROUND = Duration.ofMillis(5);
 
-    private static final long RETRY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** A message that has waited longer since its claim is not sent, because the attempt could outlast the claim. */
+    private static final Duration MAX_WAIT_AFTER_CLAIM = OutboxStore.CLAIM_GRACE.minusSeconds(5);
 
-    /** In one of so many claims, retries go before new messages. */
-    private static final int RETRY_TURN = 4;
+    private static final Duration STUCK_AFTER = Duration.ofSeconds(10);
+    private static final Duration STACK_TRACE_INTERVAL = Duration.ofSeconds(10);
 
-    /** How long a claimed message may wait for its thread, so that its request ends before the claim does. */
-    private static final long MAX_WAIT_NANOS = OutboxStore.GRACE.minusSeconds(5).toNanos();
-
-    private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /** Results that arrive within this time share a transaction. */
-    private static final long MIN_PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    /** Measures intervals only. Unlike the system's clock, it never jumps. */
+    private static final InstantSource STEADY_CLOCK = () -> Instant.EPOCH.plusNanos(System.nanoTime());
 
     private static final Logger log = LoggerFactory.getLogger(TargetWorker.class);
 
     private final Target target;
     private final Sender sender;
     private final OutboxStore store;
-    private final OutboxMessages messages;
-    private final Executor senders;
+    private final Executor senderThreads;
+    private final TargetGate gate;
     private final Thread thread;
-    private final BlockingQueue<Result> done = new LinkedBlockingQueue<>();
 
-    /** Results that wait for the database; like all that follows, only the loop's own thread uses it. */
-    private final List<Result> results = new ArrayList<>();
+    private final Semaphore wakeUps = new Semaphore(0);
 
-    /** The messages that are being sent, and whether each is a retry. */
-    private final Map<UUID, Boolean> sending = new HashMap<>();
+    /** The senders' threads hand their results to the worker's thread here. */
+    private final BlockingQueue<FinishedAttempt> finished = new LinkedBlockingQueue<>();
 
-    /** Whose messages are still to be sent; also if it is unknown whether it was committed. */
-    private @Nullable UUID claim;
+    // Only the worker's thread uses the next three fields.
 
-    /** The slots that the sender has reserved for the messages of the next claim. */
-    private int reserved;
+    /** Results stay here until the database has taken them. */
+    private final List<FinishedAttempt> unstored = new ArrayList<>();
 
-    private long claimedAt;
-    private long claims;
+    /**
+     * Outlives its round only if the database has failed. It may have been committed then, so its messages are sent.
+     */
+    private @Nullable Claim openClaim;
 
-    private final Set<UUID> failedInARow = new HashSet<>();
-    private int probes;
-    private long nextProbe;
-    private long nextRetry;
+    private Instant expiredAt = Instant.MIN;
 
-    private volatile long nextStackTrace = System.nanoTime();
-    private volatile long exchangedAt = System.nanoTime();
-    private volatile boolean eventsCome;
-    private volatile boolean paused;
-    private volatile boolean probeRequested;
-    private volatile boolean open = true;
-    private volatile boolean abandoned;
+    private volatile Instant lastRoundAt = STEADY_CLOCK.instant();
+    private volatile Instant nextStackTraceAt = Instant.MIN;
+    private volatile boolean isStopping;
+    private volatile boolean isAbandoned;
 
-    /** Delivers a message. If it throws an exception, the target has not processed the message. */
-    interface Sender {
-        Attempt send(OutboxMessage message) throws InterruptedException, ExecutionException;
+    /** @param slots what the sender has reserved for the claim's messages */
+    private record Claim(UUID id, Instant at, int slots) {}
 
-        /**
-         * Reserves what this sender shares with others, before messages are claimed. May wait for a second.
-         *
-         * @return how many messages it can send now, at most {@code wanted}
-         */
-        default int reserve(int wanted) throws InterruptedException {
-            return wanted;
-        }
-
-        /** Gives back reserved slots, after their messages were sent or if there were none. */
-        default void release(int slots) {}
-
-        default void close() {}
-    }
-
-    TargetWorker(Target target, Sender sender, OutboxStore store, OutboxMessages messages, Executor senders) {
+    TargetWorker(Target target, Sender sender, OutboxStore store, Executor senderThreads) {
         this.target = target;
         this.sender = sender;
         this.store = store;
-        this.messages = messages;
-        this.senders = senders;
+        this.senderThreads = senderThreads;
+        this.gate = new TargetGate(target.name(), target.concurrency(), STEADY_CLOCK);
         this.thread = new Thread(this::run, "outbox-" + target.name());
         thread.setDaemon(true);
     }
 
-    void start(VitalThreads vital) {
-        vital.watch(thread);
+    void start(VitalThreads vitalThreads) {
+        vitalThreads.watch(thread);
         thread.start();
     }
 
-    /** There are new messages. */
-    void wake() {
-        eventsCome = true;
-        LockSupport.unpark(thread);
+    void wakeUp() {
+        wakeUps.release();
     }
 
-    void probe() {
-        probeRequested = true;
-        wake();
+    void probeNow() {
+        gate.probeNow();
+        wakeUp();
     }
 
     boolean isPaused() {
-        return paused;
+        return gate.isPaused();
     }
 
-    /** Whether the database has kept this worker from its work for some seconds. */
+    /** Whether the database has kept this worker from its work for ten seconds. */
     boolean isStuck() {
-        return System.nanoTime() - exchangedAt > 10 * POLL_NANOS;
+        return hasPassed(STUCK_AFTER, lastRoundAt);
     }
 
-    /** Claims no more messages. */
+    /** Claims no more messages. Attempts that have begun go on. */
     void stop() {
-        open = false;
-        wake();
+        isStopping = true;
+        wakeUp();
     }
 
-    /** Waits until the results of all requests are stored; requests end with their timeout. */
-    void join() throws InterruptedException {
+    /** Waits until the last results are stored, but only a little longer than the target's timeout. */
+    void awaitEnd() throws InterruptedException {
         thread.join(target.timeout().plusSeconds(3).toMillis());
-        abandoned = true;
+        isAbandoned = true;
     }
 
     private void run() {
-        long expiredAt = System.nanoTime() - POLL_NANOS;
-        while (open || (!abandoned && !(claim == null && sending.isEmpty() && results.isEmpty()))) {
-            long start = System.nanoTime();
-            try {
-                takeResults();
-                reserveSlots();
-                start = System.nanoTime(); // the wait for slots is no work
-                if (start - expiredAt >= POLL_NANOS) {
-                    store.expire(target);
-                    expiredAt = start;
-                }
-                exchange();
-                exchangedAt = System.nanoTime();
-            } catch (DataAccessException | TransactionException e) {
-                log.debug("The outbox waits for the database", e);
-            } catch (Throwable e) { // without this thread, the target would get nothing until a restart
-                log.error("The outbox of {} has failed and goes on", target, e);
-            }
-            if (claim == null) {
-                releaseSlots();
-            }
-            // while events come, it rests for as long as the exchange took: deliveries go first
-            long took = System.nanoTime() - start;
-            long period = Math.max(MIN_PERIOD_NANOS, eventsCome ? 2 * took : took);
-            long next = start + Math.min(period, took + POLL_NANOS);
-            eventsCome = false;
-            if (done.isEmpty()) {
-                LockSupport.parkNanos(POLL_NANOS);
-            }
-            while (next - System.nanoTime() > 0) {
-                LockSupport.parkNanos(next - System.nanoTime());
+        while (!isDone()) {
+            Instant start = STEADY_CLOCK.instant();
+            runRound();
+            if (!isDone()) {
+                awaitNextRound(start);
             }
         }
-        releaseSlots();
-    }
-
-    private void takeResults() {
-        for (Result result = done.poll(); result != null; result = done.poll()) {
-            sending.remove(result.message().id());
-            count(result);
-            results.add(result);
+        if (openClaim != null) {
+            sender.release(openClaim.slots);
         }
     }
 
-    private void reserveSlots() throws InterruptedException {
-        if (open && claim == null) {
-            reserved = sender.reserve(target.concurrency() - sending.size());
-        }
+    private boolean isDone() {
+        boolean hasWorkLeft = gate.freeSlots() < target.concurrency() || !unstored.isEmpty() || openClaim != null;
+        return isAbandoned || (isStopping && !hasWorkLeft);
     }
 
-    private void releaseSlots() {
-        sender.release(reserved);
-        reserved = 0;
-    }
-
-    private void exchange() {
-        if (probeRequested) {
-            probeRequested = false;
-            probes = 0;
-            nextProbe = System.nanoTime();
-        }
-        int slots = open ? reserved : 0;
-        List<Share> shares = shares(slots);
-        boolean mayClaim = slots > 0 && shares.stream().anyMatch(share -> share.limit() > 0);
-        if (claim == null && (mayClaim || !results.isEmpty())) {
-            claims++;
-            claim = UUID.randomUUID();
-            claimedAt = System.nanoTime();
-            store.exchange(target, results, slots, shares, claim);
-            results.clear();
-        }
-        if (claim != null) {
-            List<OutboxMessage> claimed = messages.findClaimed(target.name(), claim);
-            claim = null; // before the first is sent: none may be found again
-            long since = claimedAt;
-            for (OutboxMessage message : claimed) {
-                boolean isRetry = message.attempts() > 1;
-                if (!sending.containsKey(message.id())) { // an attempt may outlast its claim
-                    senders.execute(() -> send(message, since));
-                    reserved--;
-                    sending.put(message.id(), isRetry);
-                    if (paused) {
-                        postponeNext(isRetry);
-                    }
-                }
-            }
-        }
-    }
-
-    /** Retries take at most half of all slots, so that those that time out leave room for new messages. */
-    private List<Share> shares(int slots) {
-        int retrySlots = Math.max(1, target.concurrency() / 2) - Collections.frequency(sending.values(), true);
-        if (paused) {
-            long now = System.nanoTime();
-            // from both ends in turn: events that a target cannot process often come together
-            return List.of(
-                    new Share(probes % 2 == 0 ? Queue.NEW : Queue.NEWEST, now - nextProbe >= 0 ? 1 : 0),
-                    new Share(Queue.RETRIES, now - nextRetry >= 0 ? Math.min(1, retrySlots) : 0));
-        }
-        Share fresh = new Share(Queue.NEW, slots);
-        Share retries = new Share(Queue.RETRIES, retrySlots);
-        return claims % RETRY_TURN == 0 ? List.of(retries, fresh) : List.of(fresh, retries);
-    }
-
-    private void postponeNext(boolean isRetry) {
-        if (isRetry) {
-            nextRetry = System.nanoTime() + RETRY_PAUSE_NANOS;
-        } else {
-            nextProbe = System.nanoTime() + TimeUnit.SECONDS.toNanos(PAUSES.get(Math.min(probes++, PAUSES.size() - 1)));
-        }
-    }
-
-    /** Always reports a result, even if an exception throws another one when it is described. */
-    private void send(OutboxMessage message, long since) {
-        Instant start = Instant.now();
-        Attempt attempt = target.handler() == null
-                ? Attempt.unanswered(Outcome.NOT_PROCESSED, "not sent")
-                : new Attempt(Outcome.NOT_PROCESSED, "the handler failed");
+    private void runRound() {
         try {
-            if (System.nanoTime() - since > MAX_WAIT_NANOS) {
-                attempt = new Attempt(Outcome.NOT_PROCESSED, "not sent: the receiver was too slow");
-            } else if (message.receipt().event().dataRemoved()) { // a dismissed message that somebody retries
-                attempt = new Attempt(Outcome.REFUSED, "not sent: retention has removed the event's data");
+            collectResults();
+            expireLostAttempts();
+            if (openClaim == null) {
+                storeResultsAndClaim();
+            }
+            if (openClaim != null) {
+                startAttempts(openClaim);
+            }
+            lastRoundAt = STEADY_CLOCK.instant();
+        } catch (DataAccessException | TransactionException e) {
+            log.debug("The outbox cannot use the database, and tries again", e);
+        } catch (Throwable e) { // Without this thread, the target would get nothing until a restart.
+            log.error("The outbox of {} has failed and goes on", target, e);
+        }
+    }
+
+    private void awaitNextRound(Instant lastStart) {
+        try {
+            boolean unused = wakeUps.tryAcquire(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            TimeUnit.MILLISECONDS.sleep(Duration.between(STEADY_CLOCK.instant(), lastStart.plus(MIN_ROUND))
+                    .toMillis());
+            wakeUps.drainPermits();
+        } catch (InterruptedException e) { // The flag stays cleared: H2 closes its file under an interrupted thread.
+            log.debug("The outbox of {} was interrupted, and goes on until it is stopped", target, e);
+        }
+    }
+
+    private void collectResults() {
+        for (FinishedAttempt each = finished.poll(); each != null; each = finished.poll()) {
+            gate.attemptEnded(each.message().id(), each.attempt().availability());
+            unstored.add(each);
+        }
+    }
+
+    private void expireLostAttempts() {
+        if (hasPassed(POLL_INTERVAL, expiredAt)) {
+            store.expireClaims(target, sender.resultOfLostAttempt());
+            expiredAt = STEADY_CLOCK.instant();
+        }
+    }
+
+    private void storeResultsAndClaim() throws InterruptedException {
+        int slots = isStopping ? 0 : sender.reserve(gate.freeSlots());
+        // The worker may have been stopped while the sender waited for a slot.
+        List<ClaimQuota> quotas = isStopping ? List.of() : gate.planClaim(slots);
+        if (quotas.isEmpty() && unstored.isEmpty()) {
+            sender.release(slots);
+            return;
+        }
+        openClaim = new Claim(UUID.randomUUID(), STEADY_CLOCK.instant(), slots);
+        store.storeResultsAndClaim(target, unstored, openClaim.id, slots, quotas);
+        unstored.clear();
+    }
+
+    private void startAttempts(Claim claim) {
+        List<OutboxMessage> claimed = store.findClaimed(target, claim.id);
+        openClaim = null; // From now on, no later round may find these messages and send them again.
+        int unusedSlots = claim.slots;
+        try {
+            for (OutboxMessage message : claimed) {
+                if (!gate.isSending(message.id())) { // An earlier attempt may have outlasted its claim.
+                    senderThreads.execute(() -> send(message, claim));
+                    gate.attemptStarted(message.id(), message.attempts() > 1 ? Queue.RETRIES : Queue.NEW);
+                    unusedSlots--;
+                }
+            }
+        } finally {
+            sender.release(unusedSlots);
+        }
+    }
+
+    /** Runs on a sender's thread. It always hands over a result, even if an exception cannot be described. */
+    private void send(OutboxMessage message, Claim claim) {
+        Instant start = Instant.now();
+        Attempt attempt = sender.resultOfException().toAttempt();
+        try {
+            if (hasPassed(MAX_WAIT_AFTER_CLAIM, claim.at)) {
+                attempt = AttemptResult.TOO_SLOW.toAttempt();
+            } else if (message.receipt().event().dataRemoved()) { // Somebody has retried an old, dismissed message.
+                attempt = AttemptResult.DATA_REMOVED.toAttempt();
             } else {
                 attempt = sender.send(message);
             }
         } catch (Throwable e) {
-            // A handler's exception is its answer.
-            attempt = target.handler() == null
-                    ? attempt.causedBy(e)
-                    : attempt.withAnswer(Attempt.findRootCause(e).toString());
+            attempt = attempt.withAnswer(sender.describe(Attempt.findRootCause(e)));
             logFailure(message, attempt, e);
         } finally {
             sender.release(1);
-            done.add(new Result(message, attempt, message.historyWith(attempt, start)));
-            LockSupport.unpark(thread);
+            finished.add(FinishedAttempt.endingNow(message, attempt, start));
+            wakeUp();
         }
     }
 
     /** A handler may throw for every event, so only one line in ten seconds has a stack trace. */
     private void logFailure(OutboxMessage message, Attempt attempt, Throwable failure) {
-        var line = log.atWarn();
-        if (System.nanoTime() - nextStackTrace >= 0) {
-            nextStackTrace = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+        LoggingEventBuilder line = log.atWarn();
+        Instant now = STEADY_CLOCK.instant();
+        if (now.isAfter(nextStackTraceAt)) {
+            nextStackTraceAt = now.plus(STACK_TRACE_INTERVAL);
             line = line.setCause(failure);
         }
         line.log(
@@ -314,22 +253,7 @@ final class TargetWorker {
                 attempt.answer().replaceAll("\\p{Cntrl}", " "));
     }
 
-    /** Pauses the target while it is unavailable. */
-    private void count(Result result) {
-        if (!result.attempt().unavailable()) {
-            failedInARow.clear();
-            probes = 0;
-            if (paused) {
-                paused = false;
-                log.info("The target {} answers again", target);
-            }
-            return;
-        }
-        if (!paused && failedInARow.add(result.message().id()) && failedInARow.size() >= MAX_FAILURES) {
-            paused = true;
-            postponeNext(false);
-            postponeNext(true);
-            log.warn("The target {} is paused, because it is unavailable; GET /outbox shows the results", target);
-        }
+    private static boolean hasPassed(Duration duration, Instant since) {
+        return !STEADY_CLOCK.instant().isBefore(since.plus(duration));
     }
 }

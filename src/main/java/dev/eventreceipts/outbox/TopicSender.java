@@ -3,7 +3,6 @@ package dev.eventreceipts.outbox;
 import dev.eventreceipts.cloudevent.CloudEventWriter;
 import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.host.Host;
-import dev.eventreceipts.outbox.Attempt.Outcome;
 import dev.eventreceipts.outbox.TargetProperties.Target;
 import dev.eventreceipts.security.SecurityProperties.Topic;
 import java.nio.charset.StandardCharsets;
@@ -23,14 +22,14 @@ import org.springframework.kafka.core.ProducerFactory;
  * Sends messages to a Kafka topic, as events in binary mode (CloudEvents Kafka binding 1.0.2 section 3.2). After a
  * timeout the topic may get an event again; its readers recognise it by {@code ce_source} and {@code ce_id}.
  */
-final class TopicSender implements TargetWorker.Sender {
+final class TopicSender implements Sender {
 
     private final Target target;
     private final ProducerFactory<byte[], byte[]> producers;
 
     TopicSender(Target target, Host host) {
         ProducerFactory<?, ?> configured = host.find(ProducerFactory.class).orElseThrow(Topic::missingKafka);
-        // many threads send at the same time, so none has to linger
+        // Many threads send at the same time, so batches fill without any lingering.
         Map<String, Object> settings = new HashMap<>(Map.of("linger.ms", 0, "max.block.ms", 10_000));
         settings.putAll(configured.getConfigurationProperties());
         settings.remove("transactional.id");
@@ -54,16 +53,16 @@ final class TopicSender implements TargetWorker.Sender {
             record.headers().add(name.toLowerCase(Locale.ROOT).replaceFirst("^ce-", "ce_"), utf8(value));
         });
         try {
-            // all threads share one, which cannot be made while the names of the brokers are unknown
+            // The factory returns one shared producer. It is created late, because that fails while DNS knows no
+            // broker.
             producers.createProducer().send(record).get(target.timeout().toMillis(), TimeUnit.MILLISECONDS);
-            return new Attempt(Outcome.CONFIRMED, "stored");
+            return AttemptResult.STORED.toAttempt();
         } catch (TimeoutException e) {
-            return Attempt.timedOut(true, target.timeout());
+            return AttemptResult.ANSWER_TIMED_OUT.toAttempt(target.timeout());
         } catch (ExecutionException e) {
-            return e.getCause() instanceof RecordTooLargeException
-                    ? new Attempt(Outcome.REFUSED, "too large for the topic").causedBy(e)
-                    : Attempt.unanswered(Outcome.UNKNOWN, "not confirmed by Kafka")
-                            .causedBy(e);
+            boolean isTooLarge = e.getCause() instanceof RecordTooLargeException;
+            AttemptResult result = isTooLarge ? AttemptResult.TOO_LARGE : AttemptResult.NOT_CONFIRMED_BY_KAFKA;
+            return result.toAttempt().causedBy(e);
         }
     }
 

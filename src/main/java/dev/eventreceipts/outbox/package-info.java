@@ -1,15 +1,48 @@
 /**
- * Delivers recorded events to the team's own code. {@code ledger} inserts a message for each receipt whose contract
- * names a target; this package sends them and stores what is known of the outcome.
+ * Sends recorded events to the team's own code: a URL, a Kafka topic or an {@link dev.eventreceipts.EventHandler}.
+ *
+ * <h2>How a message is sent</h2>
+ *
+ * <ol>
+ *   <li>The transaction that records a receipt also inserts a {@code pending} message, if the contract names a target.
+ *   <li>{@link Outbox} runs a {@link TargetWorker} for each target, and wakes it up after that commit.
+ *   <li>The worker asks its {@link TargetGate} how many messages the target may get. The gate lets new messages go
+ *       before retries, and pauses a target that is unavailable.
+ *   <li>{@link OutboxStore} claims that many due messages. They are {@code sending} now, so no other receiver takes
+ *       them.
+ *   <li>A {@link Sender} makes an {@link Attempt} for each message, on a thread of its own.
+ *   <li>The worker stores the result in its next round. The attempt decides the message's next {@link MessageState}.
+ * </ol>
+ *
+ * <pre>
+ * pending --claim--&gt; sending --+--&gt; confirmed  the target has processed it
+ *                              +--&gt; pending    it has not, or it may get the message twice: a retry follows
+ *                              +--&gt; refused    it does not take this message
+ *                              +--&gt; uncertain  nobody knows, and it must not get the message twice
+ * </pre>
+ *
+ * <p>Handlers differ in the last step: {@link HandlerSender} confirms the message in the handler's own transaction, so
+ * that the handler's changes happen exactly once. If a receiver is killed between the claim and the result, the claim
+ * expires, and any worker of that target stores that the attempt was lost.
+ *
+ * <h2>Around that</h2>
+ *
+ * <ul>
+ *   <li>{@link MessageDecisions}: a person retries, confirms or dismisses messages.
+ *   <li>{@link MessageRoutes}: messages follow their consumer when its contract names another target.
+ *   <li>{@link MessageSearch}, {@link TargetReports} and {@link OutboxMetrics} only read.
+ * </ul>
+ *
+ * <p>This package owns the table {@code event_receipts_outbox}.
  */
 @NullMarked
 @ApplicationModule(
         allowedDependencies = {
             "audit",
             "cloudevent",
+            "contract",
             "database",
             "host",
-            "contract",
             "ledger",
             "security",
             "traffic",

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.eventreceipts.EventHandler;
+import dev.eventreceipts.EventReceipts;
 import dev.eventreceipts.PostgresServer;
+import dev.eventreceipts.Receipt;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.contract.ContractRegistry;
-import dev.eventreceipts.outbox.EventHandler;
 import dev.eventreceipts.outbox.Outbox;
+import io.cloudevents.CloudEvent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -33,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration;
@@ -67,6 +72,8 @@ class HostApplicationIntegrationTests {
     /** Handlers of events with the subject {@code held}, {@code nested} or {@code hangs} wait for a permit. */
     private static final Semaphore GATE = new Semaphore(0);
 
+    private static final CompletableFuture<List<Receipt>> FOUND_BY_RUNNER = new CompletableFuture<>();
+
     @TempDir
     private static Path contracts;
 
@@ -95,6 +102,30 @@ class HostApplicationIntegrationTests {
         @Override
         public boolean isRunning() {
             return running;
+        }
+    }
+
+    /** Gets {@link EventReceipts} by its constructor, and looks up the receipt of each event in its transaction. */
+    static class Auditor implements EventHandler {
+
+        private final EventReceipts receipts;
+        private final JdbcTemplate jdbc;
+
+        /** By the event's id: the receipt that the handler got, then those that it has found. */
+        private final Map<String, List<Receipt>> seen = new ConcurrentHashMap<>();
+
+        Auditor(EventReceipts receipts, JdbcTemplate jdbc) {
+            this.receipts = receipts;
+            this.jdbc = jdbc;
+        }
+
+        @Override
+        public void handle(Receipt receipt, CloudEvent event) {
+            jdbc.execute("set local search_path to tenant");
+            List<Receipt> all = new ArrayList<>(List.of(receipt));
+            all.add(receipts.findById(receipt.id()).orElseThrow());
+            all.addAll(receipts.findByEvent(event.getSource().toString(), event.getId()));
+            seen.put(event.getId(), all);
         }
     }
 
@@ -129,6 +160,16 @@ class HostApplicationIntegrationTests {
         @Bean
         Mailer mailer() {
             return new Mailer();
+        }
+
+        @Bean
+        Auditor auditor(EventReceipts receipts, JdbcTemplate jdbc) {
+            return new Auditor(receipts, jdbc);
+        }
+
+        @Bean
+        ApplicationRunner lookUpAtStart(EventReceipts receipts) {
+            return arguments -> FOUND_BY_RUNNER.complete(receipts.findByEvent("urn:nobody", "evt-1"));
         }
 
         @Bean
@@ -182,6 +223,7 @@ class HostApplicationIntegrationTests {
         for (String handler : HANDLERS) {
             writeContract(handler, handler);
         }
+        writeContract("audit", "auditor");
         writeContract("hasty", "hasty");
         writeContract("moving", "second");
         application = new SpringApplicationBuilder(Application.class)
@@ -242,6 +284,40 @@ class HostApplicationIntegrationTests {
     @Test
     void startWarnsOfASecondTransactionManager(CapturedOutput log) {
         assertThat(log).containsOnlyOnce("uses the same DataSource").contains("manager batchTransactions uses");
+    }
+
+    @Test
+    void handlerFindsTheReceiptThatItGetsFromWithinItsTransaction() {
+        String event = deliver("audit", "order");
+
+        Auditor auditor = application.getBean(Auditor.class);
+        await().atMost(Duration.ofSeconds(30)).until(() -> auditor.seen.containsKey(event));
+        List<Receipt> seen = auditor.seen.getOrDefault(event, List.of());
+        assertThat(seen).hasSize(3).containsOnly(seen.get(0));
+        Receipt receipt = seen.get(0);
+        assertThat(receipt.consumer()).isEqualTo("audit");
+        assertThat(receipt.source()).isEqualTo(Receiver.SOURCE);
+        assertThat(receipt.eventId()).isEqualTo(event);
+        assertThat(receipt.projection()).isEqualTo(new Receipt("audit", Map.of("status", "paid")).projection());
+    }
+
+    @Test
+    void applicationFindsReceiptsOutsideATransaction() {
+        String event = Receiver.newId();
+        UUID id = UUID.fromString(post(event, "first", "order").at("/receipts/0/id"));
+        EventReceipts receipts = application.getBean(EventReceipts.class);
+
+        assertThat(receipts.findById(id)).map(Receipt::eventId).contains(event);
+        assertThat(receipts.findByEvent(Receiver.SOURCE, event))
+                .map(Receipt::id)
+                .containsExactly(id);
+        assertThat(receipts.findById(UUID.randomUUID())).isEmpty();
+        assertThat(receipts.findByEvent("urn:other", event)).isEmpty();
+    }
+
+    @Test
+    void runnerMayLookReceiptsUp() {
+        assertThat(FOUND_BY_RUNNER).isCompletedWithValue(List.of());
     }
 
     @Test

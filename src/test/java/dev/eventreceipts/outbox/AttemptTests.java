@@ -2,7 +2,7 @@ package dev.eventreceipts.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.outbox.Attempt.Outcome;
+import dev.eventreceipts.outbox.Attempt.Availability;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -29,29 +29,37 @@ class AttemptTests {
         "503, pending, uncertain",
     })
     void statusDecidesTheState(int status, String idempotent, String other) {
-        Attempt attempt = Attempt.ofResponse(status, null, NOW);
-        assertThat(attempt.state(1, true)).isEqualTo(idempotent);
-        assertThat(attempt.state(1, false)).isEqualTo(other);
+        Attempt attempt = Attempt.fromResponse(status, null, NOW);
+        assertThat(attempt.nextState(1, true)).hasToString(idempotent);
+        assertThat(attempt.nextState(1, false)).hasToString(other);
     }
 
     @ParameterizedTest
     @CsvSource({"1, 1", "2, 5", "3, 30", "4, 120", "5, 600", "6, 1800", "7, 3600", "74, 3600"})
     void attemptsBecomeRarer(int attempts, int seconds) {
-        assertThat(new Attempt(Outcome.UNKNOWN, "").delay(attempts))
+        assertThat(AttemptResult.NO_ANSWER.toAttempt().delay(attempts))
                 .isBetween(Duration.ofMillis(800L * seconds), Duration.ofMillis(1200L * seconds));
     }
 
     @ParameterizedTest
-    @CsvSource({"200, false", "404, false", "500, false", "429, true", "502, true", "503, true", "504, true"})
-    void statusSaysWhetherTheTargetIsUnavailable(int status, boolean unavailable) {
-        assertThat(Attempt.ofResponse(status, null, NOW).unavailable()).isEqualTo(unavailable);
+    @CsvSource({
+        "200, AVAILABLE",
+        "404, AVAILABLE",
+        "500, AVAILABLE",
+        "429, UNAVAILABLE",
+        "502, UNAVAILABLE",
+        "503, UNAVAILABLE",
+        "504, UNAVAILABLE"
+    })
+    void statusSaysWhetherTheTargetIsUnavailable(int status, Availability availability) {
+        assertThat(Attempt.fromResponse(status, null, NOW).availability()).isEqualTo(availability);
     }
 
     @Test
     void unknownOutcomeNeedsADecisionAfterManyAttempts() {
-        assertThat(new Attempt(Outcome.UNKNOWN, "").state(74, true)).isEqualTo("pending");
-        assertThat(new Attempt(Outcome.UNKNOWN, "").state(75, true)).isEqualTo("uncertain");
-        assertThat(new Attempt(Outcome.NOT_PROCESSED, "").state(75, true)).isEqualTo("pending");
+        assertThat(AttemptResult.NO_ANSWER.toAttempt().nextState(74, true)).hasToString("pending");
+        assertThat(AttemptResult.NO_ANSWER.toAttempt().nextState(75, true)).hasToString("uncertain");
+        assertThat(AttemptResult.NO_CONNECTION.toAttempt().nextState(75, true)).hasToString("pending");
     }
 
     @ParameterizedTest
@@ -67,7 +75,7 @@ class AttemptTests {
         ", 1",
     })
     void retryAfterDelaysTheNextAttempt(@Nullable String retryAfter, int seconds) {
-        assertThat(Attempt.ofResponse(503, retryAfter, NOW).delay(1))
+        assertThat(Attempt.fromResponse(503, retryAfter, NOW).delay(1))
                 .isBetween(Duration.ofMillis(800L * seconds), Duration.ofMillis(1200L * seconds));
     }
 }

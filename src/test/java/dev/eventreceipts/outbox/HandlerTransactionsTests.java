@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.eventreceipts.EventHandler;
+import dev.eventreceipts.Receipt;
 import dev.eventreceipts.host.Host;
 import dev.eventreceipts.host.InvalidSetupException;
-import dev.eventreceipts.ledger.StoredReceipt;
 import io.cloudevents.CloudEvent;
 import java.util.List;
 import java.util.Map;
@@ -38,13 +39,13 @@ class HandlerTransactionsTests {
 
     static class Plain implements EventHandler {
         @Override
-        public void handle(StoredReceipt receipt, CloudEvent event) {}
+        public void handle(Receipt receipt, CloudEvent event) {}
     }
 
     @Transactional("primary")
     static class Joining implements EventHandler {
         @Override
-        public void handle(StoredReceipt receipt, CloudEvent event) {}
+        public void handle(Receipt receipt, CloudEvent event) {}
 
         @Async
         public void sendMail() {}
@@ -53,7 +54,7 @@ class HandlerTransactionsTests {
     static class AsyncMethod implements EventHandler {
         @Async
         @Override
-        public void handle(StoredReceipt receipt, CloudEvent event) {}
+        public void handle(Receipt receipt, CloudEvent event) {}
     }
 
     static class InheritedAsyncMethod extends AsyncMethod {}
@@ -64,19 +65,19 @@ class HandlerTransactionsTests {
     static class NewTransaction implements EventHandler {
         @Transactional(propagation = Propagation.REQUIRES_NEW)
         @Override
-        public void handle(StoredReceipt receipt, CloudEvent event) {}
+        public void handle(Receipt receipt, CloudEvent event) {}
     }
 
     @jakarta.transaction.Transactional(jakarta.transaction.Transactional.TxType.NOT_SUPPORTED)
     static class NoTransaction implements EventHandler {
         @Override
-        public void handle(StoredReceipt receipt, CloudEvent event) {}
+        public void handle(Receipt receipt, CloudEvent event) {}
     }
 
     static class OtherManager implements EventHandler {
         @Transactional("archive")
         @Override
-        public void handle(StoredReceipt receipt, CloudEvent event) {}
+        public void handle(Receipt receipt, CloudEvent event) {}
     }
 
     @ParameterizedTest

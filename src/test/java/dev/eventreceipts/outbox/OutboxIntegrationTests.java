@@ -1,10 +1,12 @@
 package dev.eventreceipts.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.standardwebhooks.Webhook;
 import com.sun.net.httpserver.HttpExchange;
+import dev.eventreceipts.EventHandler;
 import dev.eventreceipts.OnH2;
 import dev.eventreceipts.OnPostgres;
 import dev.eventreceipts.Receiver;
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.TestConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -45,6 +48,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.SqlArrayValue;
 import org.springframework.test.context.DynamicPropertyRegistry;
@@ -138,7 +142,7 @@ class OutboxIntegrationTests {
     @TestConfiguration
     static class Handlers {
 
-        /** Fails once for each event whose subject says so. */
+        /** An event with the subject {@code fail} fails once, with a checked exception. */
         @Bean
         EventHandler invoiceHandler(JdbcTemplate jdbc) {
             jdbc.execute("create table if not exists invoice (event varchar primary key)");
@@ -158,7 +162,7 @@ class OutboxIntegrationTests {
                     throw new UnprintableError();
                 }
                 if ("fail".equals(event.getSubject()) && failed.putIfAbsent(event.getId(), true) == null) {
-                    throw new IllegalStateException("printing has failed", new IOException("no \0 paper"));
+                    throw new IOException("printing has failed", new IOException("no \0 paper"));
                 }
             };
         }
@@ -181,12 +185,12 @@ class OutboxIntegrationTests {
                         insert into event_receipts_outbox (receipt, target, consumer, retry)
                         select gen_random_uuid(), 'many', 'many@1', n > 10000 from generate_series(1, 20000) n;
                         analyze event_receipts_outbox""");
-                for (OutboxStore.Queue queue : OutboxStore.Queue.values()) {
+                for (ClaimQuota.Queue queue : ClaimQuota.Queue.values()) {
                     List<String> plan = jdbc.queryForList(
-                            "explain analyze " + queue.claimSql,
+                            "explain analyze " + OutboxStore.claimSql(queue),
                             String.class,
-                            1,
                             UUID.randomUUID(),
+                            1,
                             "many",
                             new SqlArrayValue("varchar", "many@1"),
                             16);
@@ -209,7 +213,7 @@ class OutboxIntegrationTests {
         JdbcTemplate jdbc;
 
         @Autowired
-        private Outbox outbox;
+        private TargetReports reports;
 
         private Receiver receiver;
 
@@ -291,7 +295,6 @@ class OutboxIntegrationTests {
             "mail, 408, uncertain, 1",
             "mail, broken, uncertain, 1",
             "impatient, endless, confirmed, 1",
-            "impatient, held, uncertain, 1",
         })
         void answerDecidesWhatHappensNext(String target, String statuses, String state, int requests) {
             String id = Receiver.newId();
@@ -318,34 +321,29 @@ class OutboxIntegrationTests {
                     target);
         }
 
+        /** {@link TargetGateTests} has the rules of pauses and probes. */
         @ParameterizedTest
-        @CsvSource({
-            "billing, 500, false",
-            "billing, 404, false",
-            "invoices, poison, false",
-            "billing, 503, true",
-            "impatient, held, true"
-        })
+        @CsvSource({"billing, 500, false", "billing, 404, false", "invoices, poison, false", "billing, 503, true"})
         void eventsThatFailDoNotBlockOthers(String target, String subject, boolean pauses) {
             removeMessages(target);
-            deliverMany(7, target, subject);
-            await().until(() -> count(target, "result is not null") >= 5);
-            assertThat(status(target).paused()).isEqualTo(pauses);
-            deliverMany(20, target, "200");
-            await().atMost(Duration.ofSeconds(45)).until(() -> count(target, "state = 'confirmed'") == 20);
+            deliverMany(5, target, subject);
+            await().until(() -> count(target, "result is not null") == 5);
+            assertThat(reports.find(target).paused()).isEqualTo(pauses);
+            deliverMany(5, target, "200");
+            await().until(() -> count(target, "state = 'confirmed'") == 5);
+            assertThat(reports.find(target).paused()).isFalse();
             removeMessages(target);
         }
 
-        @Test
-        void targetThatTakesNothingIsSparedUntilItAnswers() {
-            removeMessages("serial");
-            deliverMany(20, "serial", "429");
-            await().until(() -> count("serial", "attempts > 0") >= 6);
-            assertThat(status("serial").paused()).isTrue();
-            assertThat(count("serial", "attempts = 0")).isGreaterThanOrEqualTo(13);
-            removeMessages("serial");
-            awaitState(deliver(Receiver.newId(), "serial", "200"), "confirmed");
-            assertThat(status("serial").paused()).isFalse();
+        @ParameterizedTest
+        @EnumSource
+        void tableTakesEachStateAndNoOtherText(MessageState state) {
+            String insert = "insert into event_receipts_outbox (receipt, target, state) values (?, 'states', ?)";
+            jdbc.update(insert, UUID.randomUUID(), state.toString());
+            jdbc.update("delete from event_receipts_outbox where target = 'states'");
+
+            assertThatThrownBy(() -> jdbc.update(insert, UUID.randomUUID(), state.name()))
+                    .isInstanceOf(DataIntegrityViolationException.class);
         }
 
         @Test
@@ -363,19 +361,6 @@ class OutboxIntegrationTests {
                             "select attempts from event_receipts_outbox where target = 'serial' order by changed_at limit 8",
                             Integer.class))
                     .containsExactlyInAnyOrder(1, 1, 1, 1, 1, 1, 2, 2);
-        }
-
-        @Test
-        void retriesThatHangLeaveRoomForNewMessages() {
-            removeMessages("billing");
-            List<String> ids = Stream.generate(Receiver::newId).limit(16).toList();
-            ids.forEach(id -> deliver(id, "billing", "500-held"));
-            await().until(() -> count("billing", "retry and due_at < current_timestamp") == 8
-                    && count("billing", "attempts = 2") == 8);
-            awaitState(deliver(Receiver.newId(), "billing", "200"), "confirmed");
-            assertThat(count("billing", "state = 'sending'")).isEqualTo(8);
-            ids.forEach(OutboxIntegrationTests::release);
-            await().until(() -> count("billing", "state = 'confirmed'") == 17);
         }
 
         private HtmlPage open(String path) throws IOException {
@@ -462,19 +447,18 @@ class OutboxIntegrationTests {
         @Test
         void sendingAgainEndsAPause() throws IOException {
             removeMessages("serial");
-            deliverMany(7, "serial", "503");
-            // after two probes, the next is 30 s away
-            await().atMost(Duration.ofSeconds(30))
-                    .until(() -> count("serial", "state = 'pending' and result is not null") == 7);
+            deliverMany(5, "serial", "503");
+            await().until(() -> count("serial", "state = 'pending' and result is not null") == 5);
+            assertThat(reports.find("serial").paused()).isTrue();
             jdbc.update(
                     "update event_receipts_outbox set due_at = timestamp with time zone '2100-01-01 00:00:00+00', state = 'pending', claim = null where target = 'serial'");
             jdbc.update("update event_receipts_event set subject = '200' where type = 'serial'");
             HtmlPage outage = open("/console/outage?target=serial");
             assertThat(outage.asNormalizedText()).contains("Next attempt\n2100-01-01");
 
-            submit(outage, "Send 7 events again");
+            submit(outage, "Send 5 events again");
 
-            await().until(() -> count("serial", "state = 'confirmed'") == 7);
+            await().until(() -> count("serial", "state = 'confirmed'") == 5);
             assertThat(open("/console/outage?target=serial").asNormalizedText())
                     .contains("serial has no failed events");
         }
@@ -518,10 +502,11 @@ class OutboxIntegrationTests {
         }
 
         @Test
-        void timeoutIsReportedInWords() {
-            assertThat(awaitState(deliver(Receiver.newId(), "impatient", "held"), "uncertain")
-                            .at("/result"))
+        void requestWithoutAnAnswerInTimeIsUncertainAndIsNotRepeated() {
+            String id = Receiver.newId();
+            assertThat(awaitState(deliver(id, "impatient", "held"), "uncertain").at("/result"))
                     .isEqualTo("No answer within 2 s");
+            assertThat(REQUESTS.get(id)).hasSize(1);
         }
 
         @Test
@@ -748,20 +733,13 @@ class OutboxIntegrationTests {
 
         @Test
         void statusCountsWhatEachTargetGotAndWhatNeedsADecision() {
-            Outbox.Status before = status("billing");
+            TargetStatus before = reports.find("billing");
             awaitState(deliver(Receiver.newId(), "billing", "200"), "confirmed");
             awaitState(deliver(Receiver.newId(), "billing", "404"), "refused");
-            Outbox.Status after = status("billing");
-            assertThat(after.delivered()).isEqualTo(before.delivered() + 1);
-            assertThat(after.undecided()).isEqualTo(before.undecided() + 1);
-            assertThat(after.waiting()).isZero();
-        }
-
-        private Outbox.Status status(String target) {
-            return outbox.status().stream()
-                    .filter(status -> status.name().equals(target))
-                    .findFirst()
-                    .orElseThrow();
+            TargetStatus after = reports.find("billing");
+            assertThat(after.delivered().value()).isEqualTo(before.delivered().value() + 1);
+            assertThat(after.undecided().value()).isEqualTo(before.undecided().value() + 1);
+            assertThat(after.waiting().value()).isZero();
         }
 
         @Test

@@ -1,7 +1,7 @@
 package dev.eventreceipts.standalone;
 
-import dev.eventreceipts.ledger.StoredReceipt;
-import dev.eventreceipts.outbox.EventHandler;
+import dev.eventreceipts.EventHandler;
+import dev.eventreceipts.Receipt;
 import io.cloudevents.CloudEvent;
 import org.springframework.context.annotation.Profile;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -19,7 +19,7 @@ class RowHandler implements EventHandler {
     }
 
     @Override
-    public void handle(StoredReceipt receipt, CloudEvent event) {
+    public void handle(Receipt receipt, CloudEvent event) {
         jdbc.update("insert into handled values (?)", receipt.id());
     }
 }

@@ -12,7 +12,7 @@ import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebServer;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
-import dev.eventreceipts.outbox.OutboxMessages;
+import dev.eventreceipts.outbox.TargetReports;
 import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
@@ -263,24 +263,19 @@ class LargeDatabaseIntegrationTests {
         List<String> before = scannedRows();
 
         try (RunningReceiver running = RunningReceiver.start(url)) {
-            assertThat(running.bean(OutboxMessages.class).findCauses())
+            assertThat(running.bean(TargetReports.class).findFailures())
                     .map(cause -> cause.result() + ": " + cause.events() + ", " + cause.uncertain())
-                    .containsExactly("status 503: 10003, 3", "status 504: 2, 0", "status 500: 1, 0");
+                    .containsExactly("status 503: 100,000+, 3", "status 504: 2, 0", "status 500: 1, 0");
             assertThat(running.client().get("/console/outage?target=billing").text())
-                    .contains("100,003+ events wait", "10,003+", "3 events may have arrived");
+                    .contains("100,000+ events wait", "3 events may have arrived");
             assertThat(running.client().get("/outages").body().at("/items/0/trend"))
                     .map(JsonNode::intValue)
-                    .containsOnly(0, 10_000);
+                    .containsOnly(0, 100_000);
 
-            jdbc.sql("update event_receipts_outbox set keeps_data = true where receipt = ?")
-                    .param(new UUID(0, 4))
-                    .update();
             await().atMost(Duration.ofSeconds(30))
                     .untilAsserted(() -> assertThat(
                                     running.client().get("/actuator/prometheus").text())
-                            .contains("event_receipts_outbox_messages{state=\"pending\",target=\"billing\"} 199997.0"));
-            assertThat(running.bean(OutboxMessages.class).countInState("billing", "pending", 1))
-                    .isOne();
+                            .contains("event_receipts_outbox_messages{state=\"pending\",target=\"billing\"} 100000.0"));
         }
 
         assertThat(scannedRows()).isEqualTo(before);
@@ -396,7 +391,7 @@ class LargeDatabaseIntegrationTests {
             assertThat(running.client().get("/outages").body().at("/items/0/causes"))
                     .map(cause -> cause.path("result").asString() + ": " + cause.path("events"))
                     .containsExactly(
-                            "the consumer large@1 has no target: 10000", "the consumer small@1 has no target: 2");
+                            "the consumer large@1 has no target: 99998", "the consumer small@1 has no target: 2");
         }
 
         assertThat(scannedRows()).isEqualTo(before);
@@ -411,7 +406,7 @@ class LargeDatabaseIntegrationTests {
                     from generate_series(1, 11000) n""").update();
 
             assertThat(running.client().get("/console/outage?target=mail").text())
-                    .contains("10,000+ events may have arrived")
+                    .contains("11,000 events may have arrived")
                     .doesNotContain("Once mail is repaired");
 
             jdbc.sql("update event_receipts_outbox set state = 'refused' where receipt = ?")
@@ -419,7 +414,7 @@ class LargeDatabaseIntegrationTests {
                     .update();
 
             assertThat(running.client().get("/console/outage?target=mail").text())
-                    .contains("Send the other events again");
+                    .contains("Send 1 event again");
         }
     }
 

@@ -1,7 +1,7 @@
 package com.acme;
 
-import dev.eventreceipts.ledger.StoredReceipt;
-import dev.eventreceipts.outbox.EventHandler;
+import dev.eventreceipts.EventHandler;
+import dev.eventreceipts.Receipt;
 import io.cloudevents.CloudEvent;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
@@ -10,7 +10,7 @@ import org.springframework.stereotype.Component;
 record Invoices(JdbcTemplate jdbc) implements EventHandler {
 
     @Override
-    public void handle(StoredReceipt receipt, CloudEvent event) {
+    public void handle(Receipt receipt, CloudEvent event) {
         jdbc.update("insert into invoice (order_id) values (?)", event.getSubject()); // exactly once
     }
 }

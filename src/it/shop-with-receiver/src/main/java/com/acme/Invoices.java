@@ -2,7 +2,7 @@ package com.acme;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.eventreceipts.outbox.EventHandler;
+import dev.eventreceipts.EventHandler;
 import io.cloudevents.CloudEvent;
 import io.cloudevents.core.CloudEventUtils;
 import io.cloudevents.jackson.PojoCloudEventDataMapper;
@@ -26,7 +26,7 @@ class Invoices implements EventHandler {
     }
 
     @Override
-    public void handle(dev.eventreceipts.ledger.StoredReceipt receipt, CloudEvent event) {
+    public void handle(dev.eventreceipts.Receipt receipt, CloudEvent event) {
         Order order = CloudEventUtils.mapData(event, orders).getValue();
         Receipt sale = new Receipt();
         sale.orderId = order.orderId();

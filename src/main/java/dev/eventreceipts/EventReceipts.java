@@ -1,0 +1,33 @@
+package dev.eventreceipts;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Looks receipts up. The library adds this bean to your application, and any bean may inject it, also an
+ * {@link EventHandler}.
+ *
+ * <p>Call it once the application's beans exist: in a handler, a controller or an {@code ApplicationRunner}, but not in
+ * a constructor. A lookup joins the caller's transaction if there is one, and throws Spring's
+ * {@code DataAccessException} if the database fails. Receipts that retention has removed are not found.
+ */
+public interface EventReceipts {
+
+    /**
+     * Finds one receipt.
+     *
+     * @param id from {@link Receipt#id()}, or from the response to a delivery
+     * @return empty if there is no such receipt
+     */
+    Optional<Receipt> findById(UUID id);
+
+    /**
+     * Finds the receipts of an event.
+     *
+     * @param source the event's {@code source}, compared exactly
+     * @param eventId the event's {@code id}, compared exactly
+     * @return a receipt for each consumer that has accepted the event, ordered by consumer; empty if none has
+     */
+    List<Receipt> findByEvent(String source, String eventId);
+}

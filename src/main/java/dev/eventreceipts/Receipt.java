@@ -1,0 +1,60 @@
+package dev.eventreceipts;
+
+import java.time.Instant;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * The durable record that one consumer has accepted one event. However often the event is delivered, the consumer has
+ * one receipt for it.
+ *
+ * @param id depends only on the consumer and the event's source and id, so it serves as an idempotency key
+ * @param consumer the {@code id} of the contract
+ * @param source the event's {@code source}
+ * @param eventId the event's {@code id}
+ * @param producer the name of the producer that delivered the event first; null if no producers are configured
+ * @param schemaVersion the version of the event's data, as the contract's {@code accepts} numbers it
+ * @param resultVersion the contract's {@code result-version} when the event was recorded
+ * @param projection a JSON object with the fields that the contract reads, in the same form for every schema version;
+ *     decimal numbers are exact
+ * @param recordedAt when the receipt was recorded
+ */
+public record Receipt(
+        UUID id,
+        String consumer,
+        String source,
+        String eventId,
+        @Nullable String producer,
+        long schemaVersion,
+        int resultVersion,
+        JsonNode projection,
+        Instant recordedAt) {
+
+    /**
+     * Creates a receipt for a unit test of a handler:
+     *
+     * <pre>{@code
+     * Receipt receipt = new Receipt("invoices@1", Map.of("orderId", "order-1", "status", "paid"));
+     * }</pre>
+     *
+     * <p>Its ids are random, its source is {@code urn:test}, both versions are 1, and it is recorded now.
+     *
+     * @param consumer the {@code id} of the contract
+     * @param projection the fields that the contract reads; values may be maps and lists
+     */
+    public Receipt(String consumer, Map<String, ?> projection) {
+        this(
+                UUID.randomUUID(),
+                consumer,
+                "urn:test",
+                UUID.randomUUID().toString(),
+                null,
+                1,
+                1,
+                JsonMapper.shared().valueToTree(projection),
+                Instant.now());
+    }
+}

@@ -1,0 +1,43 @@
+package dev.eventreceipts.outbox;
+
+import dev.eventreceipts.web.CappedCount;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A target with unfinished messages that have failed, or whose consumer has no target any more.
+ *
+ * @param causes first consumers without a target, then causes that are still retried, and of these the largest first
+ * @param trend how many of the unfinished messages came in each five minutes of the last two hours
+ * @param lastFailed the five messages that have failed last
+ */
+public record Outage(
+        TargetStatus target,
+        List<Cause> causes,
+        @Nullable Instant nextAttemptAt,
+        List<Long> trend,
+        List<OutboxMessage> lastFailed) {
+
+    public CappedCount refused() {
+        return causes.stream().map(Cause::refused).reduce(CappedCount.ZERO, CappedCount::plus);
+    }
+
+    public CappedCount uncertain() {
+        return causes.stream().map(Cause::uncertain).reduce(CappedCount.ZERO, CappedCount::plus);
+    }
+
+    public List<Cause> causesWithoutTarget() {
+        return causes.stream()
+                .filter(cause -> cause.consumerWithoutTarget() != null)
+                .toList();
+    }
+
+    /** Whether some of the messages have a target to go to. */
+    public boolean canBeRepaired() {
+        long withoutTarget = causesWithoutTarget().stream()
+                .mapToLong(cause -> cause.events().value())
+                .sum();
+        return target.unfinished().value() > withoutTarget;
+    }
+}

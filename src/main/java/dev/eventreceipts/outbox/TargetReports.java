@@ -1,0 +1,96 @@
+package dev.eventreceipts.outbox;
+
+import dev.eventreceipts.outbox.MessageCounts.Group;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.springframework.stereotype.Component;
+
+/** Tells operators how the targets are doing, and why messages fail. */
+@Component
+public class TargetReports {
+
+    private static final Duration TREND_PERIOD = Duration.ofMinutes(5);
+    private static final int TREND_PERIODS = 24;
+
+    private final Outbox outbox;
+    private final MessageCounts counts;
+    private final OutboxMessages messages;
+    private final MessageRoutes routes;
+    private final Clock clock;
+
+    TargetReports(Outbox outbox, MessageCounts counts, OutboxMessages messages, MessageRoutes routes, Clock clock) {
+        this.outbox = outbox;
+        this.counts = counts;
+        this.messages = messages;
+        this.routes = routes;
+        this.clock = clock;
+    }
+
+    /** All targets in the order of their names, also those that are no longer configured and still have messages. */
+    public List<TargetStatus> findAll() {
+        List<Group> groups = counts.findGroups(MessageState.UNFINISHED);
+        Set<String> names = new TreeSet<>(outbox.targetNames());
+        groups.forEach(group -> names.add(group.target()));
+        return names.stream().map(name -> findStatus(name, groups)).toList();
+    }
+
+    /** One target. All counts are zero if there is no such target. */
+    public TargetStatus find(String target) {
+        return findStatus(target, counts.findGroups(List.of(MessageState.PENDING)));
+    }
+
+    private TargetStatus findStatus(String target, List<Group> groups) {
+        Instant oldestPending = groups.stream()
+                .filter(group -> group.target().equals(target) && group.state() == MessageState.PENDING)
+                .map(Group::since)
+                .findFirst()
+                .orElse(null);
+        Instant hourAgo = clock.instant().minus(Duration.ofHours(1));
+        return new TargetStatus(
+                target,
+                outbox.isPaused(target),
+                counts.count(target, MessageState.ON_THE_WAY),
+                oldestPending,
+                counts.count(target, MessageState.UNDECIDED),
+                counts.countChangedSince(target, List.of(MessageState.CONFIRMED), hourAgo));
+    }
+
+    /** Why the unfinished messages of all targets have failed, the largest cause first. */
+    public List<Cause> findFailures() {
+        return counts.countFailures().stream()
+                .sorted(Comparator.comparingLong(cause -> -cause.events().value()))
+                .toList();
+    }
+
+    /** An outage for each of these targets that has one. */
+    public List<Outage> findOutages(List<TargetStatus> targets) {
+        Stream<Cause> retriedFirst = findFailures().stream()
+                .sorted(Comparator.comparing(cause -> cause.events().equals(cause.undecided())));
+        Map<String, List<Cause>> causes = Stream.concat(routes.findCausesWithoutTarget().stream(), retriedFirst)
+                .collect(Collectors.groupingBy(Cause::target));
+        return targets.stream()
+                .filter(target -> causes.containsKey(target.name()))
+                .map(target -> new Outage(
+                        target,
+                        causes.getOrDefault(target.name(), List.of()),
+                        counts.findFirstDue(target.name()).orElse(null),
+                        findTrend(target.name()),
+                        messages.findTop5ByTargetAndFailedAtNotNullOrderByFailedAtDesc(target.name())))
+                .toList();
+    }
+
+    /** The last period is the one that is running now. */
+    private List<Long> findTrend(String target) {
+        long currentPeriod = clock.instant().getEpochSecond() / TREND_PERIOD.toSeconds();
+        Instant start = Instant.EPOCH.plus(TREND_PERIOD.multipliedBy(currentPeriod - TREND_PERIODS + 1));
+        return counts.countByPeriod(target, start, TREND_PERIOD, TREND_PERIODS);
+    }
+}
