@@ -25,13 +25,14 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Verifies one producer's JWTs. Loads the issuer's keys when they are first needed, and keeps them while it is away.
+ * Verifies one producer's JWTs. The issuer's keys are loaded when they are first needed, and stay in use while the
+ * issuer cannot be reached.
  */
 final class IdentityTokens {
 
     private static final int TIMEOUT_MILLIS = 2_000;
 
-    /** Strangers can name unknown keys. The issuer is asked twice at most in this time. */
+    /** A token with an unknown key causes a reload, and anybody can send one. So there are at most two in this time. */
     private static final int RELOAD_MILLIS = 5_000;
 
     private final ResourceRetriever http = new DefaultResourceRetriever(TIMEOUT_MILLIS, TIMEOUT_MILLIS, 1 << 20);
@@ -50,14 +51,14 @@ final class IdentityTokens {
                         .build())
                 .jwsAlgorithms(algorithms -> algorithms.addAll(List.of(SignatureAlgorithm.values())))
                 .build();
-        // access tokens have a type of their own (RFC 9068 section 4); "application/" is optional (RFC 7515 section
-        // 4.1.9)
+        // Access tokens have a type of their own (RFC 9068 section 4).
+        // The prefix "application/" is optional (RFC 7515 section 4.1.9).
         var types = new JwtTypeValidator("jwt", "application/jwt", "at+jwt", "application/at+jwt");
         types.setAllowEmpty(true);
         decoder.setJwtValidator(JwtValidators.createDefaultWithValidators(List.of(types)));
     }
 
-    /** OpenID Connect Discovery 1.0 section 4. */
+    /** Reads the address of the keys from the issuer's configuration (OpenID Connect Discovery 1.0 section 4). */
     private Resource loadKeys(URL configuration) throws IOException {
         try {
             JsonNode metadata = JsonMapper.shared()
@@ -66,7 +67,7 @@ final class IdentityTokens {
                     URI.create(metadata.path("jwks_uri").asString()).toURL());
             hasKeys |= JsonMapper.shared().readTree(keys.getContent()).has("keys");
             return keys;
-        } catch (JacksonException | IllegalArgumentException e) { // such as a maintenance page
+        } catch (JacksonException | IllegalArgumentException e) { // The issuer may send a maintenance page.
             throw new IOException(e);
         }
     }

@@ -25,12 +25,12 @@ class OperatorPasswords extends BCryptPasswordEncoder {
     /** How many requests may wait. Each takes one of Tomcat's 200 threads on Java 17. */
     private static final int MAX_WAITING = 100;
 
-    /** The same for addresses that have sent a wrong password, and wait with another. */
+    /** The lower limit for an address that has sent a wrong password and is already waiting with another one. */
     static final int MAX_WAITING_GUESSES = 40;
 
     private static final class Client {
         final Semaphore turn = new Semaphore(1, true);
-        volatile boolean hasGuessed;
+        volatile boolean hasSentWrongPassword;
     }
 
     private final ConcurrentLruCache<String, Client> clients = new ConcurrentLruCache<>(1_000, address -> new Client());
@@ -59,20 +59,31 @@ class OperatorPasswords extends BCryptPasswordEncoder {
             return true;
         }
         Client client = clients.get(address);
+        boolean isRight = compareInTurn(client, digest, comparison);
+        if (!isRight) {
+            client.hasSentWrongPassword = true;
+            metrics.counter("event_receipts.authentication.failures", "reason", "wrong-password")
+                    .increment();
+        }
+        return isRight;
+    }
+
+    /** Only one request of each address waits for the processor. Its other requests wait behind that one. */
+    private boolean compareInTurn(Client client, String digest, BooleanSupplier comparison) {
+        boolean keepsGuessing = client.hasSentWrongPassword && client.turn.availablePermits() == 0;
         try {
-            boolean keepsGuessing = client.hasGuessed && client.turn.availablePermits() == 0;
-            if (waiting.incrementAndGet() <= (keepsGuessing ? MAX_WAITING_GUESSES : MAX_WAITING)
-                    && holding(client.turn, () -> known.contains(digest) || holding(processor, comparison))) {
-                known.add(digest);
-                return true;
+            if (waiting.incrementAndGet() > (keepsGuessing ? MAX_WAITING_GUESSES : MAX_WAITING)) {
+                return false;
             }
+            return holding(client.turn, () -> {
+                if (!known.contains(digest) && holding(processor, comparison)) {
+                    known.add(digest);
+                }
+                return known.contains(digest);
+            });
         } finally {
             waiting.decrementAndGet();
         }
-        client.hasGuessed = true;
-        metrics.counter("event_receipts.authentication.failures", "reason", "wrong-password")
-                .increment();
-        return false;
     }
 
     private static boolean holding(Semaphore permit, BooleanSupplier work) {
@@ -84,7 +95,7 @@ class OperatorPasswords extends BCryptPasswordEncoder {
         }
     }
 
-    /** Hashes stay as configured; a new one in memory would be unknown here. */
+    /** Keeps Spring Security from replacing a weak hash in memory. The known digests belong to the configured hash. */
     @Override
     protected boolean upgradeEncodingNonNull(String hash) {
         return false;

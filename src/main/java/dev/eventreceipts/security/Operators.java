@@ -30,11 +30,11 @@ public final class Operators {
     }
 
     /**
-     * The name for the audit log: the operator who is logged in or, on a receiver without credentials, who the request
-     * says it is, or {@code anonymous}.
+     * The name for the audit log. It is the operator who is logged in. On a receiver without credentials, it is the
+     * name in the request, or else {@code anonymous}.
      *
-     * @param operator what the request says; null if nothing
-     * @throws ProblemException with 400 if the request names somebody else than who is logged in
+     * @param operator the name in the request; null if it has none
+     * @throws ProblemException with 400 if the request names somebody other than the operator who is logged in
      */
     public static String actingAs(@Nullable String operator) {
         String current = currentName();

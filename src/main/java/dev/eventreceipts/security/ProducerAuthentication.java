@@ -54,8 +54,8 @@ public class ProducerAuthentication {
             @Nullable Bucket events) {}
 
     /**
-     * Deliveries with the same fault in their credentials, since the start of this receiver. Nothing else is kept of
-     * them, since nobody knows who sent them.
+     * Counts the deliveries whose credentials had the same fault, since this receiver started. The deliveries
+     * themselves are not kept, because their sender is unknown.
      *
      * @param detail what is wrong, as the sender was told
      */
@@ -87,8 +87,8 @@ public class ProducerAuthentication {
     }
 
     /**
-     * Whether a request is for this class to authenticate. It passes no security filter: each costs time, and some
-     * parse the body.
+     * Whether a request is a delivery, which this class authenticates. Deliveries bypass Spring Security's filters,
+     * because some of those read the body.
      */
     public static boolean isDelivery(HttpServletRequest request) {
         String path = request.getRequestURI().substring(request.getContextPath().length());
@@ -106,12 +106,14 @@ public class ProducerAuthentication {
     /**
      * Authenticates a sender of CloudEvents in two steps, so that strangers are refused before their body is read.
      *
-     * @return takes the body as received, and tells the producer's name; null without credentials configured
+     * @return the second step. It takes the body as received and returns the producer's name, or null if no credentials
+     *     are configured
      * @throws ProblemException in both steps: with 401, or 403 without credentials configured
      */
     public Function<byte[], @Nullable String> authenticate(HttpServletRequest request) {
         if (open) {
-            // A host may be public. Pages of other sites send Origin, and other machines have another address.
+            // The program lets a tunnel on this machine deliver, so that webhooks can be tried. It still refuses
+            // browsers, which send Origin, and other machines. A host may be public, so it allows no tunnel.
             boolean mayBeStranger = isInHost
                     || request.getHeader(HttpHeaders.ORIGIN) != null
                     || !request.getRemoteAddr().equals(request.getLocalAddr());
@@ -169,7 +171,7 @@ public class ProducerAuthentication {
     /**
      * Authenticates a provider's webhook.
      *
-     * @throws ProblemException with 401 unless it has all that the producer is configured with
+     * @throws ProblemException with 401 unless it has each credential that is configured for the producer
      */
     public void authenticate(Producer producer, HttpServletRequest request, WebhookRequest webhook) {
         if ((producer.needsToken() || producer.secrets().isEmpty()) && findByToken(request, producer::equals) == null) {
@@ -184,10 +186,10 @@ public class ProducerAuthentication {
     }
 
     /**
-     * The token is in the query (CloudEvents webhooks 1.0.2 section 3) or in the header. One is enough: platforms add a
-     * header of their own.
+     * Finds the producer that owns the request's token. The token is in the query (CloudEvents webhooks 1.0.2 section
+     * 3) or in the header. One valid token is enough, because some platforms add a header of their own.
      *
-     * @return null if the request has neither
+     * @return null if the request has no token
      */
     private @Nullable Producer findByToken(HttpServletRequest request, Predicate<Producer> isAllowed) {
         List<String> tokens = new ArrayList<>(2);
@@ -224,7 +226,7 @@ public class ProducerAuthentication {
     private static String percentDecode(String token) {
         try {
             return StringUtils.uriDecode(token, UTF_8);
-        } catch (IllegalArgumentException e) { // a percent sign that encodes nothing
+        } catch (IllegalArgumentException e) { // The token has a percent sign that encodes nothing.
             return token;
         }
     }
@@ -252,8 +254,8 @@ public class ProducerAuthentication {
     }
 
     /**
-     * Counts events against the producer's rate. A batch is accepted as a whole; what it exceeds the rate by delays the
-     * next delivery.
+     * Counts events against the producer's rate. A batch is accepted as a whole. If it exceeds the rate, the next
+     * delivery must wait longer.
      *
      * @param producer null without credentials configured
      * @throws ProblemException with 429 and {@code Retry-After} if it sends too fast

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.springframework.web.cors.CorsUtils;
 
-/** Where a request comes from, as far as it does not prove that by credentials. */
+/** Tells from headers and addresses where a request comes from. Credentials play no part here. */
 final class RequestOrigin {
 
     private static final Pattern LOCAL_NAME = Pattern.compile("(?i)localhost|127(\\.\\d+){3}|\\[::1]");
@@ -17,8 +17,8 @@ final class RequestOrigin {
     private RequestOrigin() {}
 
     /**
-     * Whether a page of another site makes a browser send this, with the rights of its user. Only the browser can tell:
-     * by {@code Sec-Fetch-Site} (Fetch Metadata) or, without TLS, by {@code Origin}.
+     * Whether a page of another site has made a browser send this request, with the rights of the browser's user.
+     * Browsers say so in {@code Sec-Fetch-Site} (Fetch Metadata) or, without TLS, in {@code Origin}.
      */
     static boolean isOtherSite(HttpServletRequest request) {
         String site = request.getHeader("Sec-Fetch-Site");
@@ -26,22 +26,24 @@ final class RequestOrigin {
             return site == null
                     ? CorsUtils.isCorsRequest(request)
                     : !site.equals("same-origin") && !site.equals("none");
-        } catch (IllegalArgumentException | IllegalStateException e) { // the origin is no URL
+        } catch (IllegalArgumentException | IllegalStateException e) { // The origin is not a URL.
             return true;
         }
     }
 
     /**
-     * Whether the request is from another machine, directly or through a proxy or tunnel, or to a host name that
-     * anybody may own. If such a name points to this machine, the browser takes the stranger's page for one of this
-     * receiver (DNS rebinding).
+     * Whether the request comes from another machine, directly or through a proxy or tunnel. A request to any host name
+     * but localhost also counts: a stranger can point a name at this machine, and the browser then treats the
+     * stranger's page as one of this receiver (DNS rebinding).
      */
     static boolean isOtherMachine(HttpServletRequest request) {
-        if (request instanceof ServletRequestWrapper wrapper) { // ForwardedHeaderFilter believes and hides the headers
+        if (request instanceof ServletRequestWrapper wrapper) {
+            // ForwardedHeaderFilter wraps the request, takes the addresses from the headers and hides them.
             return isOtherMachine((HttpServletRequest) wrapper.getRequest());
         }
+        // Tomcat's RemoteIpValve takes the remote address from a header, so the local address must be loopback too.
         return !request.getRemoteAddr().equals(request.getLocalAddr())
-                || !request.getLocalAddr().matches("127\\..*|[0:]+1") // Tomcat's RemoteIpValve believes the headers too
+                || !request.getLocalAddr().matches("127\\..*|[0:]+1")
                 || PROXY_HEADERS.stream().anyMatch(name -> request.getHeader(name) != null)
                 || !LOCAL_NAME.matcher(request.getServerName()).matches();
     }

@@ -31,7 +31,7 @@ import org.springframework.security.web.savedrequest.CookieRequestCache;
 import org.springframework.security.web.util.matcher.AnyRequestMatcher;
 
 /**
- * What operators may do. Producers pass none of these filters: the controller of deliveries calls
+ * Lets operators log in, and decides what they may do. Deliveries do not pass these filters: their controllers call
  * {@link ProducerAuthentication}.
  */
 @Configuration(proxyBeanMethods = false)
@@ -58,7 +58,7 @@ class SecurityConfiguration {
         return request.getMethod().equals("GET") || request.getMethod().equals("HEAD");
     }
 
-    /** The console: a login page, and a CSRF token in each form. Only who is logged in gets a session. */
+    /** The console has a login page, and a CSRF token in each form. A session begins only with a login. */
     @Bean
     @Order(1)
     SecurityFilterChain pages(HttpSecurity http) {
@@ -67,7 +67,7 @@ class SecurityConfiguration {
         SavedRequestAwareAuthenticationSuccessHandler afterLogin = new SavedRequestAwareAuthenticationSuccessHandler();
         afterLogin.setRequestCache(pageBeforeLogin);
         afterLogin.setDefaultTargetUrl("/console");
-        // without host, since a proxy may have another one
+        // The redirect names no host, because a proxy may have another one.
         afterLogin.setRedirectStrategy((request, response, url) -> response.sendRedirect(
                 url.startsWith("/") ? request.getContextPath() + url : url.replaceFirst("^https?://[^/]*", "")));
         CookieCsrfTokenRepository tokens = new CookieCsrfTokenRepository();
@@ -80,7 +80,7 @@ class SecurityConfiguration {
                 .logout(logout -> logout.logoutUrl("/console/logout").invalidateHttpSession(false))
                 .csrf(csrf -> csrf.csrfTokenRepository(tokens))
                 .requestCache(cache -> cache.requestCache(pageBeforeLogin))
-                // htmx loads the whole page again, which leads to the login
+                // When the session has expired, htmx reloads the whole page, which leads to the login.
                 .exceptionHandling(errors -> errors.defaultAuthenticationEntryPointFor(
                                 (request, response, failure) -> response.setHeader("HX-Refresh", "true"),
                                 request -> request.getHeader("HX-Request") != null)
@@ -91,21 +91,21 @@ class SecurityConfiguration {
                 .build();
     }
 
-    /** The REST API: HTTP Basic, or the session of the console. */
+    /** The REST API accepts HTTP Basic, or the session of the console. */
     @Bean
     @Order(2)
     SecurityFilterChain api(HttpSecurity http) {
         return authorize(http)
                 .httpBasic(basic -> basic.realmName("event-receipts"))
                 .logout(logout -> logout.disable())
-                .csrf(CsrfConfigurer::disable) // pages of other sites are refused without tokens
-                .requestCache(RequestCacheConfigurer::disable) // would give strangers a session
+                .csrf(CsrfConfigurer::disable) // RequestOrigin refuses pages of other sites.
+                .requestCache(RequestCacheConfigurer::disable) // It would give strangers a session.
                 .build();
     }
 
     /** While {@link LocalAccess} is open, everybody on this machine has all roles. */
     private HttpSecurity authorize(HttpSecurity http) {
-        // The host has the same session: its users are not operators, and operators are not its users.
+        // The host shares the HTTP session. A key of our own keeps its users and our operators apart.
         HttpSessionSecurityContextRepository logins = new HttpSessionSecurityContextRepository();
         logins.setSpringSecurityContextKey("EVENT_RECEIPTS_OPERATOR");
         http.securityContext(context -> context.securityContextRepository(logins));
@@ -156,7 +156,7 @@ class SecurityConfiguration {
         return new Operator(name, BCrypt.hashpw(password, BCrypt.gensalt()), Role.ACT);
     }
 
-    /** Each endpoint validates the headers that it reads. */
+    /** Allows all headers, because each endpoint validates those that it reads. */
     @Bean
     HttpFirewall firewall() {
         StrictHttpFirewall firewall = new StrictHttpFirewall();

@@ -1,4 +1,4 @@
-/** Producers' credentials and signatures, operators' logins. */
+/** Authenticates producers by tokens and signatures, and operators by passwords. */
 @NullMarked
 @ApplicationModule(allowedDependencies = {"cloudevent", "host", "web", "webhook"})
 package dev.eventreceipts.security;

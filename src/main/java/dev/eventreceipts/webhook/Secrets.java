@@ -8,7 +8,7 @@ public final class Secrets {
 
     private static final int MIN_LENGTH = 8;
 
-    /** A variable that nobody has replaced, or what documentation shows instead of a secret. */
+    /** Matches a variable that was not replaced, and the examples that documentation shows in place of a secret. */
     private static final Pattern PLACEHOLDER = Pattern.compile(
             String.join(
                     "|",
@@ -18,13 +18,13 @@ public final class Secrets {
                     "(whsec_)?(?i:change.?me|password|undefined|your[-_ ].*)"),
             Pattern.DOTALL);
 
-    /** What Java makes of a number with an exponent, if a placeholder takes it from YAML. */
+    /** Matches a secret such as 12e34 after YAML has read it as a number and a placeholder has made it a text again. */
     private static final Pattern NUMBER = Pattern.compile("-?(Infinity|\\d\\.\\d+E-?\\d+)");
 
     private Secrets() {}
 
     /**
-     * Checks that a secret is what somebody has chosen.
+     * Checks that a secret has arrived as somebody chose it.
      *
      * @param key the name of the setting
      * @throws IllegalArgumentException if it is empty, a placeholder, a number of YAML, or in quotes
@@ -40,7 +40,7 @@ public final class Secrets {
     }
 
     /**
-     * Checks that a secret is long enough, without a prefix that everybody knows.
+     * Checks that a secret is long enough. A prefix that everybody knows does not count.
      *
      * @param key the name of the setting
      * @throws IllegalArgumentException if it is too short, or one repeated character

@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -57,13 +58,25 @@ public record SignatureScheme(
         @DefaultValue("HmacSHA256") String algorithm,
         @DefaultValue("") String key) {
 
+    /** Java's names of the algorithms with a public key, and the type of key that each one takes. */
+    private static final Map<String, String> PUBLIC_KEY_TYPES = Map.of(
+            "Ed25519", "Ed25519",
+            "SHA1withECDSA", "EC",
+            "SHA256withECDSA", "EC",
+            "SHA384withECDSA", "EC",
+            "SHA512withECDSA", "EC",
+            "SHA1withRSA", "RSA",
+            "SHA256withRSA", "RSA",
+            "SHA384withRSA", "RSA",
+            "SHA512withRSA", "RSA");
+
     /** How far the sender's clock may be ahead. */
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
 
     private static final Failure EXPIRED =
             new Failure("expired-signature", "The signature is too old, or from the future: check the sender's clock.");
 
-    /** Each signature costs a pass over the whole body. */
+    /** Limits the signatures that are tried for one request, because each may cost a pass over the whole body. */
     private static final int MAX_SIGNATURES = 10;
 
     /** Precedes the 32 bytes of an Ed25519 key in an X.509 public key (RFC 8410 section 4). */
@@ -77,7 +90,7 @@ public record SignatureScheme(
      */
     public record Failure(String reason, String detail) {
 
-        /** Of the failures with several schemes or keys, the one that came closest to success. */
+        /** Picks the failure that came closest to success, after several schemes or keys were tried. */
         public static Failure closest(List<Failure> failures) {
             List<String> order = List.of("no-credentials", "wrong-signature", "expired-signature");
             return Collections.max(failures, Comparator.comparing(failure -> order.indexOf(failure.reason)));
@@ -86,7 +99,9 @@ public record SignatureScheme(
 
     public SignatureScheme {
         from = header == null ? from : "{" + header + "}";
-        key = !key.isEmpty() ? key : algorithm.startsWith("Hmac") ? "{text}" : "{base64}";
+        if (key.isEmpty()) {
+            key = algorithm.startsWith("Hmac") ? "{text}" : "{base64}";
+        }
         Assert.isTrue(from.contains("{"), "header is missing: name the header that has the signature");
         Assert.isTrue(
                 value.matches("[^{}]*\\{(hex|base64|secret|basic)}[^{}]*"),
@@ -94,7 +109,7 @@ public record SignatureScheme(
         Assert.isTrue(content.contains("{"), "content must have a placeholder, such as {body}");
         Assert.isTrue(key.matches("[^{}]*\\{(text|hex|base64)}"), "key must end with {text}, {hex} or {base64}");
         Assert.isTrue(
-                algorithm.matches("HmacSHA(1|256|384|512)|Ed25519|SHA(1|256|384|512)with(RSA|ECDSA)"),
+                algorithm.matches("HmacSHA(1|256|384|512)") || PUBLIC_KEY_TYPES.containsKey(algorithm),
                 "algorithm must be one such as HmacSHA256, HmacSHA1, Ed25519, SHA256withECDSA or SHA256withRSA");
         Assert.isTrue(
                 algorithm.startsWith("Hmac") || value.matches(".*\\{(hex|base64)}.*"),
@@ -106,7 +121,7 @@ public record SignatureScheme(
 
     /** Whether it verifies with the provider's public key, which everybody knows. */
     boolean usesPublicKey() {
-        return !algorithm.startsWith("Hmac");
+        return PUBLIC_KEY_TYPES.containsKey(algorithm);
     }
 
     /** Whether requests have the secret itself, and nothing is signed. */
@@ -138,7 +153,7 @@ public record SignatureScheme(
                 return new SecretKeySpec(bytes, algorithm);
             }
             HexFormat hex = HexFormat.of();
-            return KeyFactory.getInstance(algorithm.replaceAll(".*with|DSA", ""))
+            return KeyFactory.getInstance(PUBLIC_KEY_TYPES.get(algorithm))
                     .generatePublic(new X509EncodedKeySpec(
                             bytes.length == 32 ? hex.parseHex(X509_PREFIX + hex.formatHex(bytes)) : bytes));
         } catch (IllegalArgumentException | GeneralSecurityException e) {
@@ -152,7 +167,7 @@ public record SignatureScheme(
                 : Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/'));
     }
 
-    /** Null if the request is fresh, and signed with one of the keys. */
+    /** Returns why the request is not authentic; null if it is fresh and signed with one of the keys. */
     @Nullable
     Failure check(WebhookRequest request, List<Key> keys, Instant now) {
         boolean isSecret = sendsSecret();
@@ -188,7 +203,7 @@ public record SignatureScheme(
         }
     }
 
-    /** Reads what an event's time may be, and also an HTTP date (Metronome) and UTC without a zone (Orb). */
+    /** Accepts the formats of an event's time, an HTTP date (Metronome), and UTC without a zone (Orb). */
     private Instant signedAt(WebhookRequest request) {
         String text = String.valueOf(request.text(timestamp));
         return text.endsWith(" GMT")
@@ -211,7 +226,7 @@ public record SignatureScheme(
                 : credentials;
     }
 
-    /** A header has several while the provider changes its secret. */
+    /** Finds the signatures in a header. There are several while the provider changes its secret. */
     private Stream<String> signatures(String given) {
         String form = Pattern.quote(value).replaceFirst("\\{.*}", "\\\\E([\\\\w+/=-]++)\\\\Q");
         return Pattern.compile("(?<![^,; ])" + form + "(?![^,; ])")
@@ -231,19 +246,19 @@ public record SignatureScheme(
             }
             return MessageDigest.isEqual(hmac(secret, signed), decode(value, signature));
         } catch (IllegalArgumentException | GeneralSecurityException e) {
-            return false; // not a signature at all
+            return false; // The text is not a signature at all.
         }
     }
 
     /** The HMAC of the parts, one after the other, by the key's algorithm. */
-    public static byte[] hmac(Key secret, byte[]... parts) {
+    static byte[] hmac(Key secret, byte[]... parts) {
         try {
             Mac mac = Mac.getInstance(secret.getAlgorithm());
             mac.init(secret);
             Stream.of(parts).forEach(mac::update);
             return mac.doFinal();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e); // every Java has these algorithms
+            throw new IllegalStateException(e); // Every JDK has these algorithms.
         }
     }
 }

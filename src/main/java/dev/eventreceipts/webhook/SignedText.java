@@ -13,16 +13,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class SignedText {
 
-    /** Where no separator stands between a value and the body, the value must have nothing of JSON or a form. */
+    /** The punctuation of JSON and forms. A value that touches the body without a separator must not contain it. */
     private static final Pattern PART_OF_BODY = Pattern.compile("[{}\\[\\]\"&]");
 
-    /** What would continue a time. Without its last three digits, a time in milliseconds is still the same time. */
+    /**
+     * The characters that can end a timestamp. A body that follows one directly must not begin with them: a time in
+     * milliseconds stays valid as seconds if its last three digits move into the body.
+     */
     private static final Pattern END_OF_TIME = Pattern.compile("[0-9Zz.+-]");
 
     private SignedText() {}
 
     /**
-     * Finds a value that may have taken a part of its neighbour, or that is more than its signed text.
+     * Finds a value that may have taken a part of its neighbour, or whose content the signature does not cover.
      *
      * @return its placeholder; null if there is none
      */
@@ -40,7 +43,7 @@ final class SignedText {
             if (i == free || placeholder.equals("{url}")) {
                 continue;
             }
-            int left = i < free ? i : i - 1; // the separator on the side of the free text
+            int left = i < free ? i : i - 1; // Only the separator towards the free text matters.
             String separator = template.substring(
                     values.get(left).end(), values.get(left + 1).start());
             boolean isAmbiguous = placeholder.equals(scheme.timestamp())
@@ -53,7 +56,7 @@ final class SignedText {
         return null;
     }
 
-    /** An object or a list is signed as an empty text. */
+    /** An object or a list is signed as an empty text, so anybody could change its content. */
     private static boolean isContainer(String placeholder, WebhookRequest request) {
         return WebhookRequest.names(placeholder)
                 .anyMatch(

@@ -10,7 +10,7 @@ import org.springframework.util.Assert;
 /** The signatures of CloudEvents, from producers and to targets (Standard Webhooks 1.0.0, "Signature scheme"). */
 public final class StandardWebhooks {
 
-    /** Verifies them. */
+    /** The description that verifies these signatures. */
     public static final Webhook DESCRIPTION = Webhook.valueOf("standard");
 
     private StandardWebhooks() {}

@@ -35,9 +35,10 @@ import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.StringNode;
 
 /**
- * What a provider sends. The attributes are templates, which a {@link WebhookRequest} fills.
+ * Describes a provider's webhooks: how they are signed, and where the attributes of their events are. The attributes
+ * are templates such as <code>{/id}</code>, which a {@link WebhookRequest} fills.
  *
- * @param source of the events; by default made from the producer's name
+ * @param source the source of the events; by default it is made from the producer's name
  * @param signature null if the producer has tokens instead
  * @param otherSignature a second scheme that is accepted too
  * @param events a JSON Pointer to the event or a list of events, or {@code /} if the body is one
@@ -56,11 +57,11 @@ public record Webhook(
         @Nullable String schemaVersion,
         @Nullable Verification verification) {
 
-    /** Headers that may have the id or the type, and hardly a secret. */
+    /** Matches the names of headers that probably hold an id or a type, and probably no secret. */
     private static final Pattern LIKELY_ATTRIBUTE = Pattern.compile(
             "(?i)(?!.*(auth|token|secret|sign|session|content|key|pass|cookie|cred))[\\w-]*(-id|uuid|delivery|event|topic|type)");
 
-    /** Each event of a list would get its own copy of such headers, which may have 64 KB. */
+    /** Longer lists of events do not keep such headers: each event would get its own copy, of up to 64 KB. */
     private static final int MAX_COPIES_OF_HEADERS = 100;
 
     private static final MapConfigurationPropertySource PROVIDERS = readProviders();
@@ -113,7 +114,12 @@ public record Webhook(
         return Stream.concat(Stream.ofNullable(signature), Stream.ofNullable(otherSignature));
     }
 
-    /** @throws IllegalArgumentException if these settings would verify no request, or anybody's; quotes no secret */
+    /**
+     * Checks that a producer's settings fit this description.
+     *
+     * @throws IllegalArgumentException if no request could pass with them, or a stranger's could. The message quotes no
+     *     secret
+     */
     public void checkSettings(List<String> secrets, @Nullable String url) {
         Assert.isTrue(
                 signature != null || secrets.isEmpty(), "webhook.signature is missing: say how the secrets are used");
@@ -138,20 +144,24 @@ public record Webhook(
     }
 
     /** Whether a secret has the form that one of the schemes needs. */
-    public boolean isKey(String secret) {
+    boolean isKey(String secret) {
         return schemes().anyMatch(scheme -> scheme.parseKey(secret) != null);
     }
 
-    /** Null if the secret is not for this scheme. What is a public key for one scheme is no secret for the other. */
+    /**
+     * Returns null if the secret is not for this scheme. A public key of one scheme must never serve as the HMAC secret
+     * of the other, because everybody knows it.
+     */
     private @Nullable Key parseKey(SignatureScheme scheme, String secret) {
         boolean isPublic = schemes().anyMatch(each -> each.usesPublicKey() && each.parseKey(secret) != null);
         return isPublic && !scheme.usesPublicKey() ? null : scheme.parseKey(secret);
     }
 
     /**
-     * Null if one of the secrets proves the request.
+     * Verifies a request.
      *
      * @param secrets at least one, and each {@linkplain #isKey a key}
+     * @return why the request is not authentic; null if one of the secrets proves it
      */
     public @Nullable Failure check(WebhookRequest request, List<String> secrets, Instant now) {
         List<Failure> failures = new ArrayList<>();
@@ -160,7 +170,8 @@ public record Webhook(
                     .flatMap(secret -> Stream.ofNullable(parseKey(scheme, secret)))
                     .toList();
             if (!keys.isEmpty()) {
-                // the same split as for recording; an empty list has no signature, and must not pass
+                // The events are split as for recording, so exactly what is recorded is verified.
+                // An empty list has no signature. It is checked as a whole, and fails.
                 boolean eachEvent = scheme.signsEachEvent() && !isEmptyList(eventsIn(request));
                 Failure failure = (eachEvent ? split(request) : Stream.of(request))
                         .flatMap(part -> Stream.ofNullable(scheme.check(part, keys, now)))
@@ -197,9 +208,9 @@ public record Webhook(
     }
 
     /**
-     * One delivery for each event of a request. It has only the headers that attributes come from, and nothing with
-     * which a reader could send other events. If id or type is missing, the description may name the wrong header: then
-     * likely ones are kept for a replay.
+     * Makes one delivery of each event of a request. A delivery keeps only the headers that attributes come from, and
+     * no credentials: operators can read it. If the id or the type is missing, the description may name the wrong
+     * header. Then the likely headers are kept too, so that a replay works after the description is corrected.
      */
     public List<Delivery> toDeliveries(String producer, WebhookRequest request, Collection<String> headerNames) {
         List<String> named = WebhookRequest.headerNames(id + type + time + subject + schemaVersion)
@@ -229,7 +240,10 @@ public record Webhook(
                         .noneMatch(header::equalsIgnoreCase);
     }
 
-    /** The attributes of a delivery's event. An unreadable time or subject is left out: no provider corrects it. */
+    /**
+     * The attributes of a delivery's event. An unreadable time or subject is left out and not refused, because no
+     * provider would correct it.
+     */
     public Map<String, Object> attributes(String source, Delivery delivery) {
         return attributes(
                 source,
@@ -254,7 +268,7 @@ public record Webhook(
     /**
      * A request by which a provider checks the address. It is answered and not recorded.
      *
-     * @param method {@code POST} or {@code GET}, which is never signed
+     * @param method {@code POST} or {@code GET}; a {@code GET} is never signed
      * @param when a template that has a value only in such requests
      * @param secret a template whose value must be the producer's verify token or, without one, a secret
      * @param content a template whose HMAC is {@code {hex}} in the answer
@@ -290,7 +304,9 @@ public record Webhook(
         return verification != null && verification.method.equals(method) && request.text(verification.when) != null;
     }
 
-    /** The body of the answer to a verification request; null if this is none, or lacks its credentials. */
+    /**
+     * The body of the answer to a verification request; null if the request is not one, or its credentials are wrong.
+     */
     public byte @Nullable [] answerVerification(
             String method, WebhookRequest request, List<String> secrets, @Nullable String verifyToken, Instant now) {
         if (verification == null || !verification.method.equals(method)) {

@@ -37,7 +37,7 @@ public final class WebhookRequest {
 
     static final Pattern PLACEHOLDER = Pattern.compile("\\{([^{}\"]+?)(?:(!?=)([^{}\"]*))?}");
 
-    /** An optional part, or the text up to the next one. */
+    /** Matches an optional part of a template, which stands in brackets, or the text up to the next such part. */
     private static final Pattern SECTION = Pattern.compile("\\[([^\\[\\]]*)]|\\[?[^\\[]*");
 
     /** A body is a form if it begins with a name and an equals sign, which JSON never does. */
@@ -87,7 +87,7 @@ public final class WebhookRequest {
 
     /** The same request with one of its events as the body. */
     WebhookRequest withBody(JsonNode event) {
-        // UTF-8 has no bytes for a lone surrogate, so it stays an escape sequence
+        // UTF-8 has no bytes for a lone surrogate, so it stays an escape sequence.
         String text = LONE_SURROGATE
                 .matcher(event.toString())
                 .replaceAll(found -> Matcher.quoteReplacement(
@@ -97,7 +97,9 @@ public final class WebhookRequest {
         return part;
     }
 
-    /** The same request with the JSON of what {@code {fields}} covers: each field, and a repeated value once. */
+    /**
+     * The same request with only the signed part of its form, as JSON. {@code {fields}} signs a repeated value once.
+     */
     WebhookRequest withSignedFields() {
         MultiValueMap<String, String> fields = fields(new String(body, ISO_8859_1));
         fields.replaceAll((name, values) -> values.stream().distinct().toList());
@@ -178,7 +180,10 @@ public final class WebhookRequest {
         return bytes == null ? null : Objects.requireNonNullElse(StrictJson.decodeUtf8(bytes), INVALID_TEXT);
     }
 
-    /** Like {@link #text}, with seconds or milliseconds since 1970 as in RFC 3339; null also if it is no time. */
+    /**
+     * Fills a template and returns it as an RFC 3339 time; null if it is missing or not a time. A number counts seconds
+     * or milliseconds since 1970.
+     */
     @Nullable
     String time(@Nullable String template) {
         String text = text(template);
@@ -233,7 +238,7 @@ public final class WebhookRequest {
                 .orElse("");
     }
 
-    /** Empty if there is none. */
+    /** The value of one name in a placeholder; empty if the request has none. */
     private String value(String name) {
         if (name.startsWith("/")) {
             return utf8(json().at(name).asString(""));
@@ -303,7 +308,7 @@ public final class WebhookRequest {
                 .map(name -> name.split(":")[0]);
     }
 
-    /** All that a template reads, with each alternative of a placeholder. */
+    /** The names in all placeholders of a template, including each alternative. */
     static Stream<String> names(String template) {
         return placeholders(template).flatMap(names -> Stream.of(names.split("\\|")));
     }
