@@ -75,11 +75,19 @@ class ApplicationStartIntegrationTests {
     }
 
     @Test
+    void applicationKeepsItsOwnKeysBelowReceiverAndIsWarnedOfThoseOfVersion1(CapturedOutput log) {
+        try (var application = startApplication("receiver.email=ann@example.com", "receiver.producers[0].name=shop")) {
+            assertThat(client(application).get("/receipts").status()).isEqualTo(401);
+            assertThat(log)
+                    .contains("receiver.producers is a setting of version 1.0. Write event-receipts.producers")
+                    .doesNotContain("receiver.email");
+        }
+    }
+
+    @Test
     void programWithProducersGeneratesAPasswordAndWarnsOfTheTrialDatabase(CapturedOutput log) {
         try (var program = RunningReceiver.start(
-                OnH2.Database.newDatabase(),
-                "--event-receipts.producers.github.webhook=github",
-                "--event-receipts.producers.github.secrets=7c1e5b0d94a3f2688e41d7b6")) {
+                OnH2.Database.newDatabase(), "--event-receipts.producers.github.secrets=7c1e5b0d94a3f2688e41d7b6")) {
             Receiver stranger = program.client();
             assertThat(stranger.get("/receipts").status()).isEqualTo(401);
             assertThat(stranger.post("/webhooks/github/", Map.of(), "{}").at("/detail"))
