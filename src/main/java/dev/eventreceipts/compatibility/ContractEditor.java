@@ -4,6 +4,7 @@ import dev.eventreceipts.audit.AuditEntry;
 import dev.eventreceipts.audit.AuditLog;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractFiles;
+import dev.eventreceipts.contract.ContractProperties;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Declaration;
 import dev.eventreceipts.contract.InvalidContractException;
@@ -17,8 +18,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.data.domain.Limit;
 import org.springframework.stereotype.Component;
 
@@ -32,10 +31,11 @@ public class ContractEditor {
     private final ContractRegistry contracts;
     private final ContractFiles files;
     private final AuditLog audit;
-    private final Properties properties;
+    private final ContractProperties properties;
     private final Host host;
 
-    ContractEditor(ContractRegistry contracts, ContractFiles files, AuditLog audit, Properties properties, Host host) {
+    ContractEditor(
+            ContractRegistry contracts, ContractFiles files, AuditLog audit, ContractProperties properties, Host host) {
         this.contracts = contracts;
         this.files = files;
         this.audit = audit;
@@ -43,19 +43,10 @@ public class ContractEditor {
         this.host = host;
     }
 
-    /**
-     * Who may change contracts.
-     *
-     * @param contractsEditable whether the console and {@code PUT /consumers/{id}} write contract files. By default
-     *     only with the embedded database; several receivers must share the directory
-     */
-    @ConfigurationProperties("event-receipts")
-    record Properties(@Nullable Boolean contractsEditable) {}
-
     public boolean isEditable() {
         String database = host.context().getEnvironment().getProperty("spring.datasource.url", "");
         return !files.isPackaged()
-                && Objects.requireNonNullElse(properties.contractsEditable, database.startsWith("jdbc:h2:"));
+                && Objects.requireNonNullElse(properties.contractsEditable(), database.startsWith("jdbc:h2:"));
     }
 
     /** @throws ProblemException with 400 if the text is not a contract */

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.core.io.Resource;
@@ -26,16 +25,6 @@ import org.springframework.stereotype.Component;
 public class ContractFiles implements ContractSource {
 
     private static final String SAMPLE_FILE = "orders-projection.yaml";
-
-    /**
-     * Where the contracts are.
-     *
-     * @param contracts the directory with one YAML file for each consumer; may begin with classpath:. Without this
-     *     setting it is the directory "contracts" where the receiver starts. If there is none, the standalone program
-     *     has a sample contract, and an application has no contract
-     */
-    @ConfigurationProperties("event-receipts")
-    record Properties(@Nullable String contracts) {}
 
     private final TargetNames targets;
     private final Path directory;
@@ -53,7 +42,7 @@ public class ContractFiles implements ContractSource {
     /** What two looks in a row have found. The declarations come from this. */
     private volatile DirectoryContent content;
 
-    ContractFiles(Properties properties, TargetNames targets, Host host) throws IOException {
+    ContractFiles(ContractProperties properties, TargetNames targets, Host host) throws IOException {
         String configured = properties.contracts();
         String location = Objects.requireNonNullElse(configured, "contracts");
         this.targets = targets;

@@ -15,11 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.http.HttpHeaders;
 import org.springframework.stereotype.Component;
-import org.springframework.util.unit.DataSize;
 
 /**
  * Reads the bodies of deliveries up to a limit, and bounds the memory that all of them take together to a quarter of
@@ -50,18 +47,7 @@ final class BodyReader {
     private final int units;
     private final Semaphore free;
 
-    /** @param maxEventSize the largest body of a delivery, 64KB to 64MB */
-    @ConfigurationProperties("event-receipts")
-    record Properties(@DefaultValue("256KB") DataSize maxEventSize) {
-
-        Properties {
-            if (maxEventSize.toKilobytes() < 64 || maxEventSize.toMegabytes() > 64) {
-                throw new IllegalArgumentException("event-receipts.max-event-size must be between 64KB and 64MB");
-            }
-        }
-    }
-
-    BodyReader(Properties properties, DeliveryMetrics metrics) {
+    BodyReader(DeliveryProperties properties, DeliveryMetrics metrics) {
         this.metrics = metrics;
         this.limit = Math.toIntExact(properties.maxEventSize().toBytes());
         this.units = (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 4 / UNIT);

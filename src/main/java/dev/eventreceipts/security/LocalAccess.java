@@ -18,7 +18,7 @@ public class LocalAccess {
      *     are configured. For development and tests; true in the standalone program
      */
     @ConfigurationProperties("event-receipts")
-    record Properties(@DefaultValue("false") boolean trustLocalhost) {}
+    public record Properties(@DefaultValue("false") boolean trustLocalhost) {}
 
     private final boolean open;
 

@@ -81,8 +81,8 @@ class ContractFilesTests {
     @ParameterizedTest
     @ValueSource(strings = {"", "missing"})
     void configuredDirectoryMustContainContracts(String name) {
-        ContractFiles.Properties properties =
-                new ContractFiles.Properties(directory.resolve(name).toString());
+        ContractProperties properties =
+                new ContractProperties(directory.resolve(name).toString(), null);
 
         assertThatExceptionOfType(InvalidContractException.class)
                 .isThrownBy(() -> new ContractFiles(properties, Set::of, PROGRAM).declarations())
@@ -91,7 +91,7 @@ class ContractFilesTests {
 
     @Test
     void refusedContractLeavesNoFile() throws IOException {
-        ContractFiles files = new ContractFiles(new ContractFiles.Properties(null), Set::of, PROGRAM);
+        ContractFiles files = new ContractFiles(new ContractProperties(null, null), Set::of, PROGRAM);
         String yaml = ORDERS.replace("orders@1", "orders-projection"); // needs the name of the sample's file
 
         assertThatExceptionOfType(InvalidContractException.class)
@@ -242,7 +242,7 @@ class ContractFilesTests {
     @Test
     void sampleContractIsInForceWithoutADirectory() throws IOException {
         var contracts =
-                new ContractRegistry(List.of(new ContractFiles(new ContractFiles.Properties(null), Set::of, PROGRAM)));
+                new ContractRegistry(List.of(new ContractFiles(new ContractProperties(null, null), Set::of, PROGRAM)));
 
         assertThat(contracts.current().all()).extracting(ConsumerContract::id).containsExactly("orders-projection@1");
         assertThat(contracts.origin()).startsWith("the sample contract, because there is no directory ");
@@ -296,7 +296,7 @@ class ContractFilesTests {
     }
 
     private ContractFiles files() throws IOException {
-        return new ContractFiles(new ContractFiles.Properties(directory.toString()), Set::of, PROGRAM);
+        return new ContractFiles(new ContractProperties(directory.toString(), null), Set::of, PROGRAM);
     }
 
     private static void reload(ContractRegistry contracts, int times) {
