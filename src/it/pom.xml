@@ -19,6 +19,8 @@
     <module>shop</module>
     <module>shop-with-receiver</module>
     <module>bare</module>
+    <module>no-database</module>
+    <module>old-boot</module>
   </modules>
 
   <properties>

@@ -27,6 +27,11 @@
       <artifactId>cloudevents-spring</artifactId>
       <version>@cloudevents.version@</version>
     </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>runtime</scope>
+    </dependency>
   </dependencies>
 
   <build>

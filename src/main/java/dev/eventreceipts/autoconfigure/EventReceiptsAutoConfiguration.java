@@ -10,26 +10,29 @@ import java.util.List;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
-import org.springframework.boot.http.converter.autoconfigure.ServerHttpMessageConvertersCustomizer;
-import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.boot.web.servlet.FilterRegistration;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
-import org.springframework.http.converter.yaml.JacksonYamlHttpMessageConverter;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.context.WebApplicationContext;
 
-/** Adds the receiver to a servlet application, unless {@code event-receipts.enabled} is false. */
-@AutoConfiguration(after = DataSourceAutoConfiguration.class)
+/**
+ * Adds the receiver to a servlet application that has a {@link DataSource}, unless {@code event-receipts.enabled} is
+ * false. In all other applications, {@link StartCheck} says why there is no receiver.
+ */
+@AutoConfiguration(afterName = "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration")
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE) // Other libraries may define the DataSource.
+@Conditional(StartCheck.EnabledAndSupported.class)
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
-@ConditionalOnBooleanProperty(name = "event-receipts.enabled", matchIfMissing = true)
+@ConditionalOnBean(DataSource.class)
 public final class EventReceiptsAutoConfiguration {
 
     @Bean
@@ -59,14 +62,6 @@ public final class EventReceiptsAutoConfiguration {
     @Bean
     StartupLog eventReceiptsStartupLog(ReceiverContext receiver, Settings settings) {
         return new StartupLog(receiver, settings);
-    }
-
-    /** With the jar that reads contracts, the host's controllers would offer YAML and ignore their JSON settings. */
-    @Bean
-    @ConditionalOnMissingBean(JacksonYamlHttpMessageConverter.class)
-    ServerHttpMessageConvertersCustomizer eventReceiptsWithoutYaml() {
-        return builder -> builder.configureMessageConvertersList(
-                all -> all.removeIf(JacksonYamlHttpMessageConverter.class::isInstance));
     }
 
     /** Comes after the filters for forwarded headers, metrics and sessions, and before those for forms and security. */

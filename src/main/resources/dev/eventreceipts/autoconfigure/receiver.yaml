@@ -21,7 +21,7 @@ spring:
     properties:
       hibernate.jdbc.time_zone: UTC
       jakarta.persistence.validation.mode: none
-      hibernate.type.json_format_mapper: jackson3 # otherwise Hibernate sets up Jackson 2
+      hibernate.type.json_format_mapper: dev.eventreceipts.database.JsonColumnMapper
   thymeleaf:
     prefix: classpath:/dev/eventreceipts/console/templates/
     servlet:

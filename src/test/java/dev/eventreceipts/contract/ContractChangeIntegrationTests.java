@@ -94,7 +94,7 @@ class ContractChangeIntegrationTests {
                 ? "there is no .yaml file with a contract"
                 : file + ", line 2, column 8: types must be a list";
 
-        await().atMost(TIMEOUT).until(() -> !problem().isEmpty());
+        ContractDirectory.reload(running.bean(ContractRegistry.class));
         assertThat(problem()).contains(message);
         assertThat(invalid()).isEqualTo("1.0");
         assertThat(output).containsOnlyOnce(message);
@@ -103,7 +103,8 @@ class ContractChangeIntegrationTests {
         assertThat(receiver.get("/actuator/health/readiness").status()).isEqualTo(200);
 
         Files.writeString(file, CONTRACT);
-        await().atMost(TIMEOUT).until(() -> problem().isEmpty());
+        ContractDirectory.reload(running.bean(ContractRegistry.class));
+        assertThat(problem()).isEmpty();
         assertThat(invalid()).isEqualTo("0.0");
     }
 

@@ -27,6 +27,7 @@ class DefaultsTests {
             strings = {
                 "org.apache.kafka.common.Uuid",
                 "org.apache.avro.Schema",
+                "org.postgresql.Driver",
                 "org.thymeleaf.TemplateEngine",
                 "org.springdoc.core.utils.Constants",
                 "org.apache.hc.client5.http.classic.HttpClient",

@@ -1,0 +1,35 @@
+package dev.eventreceipts.autoconfigure;
+
+import org.springframework.boot.SpringBootVersion;
+
+/** A version of Spring Boot, without its patch level. */
+record BootVersion(int major, int minor) {
+
+    /** The applications in {@code src/it} are tested with each minor version up to this one. */
+    static final BootVersion NEWEST_TESTED = new BootVersion(4, 2);
+
+    /** The version of the application that the library runs in. */
+    static BootVersion current() {
+        return parse(SpringBootVersion.getVersion());
+    }
+
+    /** @param text such as {@code 4.2.0} or {@code 4.3.0-M1} */
+    static BootVersion parse(String text) {
+        String[] parts = text.split("\\.");
+        return new BootVersion(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]));
+    }
+
+    /** A new minor version usually runs the libraries of the one before. A new major version does not. */
+    boolean isSupported() {
+        return major == NEWEST_TESTED.major;
+    }
+
+    boolean isTested() {
+        return isSupported() && minor <= NEWEST_TESTED.minor;
+    }
+
+    @Override
+    public String toString() {
+        return major + "." + minor;
+    }
+}

@@ -1,0 +1,86 @@
+package dev.eventreceipts.autoconfigure;
+
+import dev.eventreceipts.host.InvalidSetupException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.web.context.WebApplicationContext;
+
+/**
+ * Says why the receiver does not start, if a condition of {@link EventReceiptsAutoConfiguration} is not met. That is a
+ * line in the log where the application can do without the receiver, and otherwise the end of the start.
+ *
+ * <p>This class also runs on versions of Spring Boot that are not supported, so it uses only what all of them have.
+ */
+@AutoConfiguration
+final class StartCheck implements BeanFactoryPostProcessor {
+
+    private static final Logger log = LoggerFactory.getLogger(StartCheck.class);
+
+    /** Matches if the receiver is not switched off, and can run on this version of Spring Boot. */
+    static final class EnabledAndSupported implements Condition {
+
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return isEnabled(context.getEnvironment()) && BootVersion.current().isSupported();
+        }
+    }
+
+    @Override
+    public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+        Environment environment = beans.getBean(Environment.class);
+        if (!isEnabled(environment)) {
+            log.info("Event Receipts is off, because event-receipts.enabled is false");
+            return;
+        }
+        checkVersion(BootVersion.current());
+        if (beans.containsBeanDefinition(EventReceiptsAutoConfiguration.class.getName())) {
+            return;
+        }
+        if (beans.getRegisteredScope(WebApplicationContext.SCOPE_REQUEST) == null) {
+            log.info("Event Receipts is off, because this is not a servlet application");
+        } else if (hasSettings(environment)) {
+            throw new InvalidSetupException(
+                    "The application has settings below event-receipts, but no DataSource.",
+                    "Add the dependency org.postgresql:postgresql and set spring.datasource.url,"
+                            + " or set event-receipts.enabled to false.");
+        } else {
+            log.info("Event Receipts is off, because the application has no DataSource");
+        }
+    }
+
+    static void checkVersion(BootVersion boot) {
+        if (!boot.isSupported()) {
+            throw new InvalidSetupException(
+                    "Event Receipts needs Spring Boot 4.0 to %s, but this application has %s."
+                            .formatted(BootVersion.NEWEST_TESTED, boot),
+                    "Change the version of Spring Boot, or set event-receipts.enabled to false.");
+        }
+        if (!boot.isTested()) {
+            log.warn(
+                    "Event Receipts is tested with Spring Boot 4.0 to {}, but this application has {}",
+                    BootVersion.NEWEST_TESTED,
+                    boot);
+        }
+    }
+
+    private static boolean isEnabled(Environment environment) {
+        return Binder.get(environment)
+                .bind("event-receipts.enabled", Boolean.class)
+                .orElse(true);
+    }
+
+    private static boolean hasSettings(Environment environment) {
+        return Binder.get(environment)
+                .bind("event-receipts", Bindable.mapOf(String.class, Object.class))
+                .isBound();
+    }
+}
