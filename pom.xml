@@ -64,7 +64,6 @@
     <palantir-java-format.version>2.89.0</palantir-java-format.version>
     <axe.version>4.10.1</axe.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <jmh.version>1.37</jmh.version>
     <exec.version>3.6.2</exec.version>
     <!-- for the JVMs of tests, which end before a second compiler would pay -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
@@ -786,19 +785,9 @@
       <properties>
         <skipTests>true</skipTests>
         <check.skip>true</check.skip>
-        <!-- JMH generates code; Java 23 and newer run annotation processors only if asked -->
-        <maven.compiler.proc>full</maven.compiler.proc>
         <bench.main>dev.eventreceipts.bench.Benchmark</bench.main>
         <bench.options/>
       </properties>
-      <dependencies>
-        <dependency>
-          <groupId>org.openjdk.jmh</groupId>
-          <artifactId>jmh-generator-annprocess</artifactId>
-          <version>${jmh.version}</version>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
       <build>
         <plugins>
           <plugin>

@@ -228,7 +228,7 @@ class BoundsIntegrationTests {
                     .map(Thread::getName)
                     .toList();
             assertThat(watched)
-                    .contains("ledger-writer-1", "ledger-timeouts")
+                    .contains("ledger-writer-1")
                     .anyMatch(name -> name.endsWith("-Acceptor"))
                     .anyMatch(name -> name.endsWith("-Poller"));
             assertThat(receiver.get("/actuator/health/liveness").status()).isEqualTo(200);

@@ -1,6 +1,6 @@
 /** The audit log: who did what, when and why. */
 @NullMarked
-@ApplicationModule(allowedDependencies = "web")
+@ApplicationModule(allowedDependencies = {"database", "web"})
 package dev.eventreceipts.audit;
 
 import org.jspecify.annotations.NullMarked;

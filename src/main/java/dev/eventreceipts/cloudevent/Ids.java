@@ -1,6 +1,8 @@
 package dev.eventreceipts.cloudevent;
 
 import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
@@ -101,6 +103,28 @@ public final class Ids {
     /** The highest id about the same event as this one. */
     public static UUID highest(UUID id) {
         return new UUID(id.getMostSignificantBits(), VARIANT | (-1L >>> 2));
+    }
+
+    /** The hash of source, id and content in an {@link #eventId} or an {@link #eventKey}. */
+    public static long contentHash(UUID eventIdOrKey) {
+        return eventIdOrKey.getLeastSignificantBits();
+    }
+
+    /**
+     * The key of an event's row. Unlike the ids above, its first half is the time in microseconds, so that new rows are
+     * written side by side and old ones are removed side by side. Unlike a sequence, it is known before the
+     * transaction.
+     *
+     * @param contentHash see {@link #contentHash}
+     */
+    public static UUID eventKey(Instant receivedAt, long contentHash) {
+        long microseconds = receivedAt.getEpochSecond() * 1_000_000 + receivedAt.getNano() / 1_000;
+        return new UUID(Math.max(0, microseconds), contentHash);
+    }
+
+    /** The time in an {@link #eventKey}. */
+    public static Instant timeOf(UUID eventKey) {
+        return Instant.EPOCH.plus(eventKey.getMostSignificantBits(), ChronoUnit.MICROS);
     }
 
     private static void addContent(ValidEvent event, Fingerprint parts) {

@@ -5,7 +5,7 @@ import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Contracts;
-import dev.eventreceipts.ledger.Ledger;
+import dev.eventreceipts.ledger.Receipts;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
@@ -48,7 +48,7 @@ public class CompatibilityCheck {
 
     private final ContractRegistry contracts;
     private final CloudEventReader reader;
-    private final Ledger ledger;
+    private final Receipts receipts;
     private final Rejections rejections;
     private final Traffic traffic;
     private final JdbcClient jdbc;
@@ -56,13 +56,13 @@ public class CompatibilityCheck {
     CompatibilityCheck(
             ContractRegistry contracts,
             CloudEventReader reader,
-            Ledger ledger,
+            Receipts receipts,
             Rejections rejections,
             Traffic traffic,
             JdbcClient jdbc) {
         this.contracts = contracts;
         this.reader = reader;
-        this.ledger = ledger;
+        this.receipts = receipts;
         this.rejections = rejections;
         this.traffic = traffic;
         this.jdbc = jdbc;
@@ -146,7 +146,7 @@ public class CompatibilityCheck {
         List<UUID> page = ids.stream().skip(start).limit(PAGE).toList();
         return page.isEmpty()
                 ? CompletableFuture.completedFuture(List.of())
-                : CompletableFuture.supplyAsync(() -> ledger.findWithData(page), READER);
+                : CompletableFuture.supplyAsync(() -> receipts.findWithDataByIdIn(page), READER);
     }
 
     /** Reports what a contract would say about refused inputs, such as those that a replay would process. */

@@ -1,7 +1,7 @@
 package dev.eventreceipts.console;
 
-import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.ledger.Receipts;
+import dev.eventreceipts.ledger.RejectionQuota;
 import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.outbox.Outage;
 import dev.eventreceipts.outbox.TargetReports;
@@ -38,7 +38,7 @@ class OverviewPage {
     private final Incidents incidents;
     private final Receipts receipts;
     private final HealthIndicator database;
-    private final Ledger ledger;
+    private final RejectionQuota quota;
     private final TargetReports reports;
     private final ProducerAuthentication producers;
     private final Traffic traffic;
@@ -47,14 +47,14 @@ class OverviewPage {
             Incidents incidents,
             Receipts receipts,
             @Qualifier("ledgerHealthIndicator") HealthIndicator database,
-            Ledger ledger,
+            RejectionQuota quota,
             TargetReports reports,
             ProducerAuthentication producers,
             Traffic traffic) {
         this.incidents = incidents;
         this.receipts = receipts;
         this.database = database;
-        this.ledger = ledger;
+        this.quota = quota;
         this.reports = reports;
         this.producers = producers;
         this.traffic = traffic;
@@ -75,7 +75,7 @@ class OverviewPage {
                 .addAttribute("incidents", open)
                 .addAttribute("refused", incidents.countEvents(open))
                 .addAttribute("database", database.health())
-                .addAttribute("spaceTaken", ledger.rejectionSpaceTaken())
+                .addAttribute("spaceTaken", quota.percentTaken())
                 .addAttribute("targets", targets)
                 .addAttribute("outages", outages)
                 .addAttribute("late", Instant.now().minus(LATE))

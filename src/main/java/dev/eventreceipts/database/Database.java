@@ -11,6 +11,8 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.jdbc.DataSourceUnwrapper;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcUtils;
@@ -39,7 +41,17 @@ public class Database implements AutoCloseable {
     private final SqlWriter deliveries;
     private final SqlWriter shared;
 
-    Database(DataSource dataSource, Host host, TransactionTemplate transactions) throws MetaDataAccessException {
+    /**
+     * What the receiver demands of its database.
+     *
+     * @param allowFsyncOff whether PostgreSQL may run with {@code fsync=off}, as it does in Testcontainers. A crash can
+     *     then lose events that were acknowledged, so set it only in tests
+     */
+    @ConfigurationProperties("event-receipts.database")
+    record Settings(@DefaultValue("false") boolean allowFsyncOff) {}
+
+    Database(Settings settings, DataSource dataSource, Host host, TransactionTemplate transactions)
+            throws MetaDataAccessException {
         String product = JdbcUtils.extractDatabaseMetaData(dataSource, DatabaseMetaData::getDatabaseProductName);
         Assert.state(
                 product.equals("PostgreSQL") || product.equals("H2"),
@@ -50,7 +62,8 @@ public class Database implements AutoCloseable {
         JdbcTemplate jdbc = new JdbcTemplate(dataSource);
         this.transactions = transactions;
         this.schema = quote(Objects.requireNonNull(jdbc.queryForObject("select current_schema", String.class)));
-        this.dialect = product.equals("H2") ? new H2Dialect() : choosePostgresDialect(jdbc, schema, false);
+        this.dialect =
+                product.equals("H2") ? new H2Dialect() : choosePostgresDialect(jdbc, schema, settings.allowFsyncOff());
         dialect.ensureDurability(jdbc);
 
         this.deliveryPool = createDeliveryPool(dataSource, dialect);

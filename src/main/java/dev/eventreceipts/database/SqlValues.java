@@ -1,6 +1,8 @@
 package dev.eventreceipts.database;
 
 import java.lang.reflect.Array;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
@@ -11,7 +13,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.support.SqlArrayValue;
 
-/** Turns Java values into parameters that both databases take. */
+/** Converts between Java values and what both databases take and return. */
 public final class SqlValues {
 
     private static final Map<Class<?>, String> TYPE_NAMES = Map.of(
@@ -26,6 +28,11 @@ public final class SqlValues {
 
     public static OffsetDateTime timestamp(Instant time) {
         return time.atOffset(ZoneOffset.UTC);
+    }
+
+    /** Reads a {@code timestamp with time zone} that is not null. */
+    public static Instant readInstant(ResultSet row, String column) throws SQLException {
+        return row.getObject(column, OffsetDateTime.class).toInstant();
     }
 
     /** An array for conditions such as {@code id = any(?)}. */

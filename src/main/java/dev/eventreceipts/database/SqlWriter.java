@@ -1,6 +1,7 @@
 package dev.eventreceipts.database;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -97,6 +98,19 @@ public final class SqlWriter {
         if (!rows.isEmpty()) {
             dialect.update(this, rows, assignments);
         }
+    }
+
+    /**
+     * Deletes the rows with the oldest times before a cutoff, except those that somebody else has locked. Call it in a
+     * transaction. The table needs the primary key {@code id} and an index on the time.
+     *
+     * @return how many rows it has deleted
+     */
+    public int deleteOldest(String table, String timeColumn, Instant before, int limit) {
+        String select = "select id from %1$s where %2$s < ? order by %2$s limit %3$s for update skip locked";
+        List<UUID> oldest =
+                jdbc.queryForList(select.formatted(table, timeColumn, limit), UUID.class, SqlValues.timestamp(before));
+        return jdbc.update("delete from " + table + " where id = any(?)", SqlValues.ids(oldest));
     }
 
     /** Claims with one statement for each table. */

@@ -5,7 +5,7 @@ import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.ledger.Outcome;
 import dev.eventreceipts.ledger.Outcome.State;
-import dev.eventreceipts.ledger.StoredReceipt;
+import dev.eventreceipts.ledger.ReceiptView;
 import dev.eventreceipts.web.Links;
 import dev.eventreceipts.web.ProblemType;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ public final class DeliveryResponses {
             State state,
             boolean effect,
             EventSummary event,
-            List<StoredReceipt> receipts) {}
+            List<ReceiptView> receipts) {}
 
     /**
      * The response to a batch: each item is shaped like the response to a single event.
@@ -119,7 +119,7 @@ public final class DeliveryResponses {
 
     /** A {@link Recorded} with this status, or the problem of the first refusal. */
     private static Object body(Outcome outcome, @Nullable Integer status) {
-        List<StoredReceipt> receipts = new ArrayList<>(1);
+        List<ReceiptView> receipts = new ArrayList<>(1);
         outcome.receipts().forEach(entry -> receipts.add(entry.receipt()));
         if (outcome.refusals().isEmpty()) {
             return new Recorded(status, outcome.state(), outcome.hasEffect(), outcome.event(), receipts);

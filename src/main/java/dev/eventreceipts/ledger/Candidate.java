@@ -5,22 +5,24 @@ import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.cloudevent.ReadResult;
 import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.contract.Verdict;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** What waits to be written. The constructors compute keys, so that the threads that write need not. */
+/**
+ * An event, or an invalid delivery, that waits to be recorded. The constructors compute the ids. That way the request
+ * threads do the hashing, and not the one thread that writes.
+ */
 public sealed interface Candidate {
 
-    /** What carried it; kept if it is refused. */
+    /** The delivery that carried it, which is kept if it is refused. */
     Delivery delivery();
 
     /**
-     * A valid event to be recorded.
+     * A valid event.
      *
      * @param verdicts the verdict of each consumer that takes the event's type; empty if none does
-     * @param eventId tells the event and its content
-     * @param receiptIds the key of each verdict's receipt, whether there is one or not
+     * @param eventId see {@link Ids#eventId}
+     * @param receiptIds for each verdict, the id that its consumer's receipt has or would have
      */
     record Valid(ValidEvent event, Delivery delivery, List<Verdict> verdicts, UUID eventId, List<UUID> receiptIds)
             implements Candidate {
@@ -30,11 +32,9 @@ public sealed interface Candidate {
         }
 
         private static List<UUID> receiptIds(ValidEvent event, List<Verdict> verdicts) {
-            List<UUID> ids = new ArrayList<>(verdicts.size());
-            for (Verdict verdict : verdicts) {
-                ids.add(Ids.receiptId(event.source(), event.id(), verdict.consumer()));
-            }
-            return ids;
+            return verdicts.stream()
+                    .map(verdict -> Ids.receiptId(event.source(), event.id(), verdict.consumer()))
+                    .toList();
         }
 
         /** The consumers that have given a verdict. */
@@ -42,16 +42,24 @@ public sealed interface Candidate {
             return verdicts.stream().map(Verdict::consumer).toList();
         }
 
+        /** The verdicts of the consumers that accept the event. */
+        List<Verdict.Accepted> acceptances() {
+            return verdicts.stream()
+                    .filter(Verdict.Accepted.class::isInstance)
+                    .map(Verdict.Accepted.class::cast)
+                    .toList();
+        }
+
+        UUID receiptId(Verdict verdict) {
+            return receiptIds.get(verdicts.indexOf(verdict));
+        }
+
         long contentHash() {
-            return eventId.getLeastSignificantBits();
+            return Ids.contentHash(eventId);
         }
     }
 
-    /**
-     * A delivery that is not a valid event, to be kept with its reason.
-     *
-     * @param rejectionId the key of its row
-     */
+    /** A delivery that is not a valid event. It is kept with its reason. */
     record Invalid(Delivery delivery, ReadResult.Invalid result, UUID rejectionId) implements Candidate {
 
         public Invalid(Delivery delivery, ReadResult.Invalid result) {

@@ -2,200 +2,199 @@ package dev.eventreceipts.ledger;
 
 import dev.eventreceipts.database.DatabaseUnavailableException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets deliveries that wait at the same moment share a transaction. One writer takes all that wait, group after group:
- * larger groups are cheaper. Another takes over when it is held up by a lock or a distant database. A delivery that
- * comes alone waits for nobody.
+ * Lets deliveries that wait at the same moment share one commit. A delivery that comes alone is written at once. Those
+ * that come meanwhile form the next group.
+ *
+ * <p>Normally one group is written at a time, because few large groups are cheaper than many small ones. If a group is
+ * held up, by a locked row or a distant database, another writer begins the next one.
  */
 final class GroupCommit implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(GroupCommit.class);
+    private static final int MAX_WAITING_DELIVERIES = 4_096;
 
-    /** Deliveries that may wait. */
-    private static final int CAPACITY = 4_096;
-
-    /** Events in a group; a batch is never divided. */
+    /** A group is closed when it reaches one of these limits. The events of one delivery always stay together. */
     private static final int MAX_EVENTS = 256;
 
-    /** Bytes of input in a group: they are in memory several times while it is written. */
     private static final int MAX_BYTES = 1 << 20;
 
-    /** After how many nanoseconds a group counts as held up. */
-    private static final long HELD_UP = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final Duration HELD_UP_AFTER = Duration.ofMillis(5);
 
-    /** How often threads without work look for some, in nanoseconds. */
-    private static final long TICK = TimeUnit.MILLISECONDS.toNanos(50);
-
-    private static final long NOT_WRITING = Long.MIN_VALUE;
-
-    private final BlockingQueue<Pending> waiting = new ArrayBlockingQueue<>(CAPACITY);
-    private final Set<Pending> unanswered = ConcurrentHashMap.newKeySet();
+    private static final Logger log = LoggerFactory.getLogger(GroupCommit.class);
 
     private final Consumer<List<Pending>> write;
-    private final List<Thread> writers;
-    private final Thread timeouts = new Thread(this::watchTimes, "ledger-timeouts");
-    private volatile boolean idle;
+    private final List<Thread> writers = new ArrayList<>();
 
-    /** Only the writer that has this permit takes deliveries. */
-    private final Semaphore lead = new Semaphore(1);
+    /** Guards all fields below. */
+    private final Lock lock = new ReentrantLock();
 
-    /** When that writer began its group. Whoever resets it decides who takes the next one. */
-    private final AtomicLong writingSince = new AtomicLong(NOT_WRITING);
+    private final Condition hasWork = lock.newCondition();
+    private final Queue<Pending> waiting = new ArrayDeque<>();
+    private boolean open = true;
 
-    private volatile boolean open = true;
+    /** The writer that began the newest group; null once that group is written. */
+    private @Nullable Thread busyWriter;
 
-    /**
-     * @param writers how many groups may be written at the same time
-     * @param write completes each delivery of a group
-     * @param watch gets each thread before it starts
-     */
-    GroupCommit(int writers, Consumer<List<Pending>> write, Consumer<Thread> watch) {
-        this.write = write;
-        this.writers = IntStream.rangeClosed(1, writers)
-                .mapToObj(number -> new Thread(this::writeGroups, "ledger-writer-" + number))
-                .toList();
-        Stream.concat(this.writers.stream(), Stream.of(timeouts)).forEach(thread -> {
-            thread.setDaemon(true);
-            watch.accept(thread);
-            thread.start();
-        });
-    }
+    /** The {@link System#nanoTime} at which the newest group counts as held up. */
+    private long heldUpAt;
 
-    /** A delivery that somebody waits for. */
-    static final class Pending extends CompletableFuture<List<Outcome>> {
+    /** A delivery whose request waits for the outcomes. */
+    static final class Pending {
 
         final List<? extends Candidate> candidates;
-        private final long deadline;
-        private volatile boolean begun;
+        final CompletableFuture<List<Outcome>> outcomes = new CompletableFuture<>();
+        private volatile boolean isBegun;
 
-        Pending(List<? extends Candidate> candidates, Duration timeout) {
-            this.deadline = System.nanoTime() + timeout.toNanos();
+        private Pending(List<? extends Candidate> candidates) {
             this.candidates = candidates;
         }
     }
 
     /**
-     * Waits until a delivery is recorded.
-     *
-     * @throws DatabaseUnavailableException if it failed, if too many wait, or if it takes too long
+     * @param maxWriters how many groups may be written at the same time
+     * @param write writes a group, and completes the outcomes of each delivery in it
+     * @param watch gets each thread before it starts
      */
-    List<Outcome> record(List<? extends Candidate> candidates, Duration timeout) {
-        Pending pending = new Pending(candidates, timeout);
-        unanswered.add(pending);
-        if (idle) {
-            LockSupport.unpark(timeouts);
+    GroupCommit(int maxWriters, Consumer<List<Pending>> write, Consumer<Thread> watch) {
+        this.write = write;
+        for (int number = 1; number <= maxWriters; number++) {
+            Thread writer = new Thread(this::writeUntilClosed, "ledger-writer-" + number);
+            writer.setDaemon(true);
+            watch.accept(writer);
+            writers.add(writer);
         }
-        try {
-            if (!open || !waiting.offer(pending)) {
-                throw new DatabaseUnavailableException(true, null);
-            }
-            return pending.join();
-        } catch (CompletionException e) {
-            throw new DatabaseUnavailableException(!pending.begun, e.getCause());
-        } finally {
-            unanswered.remove(pending);
-        }
-    }
-
-    /** Lets another writer take the next group, if the group that began at this time is still being written. */
-    private void passLead(long since) {
-        if (since != NOT_WRITING && writingSince.compareAndSet(since, NOT_WRITING)) {
-            lead.release();
-        }
-    }
-
-    /** Takes no more deliveries, and records those that wait. */
-    @Override
-    public void close() {
-        open = false;
-        for (Thread writer : writers) {
-            try {
-                writer.join(Ledger.TIMEOUT.toMillis());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
-    }
-
-    private void writeGroups() {
-        boolean leads = false;
-        while (open || !waiting.isEmpty()) {
-            List<Pending> group = List.of();
-            long start = NOT_WRITING;
-            try {
-                leads = leads || lead.tryAcquire(TICK, TimeUnit.NANOSECONDS);
-                group = leads ? next() : group;
-                if (!group.isEmpty()) {
-                    start = System.nanoTime();
-                    writingSince.set(start);
-                    write.accept(group);
-                }
-            } catch (Throwable e) { // those who wait are told, and the thread goes on
-                LOG.error("A group of deliveries has failed", e);
-                group.forEach(pending -> pending.completeExceptionally(e));
-            }
-            leads = leads && writingSince.compareAndSet(start, NOT_WRITING);
-        }
-        lead.release(); // a last delivery may have come while this writer ended
-    }
-
-    /** Waits for the next group; empty if there is none yet. */
-    private List<Pending> next() throws InterruptedException {
-        List<Pending> group = new ArrayList<>();
-        int events = 0;
-        int bytes = 0;
-        Pending next = waiting.poll(TICK, TimeUnit.NANOSECONDS);
-        while (next != null) {
-            if (!next.isDone()) {
-                next.begun = true;
-                group.add(next);
-                events += next.candidates.size();
-                for (Candidate candidate : next.candidates) {
-                    bytes += candidate.delivery().size();
-                }
-            }
-            next = events < MAX_EVENTS && bytes < MAX_BYTES ? waiting.poll() : null;
-        }
-        return group;
+        writers.forEach(Thread::start);
     }
 
     /**
-     * Replaces a writer that is held up, and fails deliveries that take too long. Request threads do not look at the
-     * time: on Java 25 a timed wait of a virtual thread wakes another thread twice.
+     * Waits until a delivery is written.
+     *
+     * @throws DatabaseUnavailableException if that fails, if it takes too long, or if too many deliveries wait
      */
-    private void watchTimes() {
-        while (open || !unanswered.isEmpty()) {
-            long since = writingSince.get();
-            long left = since == NOT_WRITING ? HELD_UP : since + HELD_UP - System.nanoTime();
-            if (left <= 0) {
-                passLead(since);
+    List<Outcome> record(List<? extends Candidate> candidates, Duration timeout) {
+        Pending delivery = new Pending(candidates);
+        enqueue(delivery);
+        try {
+            return delivery.outcomes.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException e) {
+            throw new DatabaseUnavailableException(false, e.getCause());
+        } catch (TimeoutException e) {
+            throw new DatabaseUnavailableException(!delivery.isBegun, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new DatabaseUnavailableException(false, e);
+        } finally {
+            delivery.outcomes.cancel(false); // Writers skip a delivery that nobody waits for.
+        }
+    }
+
+    /** Takes no more deliveries, and writes those that wait. */
+    @Override
+    public void close() {
+        lock.lock();
+        try {
+            open = false;
+            hasWork.signalAll();
+        } finally {
+            lock.unlock();
+        }
+        try {
+            for (Thread writer : writers) {
+                writer.join(Ledger.TIMEOUT.toMillis());
             }
-            idle = unanswered.isEmpty();
-            LockSupport.parkNanos(idle ? TICK : left);
-            for (Pending pending : unanswered) {
-                if (System.nanoTime() - pending.deadline > 0) {
-                    pending.completeExceptionally(new TimeoutException());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void enqueue(Pending delivery) {
+        lock.lock();
+        try {
+            if (!open || waiting.size() == MAX_WAITING_DELIVERIES) {
+                throw new DatabaseUnavailableException(true, null);
+            }
+            waiting.add(delivery);
+            if (waiting.size() == 1) { // Otherwise a writer has been woken for this group already.
+                hasWork.signal();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void writeUntilClosed() {
+        for (List<Pending> group = awaitGroup(); !group.isEmpty(); group = awaitGroup()) {
+            try {
+                write.accept(group);
+            } catch (RuntimeException | Error e) {
+                log.error("A group of deliveries has failed", e);
+                group.forEach(delivery -> delivery.outcomes.completeExceptionally(e));
+            }
+        }
+    }
+
+    /** Waits until this writer may begin a group. Returns an empty one when it is closed and nothing waits. */
+    private List<Pending> awaitGroup() {
+        lock.lock();
+        try {
+            if (Thread.currentThread().equals(busyWriter)) {
+                busyWriter = null;
+            }
+            List<Pending> group = List.of();
+            while (group.isEmpty() && (open || !waiting.isEmpty())) {
+                long nanosUntilHeldUp = busyWriter == null ? 0 : heldUpAt - System.nanoTime();
+                if (waiting.isEmpty()) {
+                    hasWork.await();
+                } else if (nanosUntilHeldUp > 0) {
+                    hasWork.awaitNanos(nanosUntilHeldUp);
+                } else {
+                    group = takeGroup();
+                }
+            }
+            busyWriter = Thread.currentThread();
+            heldUpAt = System.nanoTime() + HELD_UP_AFTER.toNanos();
+            if (!waiting.isEmpty()) { // Another writer must be ready in case this group is held up.
+                hasWork.signal();
+            }
+            return group;
+        } catch (InterruptedException e) {
+            throw new IllegalStateException("A writer of the ledger was interrupted", e);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private List<Pending> takeGroup() {
+        List<Pending> group = new ArrayList<>();
+        int events = 0;
+        long bytes = 0;
+        while (!waiting.isEmpty() && events < MAX_EVENTS && bytes < MAX_BYTES) {
+            Pending delivery = waiting.remove();
+            if (!delivery.outcomes.isDone()) {
+                delivery.isBegun = true;
+                group.add(delivery);
+                events += delivery.candidates.size();
+                for (Candidate candidate : delivery.candidates) {
+                    bytes += candidate.delivery().size();
                 }
             }
         }
+        return group;
     }
 }

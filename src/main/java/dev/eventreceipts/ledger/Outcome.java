@@ -6,13 +6,14 @@ import dev.eventreceipts.cloudevent.ReadResult;
 import dev.eventreceipts.cloudevent.Violation;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of one event, committed.
+ * What became of one event.
  *
- * @param event of an invalid event, as far as it could be read
+ * @param event its attributes; of an invalid event, those that could be read
  * @param receipts one for each consumer that has recorded the event, now or before
  * @param refusals one for each consumer that refuses it, the one to answer with first: a contract's refusal comes
  *     before an identity conflict
@@ -44,7 +45,7 @@ public record Outcome(EventSummary event, List<Entry> receipts, List<Refusal> re
      *
      * @param duplicate false if this delivery was the first
      */
-    public record Entry(StoredReceipt receipt, boolean duplicate) {}
+    public record Entry(ReceiptView receipt, boolean duplicate) {}
 
     /**
      * Why an event is refused.
@@ -59,7 +60,7 @@ public record Outcome(EventSummary event, List<Entry> receipts, List<Refusal> re
             List<Violation> violations,
             @Nullable UUID rejection) {}
 
-    /** Of an invalid event whose input is not kept. */
+    /** The outcome of an invalid event whose input is not kept. */
     public Outcome(ReadResult.Invalid invalid) {
         this(invalid.event(), List.of(), List.of(new Refusal(State.REJECTED, null, invalid.violations(), null)));
     }
@@ -72,14 +73,27 @@ public record Outcome(EventSummary event, List<Entry> receipts, List<Refusal> re
         return hasEffect() ? State.EFFECT_RECORDED : State.DUPLICATE_OR_REPLAY_SUPPRESSED;
     }
 
-    /** Whether a target gets a message. */
-    boolean hasMessage() {
-        return receipts.stream()
-                .anyMatch(entry -> !entry.duplicate() && entry.receipt().target() != null);
-    }
-
     /** Whether a receipt was recorded by this delivery. */
     public boolean hasEffect() {
         return receipts.stream().anyMatch(entry -> !entry.duplicate());
+    }
+
+    /** Whether an outbox message was inserted by this delivery. */
+    boolean hasNewMessage() {
+        return receipts.stream()
+                .anyMatch(entry -> !entry.duplicate() && entry.receipt().messageState() != null);
+    }
+
+    boolean hasReceipt(UUID id) {
+        return receipts.stream().anyMatch(entry -> entry.receipt().id().equals(id));
+    }
+
+    /** This outcome, in which exactly these receipts are first deliveries and all others are duplicates. */
+    Outcome withNewReceipts(Set<UUID> ids) {
+        List<Entry> entries = receipts.stream()
+                .map(entry ->
+                        new Entry(entry.receipt(), !ids.contains(entry.receipt().id())))
+                .toList();
+        return new Outcome(event, entries, refusals);
     }
 }

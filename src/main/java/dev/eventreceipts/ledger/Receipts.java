@@ -1,5 +1,7 @@
 package dev.eventreceipts.ledger;
 
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.springframework.data.jpa.repository.EntityGraph;
@@ -12,4 +14,8 @@ public interface Receipts extends Repository<StoredReceipt, UUID>, JpaSpecificat
     /** A receipt with its event and that event's data. */
     @EntityGraph(attributePaths = {"event", "event.content"})
     Optional<StoredReceipt> findById(UUID id);
+
+    /** Receipts with their events and the data of those, in any order. */
+    @EntityGraph(attributePaths = {"event", "event.content"})
+    List<StoredReceipt> findWithDataByIdIn(Collection<UUID> ids);
 }

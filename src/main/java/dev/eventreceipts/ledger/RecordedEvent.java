@@ -19,11 +19,7 @@ import jakarta.persistence.JoinColumn;
 import jakarta.persistence.OneToOne;
 import jakarta.persistence.Table;
 import java.nio.charset.StandardCharsets;
-import java.sql.ResultSet;
-import java.sql.SQLException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.temporal.ChronoUnit;
 import java.util.Objects;
 import java.util.UUID;
 import org.hibernate.Hibernate;
@@ -32,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.data.jpa.domain.Specification;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.LongNode;
 import tools.jackson.databind.node.MissingNode;
 
 /**
@@ -52,9 +47,6 @@ public class RecordedEvent implements Sized {
 
     /** Not for parsing: producers could make the names of members collide in its symbol table. */
     private static final JsonMapper JSON = JsonMapper.shared();
-
-    static final String OTHER_COLUMNS =
-            "received_at, data_is_json, event_time, dataschema, extensions, data, e.schema_version as named_version";
 
     @Id
     private UUID id;
@@ -94,11 +86,6 @@ public class RecordedEvent implements Sized {
         @SuppressWarnings("NullAway.Init")
         protected Data() {}
 
-        Data(UUID id, byte @Nullable [] data) {
-            this.id = id;
-            this.data = data;
-        }
-
         byte @Nullable [] bytes() {
             return data;
         }
@@ -107,72 +94,9 @@ public class RecordedEvent implements Sized {
     @SuppressWarnings("NullAway.Init")
     protected RecordedEvent() {}
 
-    /** @param id from {@link #key} */
-    RecordedEvent(UUID id, ValidEvent event, @Nullable String producer, Instant receivedAt) {
-        this.id = id;
-        this.receivedAt = receivedAt;
-        this.dataIsJson = !event.json().isMissingNode();
-        this.source = event.source();
-        this.eventId = event.id();
-        this.type = event.type();
-        this.subject = event.subject();
-        this.time = event.time();
-        this.dataschema = event.dataschema();
-        this.datacontenttype = event.datacontenttype();
-        this.extensions = event.extensions().isEmpty() ? null : JSON.writeValueAsString(event.extensions());
-        this.schemaVersion = event.schemaVersion() instanceof LongNode number
-                ? number.asString()
-                : Objects.toString(event.schemaVersion(), null);
-        this.producer = producer;
-        this.content = new Data(id, event.data());
-    }
-
-    /**
-     * What a response to a duplicate shows of the recorded event. The rest is missing.
-     *
-     * @param row with the columns of {@link LedgerSql#RECEIPTS_BY_ID}
-     */
-    RecordedEvent(ResultSet row) throws SQLException {
-        this();
-        this.id = row.getObject("event", UUID.class);
-        this.source = row.getString("source");
-        this.eventId = row.getString("event_id");
-        this.type = row.getString("type");
-        this.subject = row.getString("subject");
-        this.datacontenttype = row.getString("datacontenttype");
-        this.producer = row.getString("producer");
-        this.dataRemoved = row.getBoolean("data_removed");
-    }
-
-    /** @param row with the {@link #OTHER_COLUMNS} */
-    void readOtherColumns(ResultSet row) throws SQLException {
-        receivedAt = row.getObject("received_at", OffsetDateTime.class).toInstant();
-        dataIsJson = row.getBoolean("data_is_json");
-        time = row.getString("event_time");
-        dataschema = row.getString("dataschema");
-        extensions = row.getString("extensions");
-        schemaVersion = row.getString("named_version");
-        content = new Data(id, row.getBytes("data"));
-    }
-
-    /**
-     * The key of an event's row. The time comes first, so that new rows are written side by side and old ones are
-     * removed side by side. Unlike a sequence, it is known before the transaction.
-     *
-     * @param content the second half of {@link Ids#eventId}
-     */
-    public static UUID key(Instant receivedAt, long content) {
-        return new UUID(Math.max(0, receivedAt.getEpochSecond() * 1_000_000 + receivedAt.getNano() / 1_000), content);
-    }
-
-    /** The time in a {@link #key}. */
-    public static Instant timeOf(UUID key) {
-        return Instant.EPOCH.plus(key.getMostSignificantBits(), ChronoUnit.MICROS);
-    }
-
     /** A hash of source, id and content. Two receivers that record an event at the same moment may each store it. */
     public long contentHash() {
-        return id.getLeastSignificantBits();
+        return Ids.contentHash(id);
     }
 
     /**
@@ -190,7 +114,9 @@ public class RecordedEvent implements Sized {
                         : criteria.between(row.<UUID>get("id"), Ids.lowest(source, id), Ids.highest(source, id)));
     }
 
-    /** The primary key, which receipts refer to; the event's own id is {@link #eventId}. */
+    /**
+     * The {@linkplain Ids#eventKey key} of the row, which receipts refer to. The event's own id is {@link #eventId}.
+     */
     public UUID id() {
         return id;
     }
@@ -236,15 +162,6 @@ public class RecordedEvent implements Sized {
     @JsonRawValue
     public String extensions() {
         return extensions == null ? "{}" : extensions;
-    }
-
-    @Nullable
-    String extensionsOrNull() {
-        return extensions;
-    }
-
-    boolean dataIsJson() {
-        return dataIsJson;
     }
 
     /** What the data name as their version, as JSON: an integer or a text; null where {@code dataschema} tells it. */
@@ -299,16 +216,9 @@ public class RecordedEvent implements Sized {
 
     @Override
     public long length() {
-        byte[] data = content == null ? null : loadedData();
+        byte[] data = loadedData();
         return Sized.lengthOf(source, eventId, type, subject, time, dataschema, datacontenttype, extensions)
                 + (data == null ? 0 : data.length);
-    }
-
-    /** See {@link StoredReceipt#forgetContent}. No event has an empty type. */
-    void forgetContent() {
-        type = "";
-        subject = null;
-        datacontenttype = null;
     }
 
     /** The event as it was when it was recorded. */

@@ -6,6 +6,7 @@ import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.Header;
 import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.host.InvalidSetupException;
+import dev.eventreceipts.ledger.ReceiptView;
 import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.outbox.TargetProperties.Body;
 import dev.eventreceipts.outbox.TargetProperties.Target;
@@ -82,8 +83,7 @@ final class HttpSender implements Sender {
 
     HttpSender(Target target, SslBundles sslBundles, JsonMapper json, Clock clock) {
         this.target = target;
-        this.json =
-                json.rebuild().addMixIn(StoredReceipt.class, Unchanging.class).build();
+        this.json = json.rebuild().addMixIn(ReceiptView.class, Unchanging.class).build();
         this.clock = clock;
         Timeout timeout = Timeout.of(target.timeout());
         HttpClientBuilder builder = HttpClientBuilder.create()
@@ -209,7 +209,7 @@ final class HttpSender implements Sender {
     private Delivery toDelivery(StoredReceipt receipt) {
         if (target.send() == Body.RECEIPT) {
             Header type = new Header(HttpHeaders.CONTENT_TYPE, "application/json");
-            return new Delivery(null, List.of(type), json.writeValueAsBytes(receipt));
+            return new Delivery(null, List.of(type), json.writeValueAsBytes(receipt.view()));
         }
         ValidEvent event = receipt.event().toCloudEvent();
         boolean isUnsigned = target.signingKey() == null; // a signature covers the body only

@@ -5,6 +5,7 @@
  *
  * <ol>
  *   <li>The transaction that records a receipt also inserts a {@code pending} message, if the contract names a target.
+ *       {@link MessagesOfReceipts} supplies that part of it.
  *   <li>{@link Outbox} runs a {@link TargetWorker} for each target, and wakes it up after that commit.
  *   <li>The worker asks its {@link TargetGate} how many messages the target may get. The gate lets new messages go
  *       before retries, and pauses a target that is unavailable.
@@ -30,6 +31,7 @@
  * <ul>
  *   <li>{@link MessageDecisions}: a person retries, confirms or dismisses messages.
  *   <li>{@link MessageRoutes}: messages follow their consumer when its contract names another target.
+ *   <li>{@link MessageRetention}: unfinished messages keep their events from expiring.
  *   <li>{@link MessageSearch}, {@link TargetReports} and {@link OutboxMetrics} only read.
  * </ul>
  *

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.eventreceipts.cloudevent.CloudEventWriter;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
+import dev.eventreceipts.ledger.ReceiptView;
 import dev.eventreceipts.ledger.Receipts;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
@@ -84,11 +85,11 @@ class QueryController {
     @GetMapping("/receipts/{id}")
     Details getReceipt(@PathVariable UUID id) {
         StoredReceipt receipt = receipts.findById(id).orElseThrow(() -> ProblemException.notFound("receipt"));
-        return new Details(receipt, receipt.event());
+        return new Details(receipt.view(), receipt.event());
     }
 
     record Details(
-            @JsonUnwrapped @JsonIgnoreProperties("event") StoredReceipt receipt, RecordedEvent event) {}
+            @JsonUnwrapped @JsonIgnoreProperties("event") ReceiptView receipt, RecordedEvent event) {}
 
     /**
      * Everything about one event: its contents, receipts and latest rejections, oldest first. With {@code Accept:

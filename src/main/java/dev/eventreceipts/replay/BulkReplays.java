@@ -1,6 +1,7 @@
 package dev.eventreceipts.replay;
 
 import dev.eventreceipts.audit.AuditLog;
+import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Contracts;
@@ -277,16 +278,14 @@ public class BulkReplays implements SchedulingConfigurer {
      * time as the event.
      */
     private List<UUID> skipOtherKinds(UUID position, List<Traffic.Row> kinds) {
-        return traffic.findNextTime(kinds, RecordedEvent.timeOf(position)).stream()
-                .map(time -> RecordedEvent.key(time.minusNanos(1_000), -1))
+        return traffic.findNextTime(kinds, Ids.timeOf(position)).stream()
+                .map(time -> Ids.eventKey(time.minusNanos(1_000), -1))
                 .map(key -> Collections.max(List.of(position, key)))
                 .toList();
     }
 
     private static List<Position> positionsOf(List<UUID> eventKeys) {
-        return eventKeys.stream()
-                .map(key -> new Position(RecordedEvent.timeOf(key), key))
-                .toList();
+        return eventKeys.stream().map(key -> new Position(Ids.timeOf(key), key)).toList();
     }
 
     /** Skips the page if it is down to one input that keeps failing. Returns whether it has. */

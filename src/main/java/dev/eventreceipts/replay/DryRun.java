@@ -7,9 +7,9 @@ import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.delivery.DeliveryService.Result;
 import dev.eventreceipts.ledger.Candidate;
 import dev.eventreceipts.ledger.Ledger.Recording;
+import dev.eventreceipts.ledger.NewRejection;
 import dev.eventreceipts.ledger.Outcome;
 import dev.eventreceipts.ledger.Outcome.Refusal;
-import dev.eventreceipts.ledger.RefusedInput;
 import dev.eventreceipts.ledger.Rejection;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -61,7 +61,7 @@ public final class DryRun {
             StoredInput input,
             List<Outcome> ledgerOutcomes,
             Map<UUID, List<Recording>> recordings,
-            Function<List<RefusedInput>, Set<UUID>> findKept) {
+            Function<List<NewRejection>, Set<UUID>> findKept) {
         this.input = input;
         this.rejection = input.rejection();
         this.ledgerOutcomes = ledgerOutcomes;
@@ -99,7 +99,7 @@ public final class DryRun {
             Outcome outcome = ledgerOutcomes.get(i);
             List<Refusal> refusals = new ArrayList<>();
             for (Refusal refusal : outcome.refusals()) {
-                RefusedInput refused = toRefusedInput(i, refusal);
+                NewRejection refused = toNewRejection(i, refusal);
                 refusals.add(
                         !isOwn(refusal) && otherRejections.contains(refused.id()) ? refused.keptRefusal() : refusal);
             }
@@ -121,12 +121,12 @@ public final class DryRun {
     }
 
     /** What other consumers refuse. Each needs a rejection of its own before this one may close. */
-    List<RefusedInput> refusedByOthers() {
-        List<RefusedInput> refused = new ArrayList<>();
+    List<NewRejection> refusedByOthers() {
+        List<NewRejection> refused = new ArrayList<>();
         for (int i = 0; i < outcomes.size(); i++) {
             for (Refusal refusal : outcomes.get(i).refusals()) {
                 if (!isOwn(refusal)) {
-                    refused.add(toRefusedInput(i, refusal));
+                    refused.add(toNewRejection(i, refusal));
                 }
             }
         }
@@ -146,14 +146,14 @@ public final class DryRun {
      * The new rejection takes a place just before this one. So later replays keep the order of arrival, and the replay
      * that creates it does not meet it again.
      */
-    private RefusedInput toRefusedInput(int index, Refusal refusal) {
+    private NewRejection toNewRejection(int index, Refusal refusal) {
         Candidate.Valid event = input.validEvents().get(index);
         Instant place = rejection.firstSeenAt().minus(outcomes.size() - index, ChronoUnit.MICROS);
         List<String> offeredTo = Stream.concat(
                         rejection.offeredTo().orElse(List.of()).stream(), event.consumers().stream())
                 .distinct()
                 .toList();
-        return RefusedInput.fromValid(event, refusal, offeredTo, place);
+        return NewRejection.fromValid(event, refusal, offeredTo, place);
     }
 
     /** An identity conflict is never corrected: only a person can tell which of the two events is right. */

@@ -17,7 +17,7 @@ import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.ledger.Ledger.Recording;
 import dev.eventreceipts.ledger.Outcome;
 import dev.eventreceipts.ledger.Rejection;
-import dev.eventreceipts.ledger.RejectionStore;
+import dev.eventreceipts.ledger.RejectionKeeper;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -40,19 +40,19 @@ public class DryRuns {
     private final CloudEventReader reader;
     private final ContractRegistry contracts;
     private final Ledger ledger;
-    private final RejectionStore store;
+    private final RejectionKeeper keeper;
 
     DryRuns(
             ValidationService validation,
             CloudEventReader reader,
             ContractRegistry contracts,
             Ledger ledger,
-            RejectionStore store) {
+            RejectionKeeper keeper) {
         this.validation = validation;
         this.reader = reader;
         this.contracts = contracts;
         this.ledger = ledger;
-        this.store = store;
+        this.keeper = keeper;
     }
 
     /**
@@ -90,7 +90,7 @@ public class DryRuns {
         for (StoredInput input : inputs) {
             List<Outcome> own =
                     input.validEvents().stream().map(event -> outcomes.next()).toList();
-            runs.add(new DryRun(input, own, recordings, store::findUnresolved));
+            runs.add(new DryRun(input, own, recordings, keeper::findUnresolved));
         }
         return runs;
     }

@@ -9,10 +9,10 @@ import dev.eventreceipts.contract.TargetNames;
 import dev.eventreceipts.delivery.DeliveryService.Result;
 import dev.eventreceipts.ledger.Candidate;
 import dev.eventreceipts.ledger.Ledger;
+import dev.eventreceipts.ledger.NewRejection;
 import dev.eventreceipts.ledger.Outcome;
 import dev.eventreceipts.ledger.RecordedEvent;
-import dev.eventreceipts.ledger.RefusedInput;
-import dev.eventreceipts.ledger.RejectionStore;
+import dev.eventreceipts.ledger.RejectionKeeper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -27,12 +27,12 @@ import org.springframework.stereotype.Service;
 class EventReplays {
 
     private final Ledger ledger;
-    private final RejectionStore store;
+    private final RejectionKeeper keeper;
     private final TargetNames targets;
 
-    EventReplays(Ledger ledger, RejectionStore store, TargetNames targets) {
+    EventReplays(Ledger ledger, RejectionKeeper keeper, TargetNames targets) {
         this.ledger = ledger;
-        this.store = store;
+        this.keeper = keeper;
         this.targets = targets;
     }
 
@@ -54,16 +54,16 @@ class EventReplays {
             ledger.resendToPresentTargets(candidates, targets.names());
         }
         List<Outcome> outcomes = ledger.replay(candidates, deliver);
-        List<RefusedInput> refused = new ArrayList<>();
+        List<NewRejection> refused = new ArrayList<>();
         for (int i = 0; i < events.size(); i++) {
             RecordedEvent event = events.get(i);
             for (Outcome.Refusal refusal : outcomes.get(i).refusals()) {
                 // with all consumers named, a replay of this rejection reaches none of the others
                 List<String> offeredTo = consumersOf(event.type(), snapshot);
-                refused.add(RefusedInput.fromValid(candidates.get(i), refusal, offeredTo, event.receivedAt()));
+                refused.add(NewRejection.fromValid(candidates.get(i), refusal, offeredTo, event.receivedAt()));
             }
         }
-        Set<UUID> kept = store.keepFromReplay(refused);
+        Set<UUID> kept = keeper.keepFromReplay(refused);
         return new Replayed(
                 outcomes.stream()
                         .map(outcome -> new Result(List.of(outcome), false))

@@ -4,9 +4,10 @@ import dev.eventreceipts.audit.AuditLog;
 import dev.eventreceipts.database.Database;
 import dev.eventreceipts.delivery.DeliveryService.Result;
 import dev.eventreceipts.ledger.Ledger;
+import dev.eventreceipts.ledger.OpenRejections;
 import dev.eventreceipts.ledger.Outcome;
 import dev.eventreceipts.ledger.Rejection;
-import dev.eventreceipts.ledger.RejectionStore;
+import dev.eventreceipts.ledger.RejectionKeeper;
 import dev.eventreceipts.ledger.Rejections;
 import dev.eventreceipts.web.Changed;
 import dev.eventreceipts.web.Paging;
@@ -33,7 +34,8 @@ import org.springframework.stereotype.Service;
 public class RejectionReplays {
 
     private final Rejections rejections;
-    private final RejectionStore store;
+    private final OpenRejections openRejections;
+    private final RejectionKeeper keeper;
     private final DryRuns dryRuns;
     private final Ledger ledger;
     private final Database database;
@@ -42,14 +44,16 @@ public class RejectionReplays {
 
     RejectionReplays(
             Rejections rejections,
-            RejectionStore store,
+            OpenRejections openRejections,
+            RejectionKeeper keeper,
             DryRuns dryRuns,
             Ledger ledger,
             Database database,
             AuditLog audit,
             EntityManager entities) {
         this.rejections = rejections;
-        this.store = store;
+        this.openRejections = openRejections;
+        this.keeper = keeper;
         this.dryRuns = dryRuns;
         this.ledger = ledger;
         this.database = database;
@@ -81,7 +85,7 @@ public class RejectionReplays {
     /** Closes a rejection without an effect. */
     public Rejection dismiss(UUID rejection, String operator, String reason) {
         database.runInWriteTransaction(() -> {
-            if (store.dismiss(List.of(rejection)) == 0) {
+            if (openRejections.dismiss(List.of(rejection)) == 0) {
                 find(rejection);
                 throw closed();
             }
@@ -101,8 +105,8 @@ public class RejectionReplays {
                 cursor,
                 paging -> paging.newestFirst(rejections, which, "firstSeenAt"),
                 batch -> database.inWriteTransaction(() -> {
-                    int dismissed =
-                            store.dismiss(batch.stream().map(Rejection::id).toList());
+                    int dismissed = openRejections.dismiss(
+                            batch.stream().map(Rejection::id).toList());
                     audit.add(operator, "dismiss", "/rejections", reason, dismissed + " dismissed");
                     return dismissed;
                 }));
@@ -114,7 +118,7 @@ public class RejectionReplays {
      * @return a result for each rejection that was still open, in their order
      */
     List<Result> replay(List<Rejection> page) {
-        List<StoredInput> inputs = dryRuns.readForReplay(store.lockOpen(page));
+        List<StoredInput> inputs = dryRuns.readForReplay(openRejections.lockOpen(page));
         Set<UUID> newReceipts =
                 write(inputs.stream().filter(StoredInput::isValid).toList());
         List<Result> results = new ArrayList<>();
@@ -129,8 +133,8 @@ public class RejectionReplays {
                 refused.put(run.input().rejection(), result.summary());
             }
         }
-        store.resolve(settled);
-        store.countTries(refused);
+        openRejections.resolve(settled);
+        openRejections.countTries(refused);
         return results;
     }
 
@@ -139,7 +143,7 @@ public class RejectionReplays {
         List<Outcome> outcomes = ledger.replay(
                 inputs.stream().flatMap(input -> input.validEvents().stream()).toList(), true);
         if (outcomes.stream().anyMatch(outcome -> !outcome.refusals().isEmpty())) {
-            store.keepFromReplay(dryRuns.run(inputs).stream()
+            keeper.keepFromReplay(dryRuns.run(inputs).stream()
                     .flatMap(run -> run.refusedByOthers().stream())
                     .toList());
         }

@@ -1,8 +1,8 @@
 package dev.eventreceipts.replay;
 
 import dev.eventreceipts.database.Database;
+import dev.eventreceipts.ledger.OpenRejections;
 import dev.eventreceipts.ledger.Rejection;
-import dev.eventreceipts.ledger.RejectionStore;
 import dev.eventreceipts.ledger.Rejections;
 import java.time.Duration;
 import java.util.HashMap;
@@ -33,15 +33,15 @@ public class RejectionResolver {
 
     private static final Logger log = LoggerFactory.getLogger(RejectionResolver.class);
 
-    private final RejectionStore store;
+    private final OpenRejections openRejections;
     private final Rejections rejections;
     private final DryRuns dryRuns;
     private final Database database;
 
     private UUID lastChecked = START;
 
-    RejectionResolver(RejectionStore store, Rejections rejections, DryRuns dryRuns, Database database) {
-        this.store = store;
+    RejectionResolver(OpenRejections openRejections, Rejections rejections, DryRuns dryRuns, Database database) {
+        this.openRejections = openRejections;
         this.rejections = rejections;
         this.dryRuns = dryRuns;
         this.database = database;
@@ -54,15 +54,15 @@ public class RejectionResolver {
         try {
             int pagesWithoutWork = 0;
             while (pagesWithoutWork < MAX_PAGES_WITHOUT_WORK && System.nanoTime() - deadline < 0) {
-                List<RejectionStore.Open> page = store.findOpenAfter(lastChecked);
+                List<OpenRejections.Open> page = openRejections.findOpenAfter(lastChecked);
                 if (page.isEmpty()) {
                     lastChecked = START;
                     return;
                 }
                 lastChecked = page.get(page.size() - 1).id();
                 List<UUID> candidates = page.stream()
-                        .filter(RejectionStore.Open::hasLaterReceipt)
-                        .map(RejectionStore.Open::id)
+                        .filter(OpenRejections.Open::hasLaterReceipt)
+                        .map(OpenRejections.Open::id)
                         .toList();
                 pagesWithoutWork += candidates.isEmpty() ? 1 : 0;
                 for (int i = 0; i < candidates.size(); i += DryRuns.INPUTS_AT_ONCE) {
@@ -82,7 +82,7 @@ public class RejectionResolver {
             }
         }
         if (!settled.isEmpty()) {
-            database.runInWriteTransaction(() -> store.resolve(settled));
+            database.runInWriteTransaction(() -> openRejections.resolve(settled));
         }
     }
 }

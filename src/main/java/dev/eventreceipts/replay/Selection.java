@@ -1,6 +1,7 @@
 package dev.eventreceipts.replay;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
@@ -65,11 +66,11 @@ public record Selection(
         }
 
         UUID firstKey() {
-            return RecordedEvent.key(Objects.requireNonNullElse(from, Instant.EPOCH), 0);
+            return Ids.eventKey(Objects.requireNonNullElse(from, Instant.EPOCH), 0);
         }
 
         UUID lastKey() {
-            return RecordedEvent.key(Position.END.before(to).time(), 0);
+            return Ids.eventKey(Position.END.before(to).time(), 0);
         }
 
         /** Leaves out types that the consumer does not take, and events whose data retention has removed. */

@@ -1,6 +1,7 @@
-/** Removes old data in small batches. */
+/** Decides what has expired, and has the owner of each table remove it in small batches. It has no SQL of its own. */
 @NullMarked
-@ApplicationModule(allowedDependencies = {"cloudevent", "database", "ledger"})
+@ApplicationModule(
+        allowedDependencies = {"audit", "cloudevent", "database", "ledger", "outbox", "replay", "traffic", "web"})
 package dev.eventreceipts.retention;
 
 import org.jspecify.annotations.NullMarked;

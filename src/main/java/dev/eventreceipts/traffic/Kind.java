@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What similar receipts have in common.
+ * What similar receipts have in common. Each kind has a row in the table of traffic.
  *
  * @param period the first day of the month, in UTC
- * @param source empty, like the type, for the rest: beyond the limit of kinds, or with long names
+ * @param source empty, like the type, in an {@linkplain #isOverflow overflow} kind
  * @param schemaVersion the contract's integer for the version of the data
- * @param shape see {@link #shapeOf}; 0 for the rest beyond the limit of shapes
+ * @param shape see {@link #shapeOf}; 0 for all shapes beyond the limit
  */
 public record Kind(
         LocalDate period,
@@ -31,13 +31,13 @@ public record Kind(
         String consumer,
         long shape) {
 
-    /** Bytes of source and type together. All kinds of a month are in memory, so longer ones count as the rest. */
-    private static final int MAX_NAMES = 1_000;
+    /** Bytes of source and type together. All kinds of a month are in memory, so longer ones count as overflow. */
+    private static final int MAX_NAME_BYTES = 1_000;
 
     /** What {@link #fromRow} reads. Version 1.0.0 stored names of any length, and these must not be loaded. */
-    static final String SELECT = """
+    static final String COLUMNS = """
             period, schema_version, producer, consumer, shape,
-            case when %1$s then source else '' end as short_source, case when %1$s then type else '' end as short_type""".formatted("octet_length(source) + octet_length(type) <= " + MAX_NAMES);
+            case when %1$s then source else '' end as short_source, case when %1$s then type else '' end as short_type""".formatted("octet_length(source) + octet_length(type) <= " + MAX_NAME_BYTES);
 
     static Kind fromRow(ResultSet row, int number) throws SQLException {
         Kind kind = new Kind(
@@ -52,7 +52,7 @@ public record Kind(
     }
 
     boolean hasLongNames() {
-        return (source + type).getBytes(StandardCharsets.UTF_8).length > MAX_NAMES;
+        return (source + type).getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES;
     }
 
     /** The kind that counts all other events of its consumer and month. */
@@ -68,7 +68,10 @@ public record Kind(
         return ByteBuffer.wrap(digest).getLong();
     }
 
-    /** Whether it stands for events of any source, type, schema version and producer. */
+    /**
+     * Whether it counts the events that have no kind of their own, because their month has too many kinds or their
+     * names are too long. They may have any source, type, schema version and producer.
+     */
     public boolean isOverflow() {
         return source.isEmpty();
     }

@@ -25,10 +25,12 @@ public class Traffic {
 
     private final JdbcClient jdbc;
     private final TrafficCounter counter;
+    private final KindUsage usage;
 
-    Traffic(JdbcClient jdbc, TrafficCounter counter) {
+    Traffic(JdbcClient jdbc, TrafficCounter counter, KindUsage usage) {
         this.jdbc = jdbc;
         this.counter = counter;
+        this.usage = usage;
     }
 
     /**
@@ -49,9 +51,9 @@ public class Traffic {
     /** @param events how many receipts were recorded, also if retention has removed some since */
     public record Row(long id, Kind kind, long events, Instant first, Instant last) {}
 
-    /** Like {@link #find}, with all counts of this receiver, unless it is called in a transaction. */
+    /** Like {@link #find}, but first writes the counts of this receiver to the table. In a transaction, it does not. */
     public List<Row> flushAndFind(Filter filter) {
-        counter.merge();
+        counter.flush();
         return find(filter);
     }
 
@@ -65,8 +67,8 @@ public class Traffic {
                             and (source = '' or producer is not distinct from coalesce(?, producer)
                                 and source = coalesce(?, source) and type = coalesce(?, type)
                                 and coalesce(cast(schema_version as varchar) = ?, true))
-                            and (events > 0 or (select kind from event_receipts_receipt where kind >= t.id order by kind limit 1) = t.id)
-                        order by period desc, events desc, id""".formatted(Kind.SELECT))
+                            and (events > 0 or %s)
+                        order by period desc, events desc, id""".formatted(Kind.COLUMNS, usage.hasReceiptsSql("t.id")))
                 .params(firstMonth, lastMonth)
                 .params(Arrays.asList(filter.consumer, filter.producer, filter.source, filter.type))
                 .param(filter.schemaVersion)
@@ -174,7 +176,7 @@ public class Traffic {
 
     /** The results in parts of so many minutes each; parts without any are left out. */
     public List<Bar> bars(Instant start, int minutes, int parts) {
-        counter.merge();
+        counter.flush();
         return jdbc.sql("""
                         select part, sum(accepted) as accepted, sum(repeats) as repeats, sum(refused) as refused
                         from (select cast(id - :start as integer) / cast(:minutes as integer) as part, accepted, repeats, refused
@@ -185,5 +187,12 @@ public class Traffic {
                 .param("parts", parts)
                 .query(DataClassRowMapper.newInstance(Bar.class))
                 .list();
+    }
+
+    /** Removes the kinds of the months before this time that have no receipt any more. */
+    public void removeUnusedKinds(Instant before) {
+        jdbc.sql("delete from event_receipts_traffic t where period < ? and not " + usage.hasReceiptsSql("t.id"))
+                .param(Kind.periodOf(before))
+                .update();
     }
 }

@@ -1,22 +1,25 @@
 package dev.eventreceipts.traffic;
 
-import java.sql.DatabaseMetaData;
+import dev.eventreceipts.database.Database;
+import dev.eventreceipts.database.Dialect;
+import dev.eventreceipts.database.SqlValues;
+import dev.eventreceipts.database.SqlWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,9 +27,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.jdbc.support.JdbcUtils;
-import org.springframework.jdbc.support.MetaDataAccessException;
-import org.springframework.jdbc.support.SqlArrayValue;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.TransactionException;
@@ -34,150 +34,182 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Counts in memory, and adds the counts to the tables every few seconds. A kill loses the counts of those seconds. It
- * loses no kind, because a kind's row is written before its first receipt.
+ * Counts in memory, and flushes the counts to the tables every few seconds. A kill loses the counts of those seconds.
+ * It loses no kind, because a kind's row is written before its first receipt.
  */
 @Component
 public class TrafficCounter implements AutoCloseable {
 
-    /** Ids come from SHA-256, so the smallest ones are a fair sample. */
-    static final int SAMPLE = 100;
+    /** Another receiver may hang while it has locked the rows, and readers wait for a flush. */
+    private static final int FLUSH_TIMEOUT_SECONDS = 2;
 
-    /** Shapes in a month of events that are equal otherwise. Producers can invent field names without end. */
-    static final int MAX_SHAPES = 100;
-
-    /** Rows in a month. Beyond half of them, there are no new shapes. */
-    static final int MAX_KINDS = 4_000;
+    private static final String INSERT_KIND = """
+            insert into event_receipts_traffic (id, first_at, last_at, period, source, type, schema_version, producer, consumer, shape)
+            values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)""";
 
     private static final Logger log = LoggerFactory.getLogger(TrafficCounter.class);
 
+    private final Dialect dialect;
     private final JdbcTemplate jdbc;
     private final TransactionTemplate transactions;
-    private final Lock merging = new ReentrantLock();
+    private final Lock flushing = new ReentrantLock();
 
-    private final Map<Kind, Tally> known = new HashMap<>();
-    private final Map<Kind, Integer> shapes = new HashMap<>();
-    private LocalDate period = LocalDate.MIN;
+    // This object's monitor guards the fields below.
 
-    /** What is not in the tables yet, in the order in which all receivers lock the rows. */
-    private final NavigableMap<Long, Tally> changed = new TreeMap<>();
+    private LocalDate month = LocalDate.MIN;
+    private KindsOfMonth kindsOfMonth = new KindsOfMonth(List.of());
 
-    private final NavigableMap<Long, Minute> minutes = new TreeMap<>();
+    /** The ids of the kinds whose rows are known to be committed. */
+    private final Set<Long> committedKinds = new HashSet<>();
 
-    /** Empty on H2, which has one writer. */
-    private final String onConflict;
+    /** What is not flushed yet, by the id of its row. All receivers lock the rows in this order. */
+    private final NavigableMap<Long, Tally> tallies = new TreeMap<>();
 
-    TrafficCounter(DataSource dataSource) throws MetaDataAccessException {
-        String product = JdbcUtils.extractDatabaseMetaData(dataSource, DatabaseMetaData::getDatabaseProductName);
-        this.onConflict = product.equals("H2") ? "" : " on conflict do nothing";
+    private final NavigableMap<Long, Deliveries> minutes = new TreeMap<>();
+
+    /** How many events were delivered with each result, however many consumers take each. */
+    public record Deliveries(long accepted, long repeats, long refused) {
+
+        public static final Deliveries NONE = new Deliveries(0, 0, 0);
+
+        Deliveries plus(Deliveries more) {
+            return new Deliveries(accepted + more.accepted, repeats + more.repeats, refused + more.refused);
+        }
+    }
+
+    TrafficCounter(Database database, DataSource dataSource) {
+        this.dialect = database.dialect();
         this.jdbc = new JdbcTemplate(dataSource);
         this.transactions = new TransactionTemplate(new JdbcTransactionManager(dataSource));
-        jdbc.setQueryTimeout(2); // another receiver may hang while it merges
-    }
-
-    /** The receipts of one kind since the last merge. */
-    public static final class Tally {
-        private final Kind kind;
-        private final long id;
-        private final TreeSet<UUID> sample = new TreeSet<>();
-        private long events;
-        private Instant last;
-
-        /** Whether its row is committed. */
-        private volatile boolean stored;
-
-        private Tally(Kind kind, Instant now) {
-            this.kind = kind;
-            this.id = kind.id();
-            this.last = now;
-        }
-
-        public long id() {
-            return id;
-        }
-
-        private void addToSample(UUID receipt) {
-            if ((sample.size() < SAMPLE || receipt.compareTo(sample.last()) < 0)
-                    && sample.add(receipt)
-                    && sample.size() > SAMPLE) {
-                sample.pollLast();
-            }
-        }
-    }
-
-    /** Events that were delivered, however many consumers take each. */
-    public record Minute(long accepted, long repeats, long refused) {
-        Minute plus(Minute more) {
-            return new Minute(accepted + more.accepted, repeats + more.repeats, refused + more.refused);
-        }
+        jdbc.setQueryTimeout(FLUSH_TIMEOUT_SECONDS);
     }
 
     /**
-     * Makes sure that there are rows for receipts that are about to be written.
+     * Makes sure that the table has a row for each receipt that is about to be written. This needs the database only
+     * for a kind that is new to this receiver.
      *
-     * @param writer the connection that will write them
-     * @return where each is counted
+     * @param writer what will write the receipts
+     * @param kinds by the id of the receipt
+     * @return for each receipt, the kind that it counts as; beyond the limits, that is a coarser one
      */
-    public List<Tally> register(JdbcTemplate writer, List<Kind> kinds, Instant now) {
-        List<Tally> tallies = findTallies(writer, kinds, now);
-        insert(writer, tallies.stream().filter(tally -> !tally.stored));
-        return tallies;
-    }
-
-    private synchronized List<Tally> findTallies(JdbcTemplate writer, List<Kind> kinds, Instant now) {
-        LocalDate current = Kind.periodOf(now);
-        if (!current.equals(period)) {
-            String select = "select " + Kind.SELECT + " from event_receipts_traffic where period = ?";
-            List<Kind> stored = writer.query(select, Kind::fromRow, current);
-            known.clear();
-            shapes.clear();
-            period = current;
-            stored.forEach(kind -> tally(kind, now));
+    public Map<UUID, RegisteredKind> register(SqlWriter writer, Map<UUID, Kind> kinds, Instant now) {
+        Map<UUID, RegisteredKind> registered = new HashMap<>();
+        List<Tally> unconfirmed = new ArrayList<>();
+        synchronized (this) {
+            loadMonth(writer.jdbc(), Kind.periodOf(now));
+            kinds.forEach((receipt, kind) -> registered.put(receipt, kindsOfMonth.admit(kind)));
+            registered.values().stream()
+                    .filter(kind -> !committedKinds.contains(kind.id()))
+                    .forEach(kind -> unconfirmed.add(new Tally(kind, now)));
         }
-        return kinds.stream()
-                .map(kind -> tally(known.containsKey(kind) ? kind : withinLimits(kind), now))
-                .toList();
+        insertMissingKinds(writer.jdbc(), unconfirmed);
+        return registered;
     }
 
-    private Kind withinLimits(Kind kind) {
-        int others = shapes.getOrDefault(kind.withoutShape(), 0);
-        if (kind.hasLongNames() || (others == 0 && known.size() >= MAX_KINDS)) {
-            return kind.toOverflow();
-        }
-        return others < MAX_SHAPES && known.size() < MAX_KINDS / 2 ? kind : kind.withoutShape();
-    }
-
-    private Tally tally(Kind kind, Instant now) {
-        return known.computeIfAbsent(kind, first -> {
-            shapes.merge(kind.withoutShape(), 1, Integer::sum);
-            return new Tally(kind, now);
+    /**
+     * Counts what has been committed.
+     *
+     * @param receipts the new ones, as {@link #register} has returned them
+     */
+    public synchronized void count(Map<UUID, RegisteredKind> receipts, Deliveries deliveries, Instant now) {
+        receipts.forEach((receipt, kind) -> {
+            committedKinds.add(kind.id());
+            tallies.computeIfAbsent(kind.id(), id -> new Tally(kind, now)).add(receipt, now);
         });
+        minutes.merge(now.getEpochSecond() / 60, deliveries, Deliveries::plus);
     }
 
-    /** Looks for the rows first: an insert would wait for a receiver that is merging them. */
-    private void insert(JdbcTemplate writer, Stream<Tally> tallies) {
-        NavigableMap<Long, Tally> missing = new TreeMap<>();
-        tallies.forEach(tally -> missing.put(tally.id, tally));
-        if (missing.isEmpty()) {
+    /**
+     * Adds the counts to the tables. If that fails, they stay for the next time. Does nothing inside a transaction,
+     * because it would commit that transaction.
+     */
+    @Scheduled(fixedDelay = 3, timeUnit = TimeUnit.SECONDS)
+    void flush() {
+        if (TransactionSynchronizationManager.isActualTransactionActive()) {
             return;
         }
-        var ids = new SqlArrayValue("bigint", missing.keySet().toArray());
-        writer.queryForList("select id from event_receipts_traffic where id = any(?)", Long.class, ids)
-                .forEach(missing::remove);
-        writer.batchUpdate(
-                """
-                insert into event_receipts_traffic (id, first_at, last_at, period, source, type, schema_version, producer, consumer, shape)
-                values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)""" + onConflict,
-                missing.values().stream().map(TrafficCounter::columns).toList());
+        try {
+            // Readers flush too. They must not queue up here during an outage.
+            if (flushing.tryLock(FLUSH_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                try {
+                    flushCounts();
+                } finally {
+                    flushing.unlock();
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
-    private static @Nullable Object[] columns(Tally tally) {
-        Kind kind = tally.kind;
-        OffsetDateTime time = tally.last.atOffset(ZoneOffset.UTC);
+    @Override
+    public void close() {
+        flush();
+    }
+
+    private void loadMonth(JdbcTemplate connection, LocalDate current) {
+        if (!current.equals(month)) {
+            String select = "select " + Kind.COLUMNS + " from event_receipts_traffic where period = ?";
+            kindsOfMonth = new KindsOfMonth(connection.query(select, Kind::fromRow, current));
+            committedKinds.clear();
+            month = current;
+        }
+    }
+
+    private void flushCounts() {
+        List<Tally> takenTallies;
+        NavigableMap<Long, Deliveries> takenMinutes;
+        synchronized (this) {
+            takenTallies = List.copyOf(tallies.values());
+            takenMinutes = new TreeMap<>(minutes);
+            tallies.clear();
+            minutes.clear();
+        }
+        if (takenMinutes.isEmpty()) {
+            return;
+        }
+        try {
+            transactions.executeWithoutResult(status -> {
+                insertMissingKinds(jdbc, takenTallies); // A failover may have lost a row.
+                takenTallies.forEach(this::addToKind);
+                takenMinutes.forEach(this::addToMinute);
+                long dayBefore = takenMinutes.firstKey() - Duration.ofDays(1).toMinutes();
+                jdbc.update("delete from event_receipts_traffic_minute where id < ?", dayBefore);
+            });
+        } catch (DataAccessException | TransactionException e) {
+            log.debug("Writing the counts of traffic failed; retrying in 3 s", e);
+            putBack(takenTallies, takenMinutes);
+        }
+    }
+
+    private synchronized void putBack(List<Tally> takenTallies, Map<Long, Deliveries> takenMinutes) {
+        takenTallies.forEach(tally -> tallies.merge(tally.kind().id(), tally, Tally::addEarlier));
+        takenMinutes.forEach((minute, deliveries) -> minutes.merge(minute, deliveries, Deliveries::plus));
+    }
+
+    /** Looks for the rows first, because an insert would wait for a receiver that is flushing its counts to them. */
+    private void insertMissingKinds(JdbcTemplate connection, Collection<Tally> wanted) {
+        if (wanted.isEmpty()) {
+            return;
+        }
+        NavigableMap<Long, Tally> missing = new TreeMap<>();
+        wanted.forEach(tally -> missing.put(tally.kind().id(), tally));
+        String select = "select id from event_receipts_traffic where id = any(?)";
+        connection
+                .queryForList(select, Long.class, SqlValues.array(Long.class, missing.keySet()))
+                .forEach(missing::remove);
+        dialect.insertMissing(
+                connection,
+                INSERT_KIND,
+                missing.values().stream().map(TrafficCounter::toRow).toList());
+    }
+
+    private static @Nullable Object[] toRow(Tally tally) {
+        Kind kind = tally.kind().kind();
         return new @Nullable Object[] {
-            tally.id,
-            time,
-            time,
+            tally.kind().id(),
+            SqlValues.timestamp(tally.last()),
+            SqlValues.timestamp(tally.last()),
             kind.period(),
             kind.source(),
             kind.type(),
@@ -188,98 +220,24 @@ public class TrafficCounter implements AutoCloseable {
         };
     }
 
-    /**
-     * Counts what has been committed.
-     *
-     * @param receipts the new ones, by id
-     */
-    public synchronized void count(Map<UUID, Tally> receipts, Minute events, Instant now) {
-        receipts.forEach((receipt, registered) -> {
-            registered.stored = true;
-            Tally tally = changed.computeIfAbsent(registered.id, id -> new Tally(registered.kind, now));
-            tally.events++;
-            tally.last = now;
-            tally.addToSample(receipt);
-        });
-        minutes.merge(now.getEpochSecond() / 60, events, Minute::plus);
+    private void addToKind(Tally tally) {
+        long id = tally.kind().id();
+        jdbc.query("select sample from event_receipts_traffic where id = ? for update", Traffic::readSample, id)
+                .forEach(stored -> stored.forEach(tally::addToSample));
+        jdbc.update(
+                "update event_receipts_traffic set events = events + ?, last_at = greatest(last_at, ?), sample = ? where id = ?",
+                tally.receipts(),
+                SqlValues.timestamp(tally.last()),
+                SqlValues.ids(tally.sample()),
+                id);
     }
 
-    /**
-     * Adds the counts to the tables. If that fails, they stay for the next time. Does nothing inside a transaction,
-     * which it would commit.
-     */
-    @Scheduled(fixedDelay = 3, timeUnit = TimeUnit.SECONDS)
-    void merge() {
-        if (TransactionSynchronizationManager.isActualTransactionActive()) {
-            return;
-        }
-        try {
-            if (merging.tryLock(2, TimeUnit.SECONDS)) { // readers merge too, and must not queue up during an outage
-                try {
-                    mergeCounts();
-                } finally {
-                    merging.unlock();
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void mergeCounts() {
-        List<Tally> tallies;
-        NavigableMap<Long, Minute> times;
-        synchronized (this) {
-            tallies = List.copyOf(changed.values());
-            times = new TreeMap<>(minutes);
-            changed.clear();
-            minutes.clear();
-        }
-        try {
-            if (!times.isEmpty()) {
-                transactions.executeWithoutResult(status -> write(tallies, times));
-            }
-        } catch (DataAccessException | TransactionException e) {
-            log.debug("Traffic is counted later", e);
-            putBack(tallies, times);
-        }
-    }
-
-    private synchronized void putBack(List<Tally> tallies, Map<Long, Minute> times) {
-        times.forEach((id, minute) -> minutes.merge(id, minute, Minute::plus));
-        for (Tally earlier : tallies) {
-            Tally later = changed.putIfAbsent(earlier.id, earlier);
-            if (later != null) {
-                later.events += earlier.events;
-                earlier.sample.forEach(later::addToSample);
-            }
-        }
-    }
-
-    private void write(List<Tally> tallies, NavigableMap<Long, Minute> times) {
-        insert(jdbc, tallies.stream()); // a failover may have lost a row
-        for (Tally tally : tallies) {
-            String lock = "select sample from event_receipts_traffic where id = ? for update";
-            jdbc.query(lock, Traffic::readSample, tally.id).forEach(sample -> sample.forEach(tally::addToSample));
-            String add = """
-                    update event_receipts_traffic set events = events + ?, last_at = greatest(last_at, ?), sample = ?
-                    where id = ?""";
-            var ids = new SqlArrayValue("uuid", tally.sample.toArray());
-            jdbc.update(add, tally.events, tally.last.atOffset(ZoneOffset.UTC), ids, tally.id);
-        }
-        times.forEach((id, minute) -> {
-            String verb = onConflict.isEmpty() ? "merge" : "insert";
-            jdbc.update(verb + " into event_receipts_traffic_minute (id) values (?)" + onConflict, id);
-            jdbc.update("""
-                    update event_receipts_traffic_minute set accepted = accepted + ?, repeats = repeats + ?,
-                        refused = refused + ? where id = ?""", minute.accepted, minute.repeats, minute.refused, id);
-        });
-        long dayBefore = times.firstKey() - Duration.ofDays(1).toMinutes();
-        jdbc.update("delete from event_receipts_traffic_minute where id < ?", dayBefore);
-    }
-
-    @Override
-    public void close() {
-        merge();
+    private void addToMinute(long minute, Deliveries deliveries) {
+        List<@Nullable Object[]> row = List.<@Nullable Object[]>of(new Object[] {minute});
+        dialect.insertMissing(jdbc, "insert into event_receipts_traffic_minute (id) values (?)", row);
+        String add = """
+                update event_receipts_traffic_minute
+                set accepted = accepted + ?, repeats = repeats + ?, refused = refused + ? where id = ?""";
+        jdbc.update(add, deliveries.accepted(), deliveries.repeats(), deliveries.refused(), minute);
     }
 }

@@ -10,11 +10,6 @@ import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.Together;
-import dev.eventreceipts.cloudevent.Delivery;
-import dev.eventreceipts.cloudevent.Header;
-import dev.eventreceipts.database.Database;
-import dev.eventreceipts.database.DatabaseClock;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +29,6 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.util.unit.DataSize;
 
 /** One receiver whose operator has configured the connections, and changes the database and the contracts. */
 class DatabaseIntegrationTests {
@@ -176,43 +170,9 @@ class DatabaseIntegrationTests {
                     Map.of("Content-Type", "application/json"),
                     "{\"reason\":\"test\",\"operator\":\"test\"}");
         }
-        running.bean(RejectionStore.class).makeSpace();
+        running.bean(RejectionMaintenance.class).makeSpace();
 
         assertThat(refuse(Receiver.newId()).at("/rejection")).isNotEmpty();
-    }
-
-    @Test
-    void producerWithoutSpaceLeftIsShownThoughOthersHaveSome() {
-        DataSize perProducer = DataSize.ofBytes(2 * RejectionStore.size(fromShop()));
-        RejectionStore store = store(DataSize.ofMegabytes(1), perProducer);
-
-        assertThat(store.takeSpace(fromShop())).isTrue();
-        assertThat(store.spaceTaken()).isEqualTo(50);
-        assertThat(store.takeSpace(fromShop())).isTrue();
-        assertThat(store.takeSpace(fromShop())).isFalse();
-        assertThat(store.spaceTaken()).isEqualTo(100);
-        assertThat(store(DataSize.ofBytes(0), perProducer).spaceTaken()).isEqualTo(100);
-    }
-
-    @Test
-    void headersOfARefusedInputTakeSpace() {
-        RejectionStore store = store(DataSize.ofKilobytes(50), DataSize.ofKilobytes(50));
-        Header subject = new Header("ce-subject", "s".repeat(60_000));
-
-        assertThat(store.takeSpace(new Delivery("shop", List.of(subject), new byte[0])))
-                .isFalse();
-    }
-
-    private static RejectionStore store(DataSize all, DataSize perProducer) {
-        return new RejectionStore(
-                new RejectionStore.Limits(all, perProducer),
-                running.bean(Database.class),
-                running.bean(DatabaseClock.class),
-                new SimpleMeterRegistry());
-    }
-
-    private static Delivery fromShop() {
-        return new Delivery("shop", List.of(), new byte[100]);
     }
 
     private static Response refuse(String id) {
@@ -275,6 +235,29 @@ class DatabaseIntegrationTests {
         try (RunningReceiver migrated = RunningReceiver.start(slow + "&socketTimeout=1")) {
             assertThat(migrated.bean(JdbcTemplate.class).execute(Connection::getNetworkTimeout))
                     .isEqualTo(1_000);
+        }
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void databaseWithoutFsyncIsRefusedUnlessASettingAllowsIt(CapturedOutput output) throws IOException {
+        String setting = "event-receipts.database.allow-fsync-off";
+        try (var server =
+                PostgresServer.builder().setServerConfig("fsync", "off").start()) {
+            String unsafe = server.getJdbcUrl("postgres", "postgres");
+
+            assertThatException().isThrownBy(() -> RunningReceiver.start(unsafe));
+            assertThat(output).contains(setting + "=true");
+
+            try (RunningReceiver allowed = RunningReceiver.start(unsafe, "--" + setting + "=true")) {
+                String id = Receiver.newId();
+                assertThat(allowed.client().binary(id, Receiver.data(1, "paid")).status())
+                        .isEqualTo(201);
+                assertThat(allowed.client().binary(id, Receiver.data(1, "paid")).status())
+                        .isEqualTo(200);
+                assertThat(allowed.client().get(READINESS).status()).isEqualTo(200);
+                assertThat(output).contains("a crash can lose events that were acknowledged");
+            }
         }
     }
 

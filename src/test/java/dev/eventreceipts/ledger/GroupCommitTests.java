@@ -1,8 +1,10 @@
 package dev.eventreceipts.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
+import dev.eventreceipts.database.DatabaseUnavailableException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +28,7 @@ class GroupCommitTests {
                 2,
                 group -> {
                     Optional.ofNullable(locks.poll()).ifPresent(CompletableFuture::join);
-                    group.forEach(pending -> pending.complete(List.of()));
+                    group.forEach(pending -> pending.outcomes.complete(List.of()));
                 },
                 thread -> {})) {
             for (int round = 0; round < 4; round++) {
@@ -44,6 +46,38 @@ class GroupCommitTests {
         }
     }
 
+    @Test
+    void deliveriesThatWaitTogetherShareAGroupAndOneThatHasTimedOutIsNotWritten() {
+        CompletableFuture<Void> lock = new CompletableFuture<>();
+        BlockingQueue<Integer> groupSizes = new LinkedBlockingQueue<>();
+        try (GroupCommit groups = new GroupCommit(
+                1,
+                group -> {
+                    groupSizes.add(group.size());
+                    lock.join();
+                    group.forEach(pending -> pending.outcomes.complete(List.of()));
+                },
+                thread -> {})) {
+            send(groups);
+            await().until(() -> !groupSizes.isEmpty());
+            List<Thread> waiting = List.of(send(groups), send(groups));
+            await().until(() -> waiting.stream().allMatch(thread -> thread.getState() == Thread.State.TIMED_WAITING));
+
+            assertThatExceptionOfType(DatabaseUnavailableException.class)
+                    .isThrownBy(() -> groups.record(List.of(), Duration.ZERO))
+                    .matches(DatabaseUnavailableException::isOverloaded);
+            lock.complete(null);
+        }
+
+        assertThat(groupSizes).containsExactly(1, 2);
+    }
+
+    private static Thread send(GroupCommit groups) {
+        Thread sender = new Thread(() -> groups.record(List.of(), Duration.ofMinutes(1)));
+        sender.start();
+        return sender;
+    }
+
     /** From Java 21 on, the senders are virtual threads. */
     @Test
     void eachOfManyDeliveriesIsWrittenOnce() {
@@ -53,7 +87,7 @@ class GroupCommitTests {
                         4,
                         group -> {
                             written.addAll(group);
-                            group.forEach(pending -> pending.complete(List.of()));
+                            group.forEach(pending -> pending.outcomes.complete(List.of()));
                         },
                         thread -> {})) {
             threads.setVirtualThreads(Runtime.version().feature() >= 21);

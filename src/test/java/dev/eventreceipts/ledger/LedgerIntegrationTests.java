@@ -1,5 +1,14 @@
 package dev.eventreceipts.ledger;
 
+import static dev.eventreceipts.ledger.Candidates.accepted;
+import static dev.eventreceipts.ledger.Candidates.delivery;
+import static dev.eventreceipts.ledger.Candidates.paid;
+import static dev.eventreceipts.ledger.Candidates.paidWithUnreadMember;
+import static dev.eventreceipts.ledger.Candidates.reasons;
+import static dev.eventreceipts.ledger.Candidates.refused;
+import static dev.eventreceipts.ledger.Candidates.refusing;
+import static dev.eventreceipts.ledger.Candidates.request;
+import static dev.eventreceipts.ledger.Candidates.with;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +19,7 @@ import dev.eventreceipts.Together;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.cloudevent.Header;
+import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.cloudevent.ReadResult;
 import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.cloudevent.ValidEvent;
@@ -18,6 +28,7 @@ import dev.eventreceipts.contract.Verdict;
 import dev.eventreceipts.database.Database;
 import dev.eventreceipts.database.DatabaseClock;
 import dev.eventreceipts.database.SqlWriter;
+import dev.eventreceipts.ledger.GroupRecorder.Mode;
 import dev.eventreceipts.ledger.Outcome.State;
 import dev.eventreceipts.query.EventHistories;
 import dev.eventreceipts.traffic.TrafficCounter;
@@ -26,6 +37,7 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -58,39 +70,56 @@ class LedgerIntegrationTests {
     @OnPostgres
     class OnPostgresTests extends LedgerBehaviour {
 
+        @Autowired
+        private Database database;
+
+        @Autowired
+        private ReceiptTable table;
+
+        @Autowired
+        private RejectionKeeper keeper;
+
+        @Autowired
+        private MessageTable messages;
+
+        @Autowired
+        private TrafficCounter traffic;
+
+        @Autowired
+        private DatabaseClock clock;
+
+        private final AtomicInteger statements = new AtomicInteger();
+
         @Test
-        void eventsWithoutAConsumerAreLookedUpByOneStatement(
-                @Autowired DataSource dataSource, @Autowired Database database, @Autowired TrafficCounter traffic) {
-            AtomicInteger statements = new AtomicInteger();
-            var sql = new LedgerSql(
-                    database.dialect(), new SqlWriter(database.dialect(), new DelegatingDataSource(dataSource) {
-                        @Override
-                        public Connection getConnection() throws SQLException {
-                            statements.incrementAndGet(); // outside a transaction, each takes a connection
-                            return super.getConnection();
-                        }
-                    }));
+        void eventsWithoutAConsumerAreLookedUpByOneStatement(@Autowired DataSource dataSource) {
             var group =
                     IntStream.range(0, 1_900).mapToObj(n -> with(paid(id + n))).toList();
 
-            List<Outcome> outcomes = new GroupTransaction(sql, traffic, null, Instant.now(), false).record(group);
+            List<Outcome> outcomes =
+                    recorder(Mode.REPLAY, counting(dataSource), clock.instant()).record(group);
 
             assertThat(outcomes).hasSize(1_900).extracting(Outcome::state).containsOnly(State.CONTRACT_UPDATE_REQUIRED);
             assertThat(statements).hasValue(1);
         }
 
         @Test
-        void twoWritersThatStoreAnEventInTheSameMicrosecondShareIt(
-                @Autowired Database database, @Autowired TrafficCounter traffic, @Autowired DatabaseClock clock) {
+        void groupOfFirstDeliveriesOfAKnownKindIsOneStatement(@Autowired DataSource dataSource) {
+            record(paid(id));
+            var group = IntStream.range(0, 50).mapToObj(n -> paid(id + n)).toList();
+
+            List<Outcome> outcomes = recorder(Mode.DELIVERY, counting(dataSource), clock.instant())
+                    .record(group);
+
+            assertThat(outcomes).hasSize(50).allMatch(Outcome::hasEffect);
+            assertThat(statements).hasValue(1);
+        }
+
+        @Test
+        void twoWritersThatStoreAnEventInTheSameMicrosecondShareIt() {
             Instant now = clock.instant();
 
             List<Outcome> outcomes = Stream.of("orders@1", "billing@1")
-                    .map(consumer -> new GroupTransaction(
-                                    new LedgerSql(database.dialect(), database.deliveries()),
-                                    traffic,
-                                    store,
-                                    now,
-                                    false)
+                    .map(consumer -> recorder(Mode.DELIVERY, database.deliveries(), now)
                             .record(List.of(with(paid(id), accepted(consumer, "paid"))))
                             .get(0))
                     .toList();
@@ -105,7 +134,7 @@ class LedgerIntegrationTests {
          */
         @Test
         @Tag("plan")
-        void duplicatesReadFewRowsThoughTheTablesWereAnalyzedWhileEmpty(@Autowired Database database) {
+        void duplicatesReadFewRowsThoughTheTablesWereAnalyzedWhileEmpty() {
             String add = receipts(3_000) + """
                     insert into event_receipts_event (id, received_at, data_is_json, source, event_id, type)
                     select event, now(), true, 's', id, 't' from event_receipts_receipt;""";
@@ -123,36 +152,30 @@ class LedgerIntegrationTests {
                         .list();
                 long before = jdbc.sql(rowsRead).query(Long.class).single();
 
-                assertThat(new LedgerSql(database.dialect(), database.shared()).find(ids))
-                        .hasSize(100);
-                new LedgerSql(database.dialect(), database.shared())
-                        .count(List.of(new LedgerSql.Duplicates(ids.get(0), 1, false)), Instant.now());
+                List<KnownReceipt> found = new ArrayList<>();
+                table.forEach(database.shared(), ids, found::add);
+                table.incrementRepeats(
+                        database.shared(), List.of(new Decisions.Repeats(ids.get(0), 1, false)), Instant.now());
 
+                assertThat(found).hasSize(100);
                 assertThat(jdbc.sql(rowsRead).query(Long.class).single() - before)
                         .isBetween(200L, 10_000L);
             });
         }
 
-        @Test
-        @Tag("plan")
-        void receiptsThatResolveRejectionsAreFoundByPrimaryKey() {
-            List<String> plan = transactions.execute(status -> {
-                status.setRollbackOnly();
-                jdbc.sql(copyOf("receipt") + receipts(50_000) + "analyze event_receipts_receipt")
-                        .update();
-                return jdbc.sql("explain " + RejectionStore.NEXT_OPEN)
-                        .param(new UUID(0, 0))
-                        .query(String.class)
-                        .list();
-            });
+        private GroupRecorder recorder(Mode mode, SqlWriter writer, Instant now) {
+            return new GroupRecorder(mode, writer, now, table, keeper, messages, traffic);
+        }
 
-            assertThat(plan)
-                    .filteredOn(line -> line.contains(" on event_receipts_receipt"))
-                    .hasSize(2)
-                    .allMatch(line -> line.contains("Scan using event_receipts_receipt_pkey"))
-                    .first()
-                    .asString()
-                    .contains("Index Only Scan");
+        /** Outside a transaction, each statement takes a connection. */
+        private SqlWriter counting(DataSource dataSource) {
+            return new SqlWriter(database.dialect(), new DelegatingDataSource(dataSource) {
+                @Override
+                public Connection getConnection() throws SQLException {
+                    statements.incrementAndGet();
+                    return super.getConnection();
+                }
+            });
         }
 
         /** Hides the real table from this connection. */
@@ -173,7 +196,6 @@ class LedgerIntegrationTests {
     abstract static class LedgerBehaviour {
 
         static final JsonMapper JSON = JsonMapper.builder().build();
-        static final Violation NOT_ACCEPTED = new Violation(Reason.SCHEMA_VERSION_NOT_ACCEPTED, "Accepted: 1, 2.");
 
         @Autowired
         Ledger ledger;
@@ -186,9 +208,6 @@ class LedgerIntegrationTests {
 
         @Autowired
         Events events;
-
-        @Autowired
-        RejectionStore store;
 
         @Autowired
         TransactionTemplate transactions;
@@ -286,7 +305,7 @@ class LedgerIntegrationTests {
         @Test
         void deliveryDoesNotShareAnEventThatRetentionMayBeRemoving() {
             StoredReceipt first = receipt(record(with(paid(id), accepted("a@1", "paid"))));
-            UUID old = RecordedEvent.key(
+            UUID old = Ids.eventKey(
                     first.recordedAt().minusSeconds(3600), first.event().contentHash());
             jdbc.sql("update event_receipts_event set id = ? where id = ?")
                     .params(old, first.event().id())
@@ -518,67 +537,6 @@ class LedgerIntegrationTests {
                     .param(id)
                     .query(Long.class)
                     .single();
-        }
-
-        static List<String> reasons(Outcome outcome) {
-            return outcome.refusals().stream()
-                    .map(refusal -> refusal.violations().get(0).reason())
-                    .toList();
-        }
-
-        static Candidate.Valid paid(String id) {
-            return request(id, "paid");
-        }
-
-        static Candidate.Valid paidWithUnreadMember(String id) {
-            return new Candidate.Valid(
-                    event(id, "{\"schemaVersion\":1,\"status\":\"paid\",\"unread\":1}"),
-                    delivery(),
-                    List.of(accepted("orders@1", "paid")));
-        }
-
-        static Candidate.Valid request(String id, String status) {
-            return new Candidate.Valid(
-                    event(id, "{\"schemaVersion\":1,\"status\":\"" + status + "\"}"),
-                    delivery(),
-                    List.of(accepted("orders@1", status)));
-        }
-
-        static Candidate.Valid refused(String id, String status) {
-            return with(request(id, status), refusing("orders@1"));
-        }
-
-        static Candidate.Valid with(Candidate.Valid request, Verdict... verdicts) {
-            return new Candidate.Valid(request.event(), request.delivery(), List.of(verdicts));
-        }
-
-        static Verdict accepted(String consumer, String status) {
-            return new Verdict.Accepted(consumer, 1, 1, "{\"status\":\"" + status + "\"}", null, null);
-        }
-
-        static Verdict refusing(String consumer) {
-            return new Verdict.Refused(consumer, List.of(NOT_ACCEPTED));
-        }
-
-        static Delivery delivery() {
-            return new Delivery(null, List.of(new Header("Content-Type", "application/json")), new byte[] {'{', '}'});
-        }
-
-        static ValidEvent event(String id, String data) {
-            JsonNode json = JSON.readTree(data);
-            return new ValidEvent(
-                    id,
-                    Receiver.SOURCE,
-                    Receiver.TYPE,
-                    "order-1",
-                    null,
-                    null,
-                    "application/json",
-                    Map.of("traceid", 7),
-                    data.getBytes(StandardCharsets.UTF_8),
-                    json,
-                    json.get("schemaVersion"),
-                    null);
         }
     }
 }

@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import dev.eventreceipts.OnH2;
 import dev.eventreceipts.OnPostgres;
 import dev.eventreceipts.Receiver;
-import dev.eventreceipts.database.Database;
 import dev.eventreceipts.database.DatabaseClock;
-import dev.eventreceipts.ledger.Ledger;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -35,11 +33,11 @@ class RetentionIntegrationTests {
 
     @Nested
     @OnH2
-    class OnH2Tests extends Retention {}
+    class OnH2Tests extends RetentionBehaviour {}
 
     @Nested
     @OnPostgres
-    class OnPostgresTests extends Retention {}
+    class OnPostgresTests extends RetentionBehaviour {}
 
     @DirtiesContext
     @Nested
@@ -48,17 +46,13 @@ class RetentionIntegrationTests {
 
         @Test
         void storedTimesAndRetentionFollowTheDatabase(
-                @LocalServerPort int port,
-                @Autowired Ledger ledger,
-                @Autowired Database database,
-                @Autowired JdbcTemplate jdbc,
-                @Autowired DatabaseClock databaseClock) {
+                @LocalServerPort int port, @Autowired Retention retention, @Autowired DatabaseClock databaseClock) {
             ReflectionTestUtils.setField(databaseClock, "local", wrongClock());
             Receiver receiver = new Receiver(port);
             String receipt =
                     receiver.binary(Receiver.newId(), Receiver.data(1, "paid")).at("/receipts/0/href");
 
-            new RetentionJob(Retention.LIMITS, ledger, database, jdbc, databaseClock).run();
+            new RetentionJob(RetentionBehaviour.LIMITS, retention, databaseClock).run();
 
             assertThat(receiver.get(receipt).at("/event/data/status")).isEqualTo("paid");
             assertThat(Instant.parse(receiver.get(receipt).at("/recordedAt")))
@@ -70,28 +64,22 @@ class RetentionIntegrationTests {
         return Clock.offset(Clock.systemUTC(), Duration.ofDays(31));
     }
 
-    abstract static class Retention {
+    abstract static class RetentionBehaviour {
 
-        private static final RetentionJob.Limits LIMITS =
-                new RetentionJob.Limits(Duration.ofDays(10), Duration.ofDays(30), Duration.ofDays(20));
+        private static final RetentionLimits LIMITS =
+                new RetentionLimits(Duration.ofDays(10), Duration.ofDays(30), Duration.ofDays(20));
 
         @LocalServerPort
         private int port;
 
         @Autowired
-        private Ledger ledger;
+        private Retention retention;
 
         @Autowired
         private DataSource dataSource;
 
         @Autowired
         private JdbcTemplate jdbc;
-
-        @Autowired
-        private DatabaseClock clock;
-
-        @Autowired
-        private Database database;
 
         private Receiver receiver;
 
@@ -253,12 +241,11 @@ class RetentionIntegrationTests {
                     select cast(lpad(cast(n as varchar), 32, '0') as uuid), cast(repeat('0', 32) as uuid),
                         current_timestamp - (n + 60) * interval '1' second, current_timestamp + interval '20' day, 0, 1, 1, 'a', '{}'
                     from generate_series(1, 10100) as s (n)""");
-            RetentionJob job = new RetentionJob(LIMITS, ledger, database, jdbc, clock);
             Instant later = Instant.now().plus(Duration.ofDays(31));
 
-            job.removeBatch(later);
+            retention.removeBatch(LIMITS, later);
             assertThat(count("receipt")).isEqualTo(10_101);
-            job.removeBatch(later);
+            retention.removeBatch(LIMITS, later);
             assertThat(count("receipt")).isEqualTo(10_100);
         }
 
@@ -305,8 +292,7 @@ class RetentionIntegrationTests {
         }
 
         private boolean removeBatch(int daysLater) {
-            return new RetentionJob(LIMITS, ledger, database, jdbc, clock)
-                    .removeBatch(Instant.now().plus(Duration.ofDays(daysLater)));
+            return retention.removeBatch(LIMITS, Instant.now().plus(Duration.ofDays(daysLater)));
         }
     }
 }

@@ -13,6 +13,7 @@ import dev.eventreceipts.WebServer;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
 import dev.eventreceipts.outbox.TargetReports;
+import dev.eventreceipts.retention.ManualRetention;
 import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
@@ -142,10 +143,7 @@ class LargeDatabaseIntegrationTests {
                     .as("the oldest 40, and the newest")
                     .isEqualTo("41");
 
-            ReflectionTestUtils.invokeMethod(
-                    running.bean(Class.forName("dev.eventreceipts.retention.RetentionJob")),
-                    "removeBatch",
-                    Instant.now().plus(Duration.ofDays(100)));
+            ManualRetention.removeBatch(running, Instant.now().plus(Duration.ofDays(100)));
             assertThat(running.client().get("/receipts?id=old-77").body().path("items"))
                     .isEmpty();
         }
@@ -164,7 +162,7 @@ class LargeDatabaseIntegrationTests {
         try (RunningReceiver running = RunningReceiver.start(url, "--event-receipts.rejections.max-size=10MB")) {
             decideInSteps(running.client());
             ReflectionTestUtils.invokeMethod(
-                    running.bean(Class.forName("dev.eventreceipts.ledger.RejectionStore")), "makeSpace");
+                    running.bean(Class.forName("dev.eventreceipts.ledger.RejectionMaintenance")), "makeSpace");
         }
 
         assertThat(jdbc.sql("select count(*) from event_receipts_rejection")

@@ -7,6 +7,7 @@ import dev.eventreceipts.OnH2;
 import dev.eventreceipts.OnPostgres;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.database.Database;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -83,7 +84,7 @@ class TrafficIntegrationTests {
         void countingDoesNotCommitTheCallersTransaction(@Autowired PlatformTransactionManager transactions) {
             new TransactionTemplate(transactions).executeWithoutResult(status -> {
                 jdbc.update("insert into event_receipts_traffic_minute (id) values (99999999)");
-                counter.count(Map.of(), new TrafficCounter.Minute(0, 0, 0), Instant.now());
+                counter.count(Map.of(), TrafficCounter.Deliveries.NONE, Instant.now());
                 traffic.flushAndFind(ofThisTest);
                 status.setRollbackOnly();
             });
@@ -203,16 +204,15 @@ class TrafficIntegrationTests {
         }
 
         @Test
-        void twoReceiversMergeTheirCountsAndSamplesIntoOneRow() throws Exception {
+        void twoReceiversMergeTheirCountsAndSamplesIntoOneRow(@Autowired Database database) {
             deliver(150, n -> source, n -> "\"a\":1");
             Traffic.Row row = traffic.flushAndFind(ofThisTest).get(0);
             List<UUID> before = traffic.sample(row);
             UUID smallest = new UUID(1, 0);
 
-            try (TrafficCounter other = new TrafficCounter(jdbc.getDataSource())) {
-                var tally =
-                        other.register(jdbc, List.of(row.kind()), row.last()).get(0);
-                other.count(Map.of(smallest, tally), new TrafficCounter.Minute(1, 0, 0), row.last());
+            try (TrafficCounter other = new TrafficCounter(database, jdbc.getDataSource())) {
+                var kinds = other.register(database.shared(), Map.of(smallest, row.kind()), row.last());
+                other.count(kinds, new TrafficCounter.Deliveries(1, 0, 0), row.last());
             }
 
             assertThat(traffic.flushAndFind(ofThisTest))
@@ -238,7 +238,7 @@ class TrafficIntegrationTests {
                     "alter table event_receipts_traffic add constraint failing check (events = 0 or source <> '%s')"
                             .formatted(source));
             deliver(3, n -> source, n -> "\"currency\":978");
-            counter.merge();
+            counter.flush();
             assertThat(check("currency").at("/newlyRefused/count")).isEqualTo("3");
             assertThat(new Receiver(port)
                             .get("/receipts?source=" + source)
@@ -255,10 +255,10 @@ class TrafficIntegrationTests {
 
         @Test
         void inventedFieldNamesAreCountedTogether() {
-            deliver(TrafficCounter.MAX_SHAPES + 30, n -> source, n -> "\"field" + n + "\":1");
+            deliver(KindsOfMonth.MAX_SHAPES + 30, n -> source, n -> "\"field" + n + "\":1");
 
             assertThat(traffic.flushAndFind(ofThisTest))
-                    .hasSize(TrafficCounter.MAX_SHAPES + 1)
+                    .hasSize(KindsOfMonth.MAX_SHAPES + 1)
                     .first()
                     .extracting(Traffic.Row::events)
                     .isEqualTo(30L);
@@ -273,12 +273,12 @@ class TrafficIntegrationTests {
         @Order(Integer.MAX_VALUE)
         @Tag("slow")
         void inventedSourcesAreCountedTogetherAndStillFound() {
-            int events = TrafficCounter.MAX_KINDS + 10;
+            int events = KindsOfMonth.MAX_KINDS + 10;
             deliver(events, n -> source + ":" + n, n -> "\"a\":1");
             Receiver receiver = new Receiver(port);
 
             assertThat(jdbc.queryForObject("select count(*) from event_receipts_traffic", Integer.class))
-                    .isEqualTo(TrafficCounter.MAX_KINDS + 1);
+                    .isEqualTo(KindsOfMonth.MAX_KINDS + 1);
             String contract = "{ id: new, types: ['*'], result-version: 1, accepts: [{ version: 1 }], reads: [] }";
             int recorded = jdbc.queryForObject(
                     "select count(*) from event_receipts_event where not data_removed", Integer.class);

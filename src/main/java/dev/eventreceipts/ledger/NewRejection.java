@@ -16,12 +16,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A refused input that is about to be kept as a rejection.
  *
- * @param id of the rejection
- * @param schemaVersion of a valid event, as text
+ * @param schemaVersion what the data of a valid event name as their version
  * @param offeredTo the consumers that take the event's type; each gets a receipt or a rejection of its own
  * @param firstSeenAt its place in the order of a replay
  */
-public record RefusedInput(
+public record NewRejection(
         UUID id,
         Refusal refusal,
         EventSummary event,
@@ -31,31 +30,49 @@ public record RefusedInput(
         Instant firstSeenAt) {
 
     /** A valid event that a consumer refuses, or that no consumer takes. */
-    public static RefusedInput fromValid(
+    public static NewRejection fromValid(
             Candidate.Valid valid, Refusal refusal, List<String> offeredTo, Instant firstSeenAt) {
         ValidEvent event = valid.event();
         Delivery delivery = valid.delivery();
         UUID id = Ids.rejectionId(delivery.producer(), event, refusal.consumer(), refusal.violations());
         String schemaVersion =
                 event.schemaVersion() == null ? null : event.schemaVersion().asString();
-        return new RefusedInput(id, refusal, event.summary(), schemaVersion, delivery, offeredTo, firstSeenAt);
+        return new NewRejection(id, refusal, event.summary(), schemaVersion, delivery, offeredTo, firstSeenAt);
     }
 
-    static RefusedInput fromInvalid(Candidate.Invalid invalid, Instant firstSeenAt) {
+    /** Returns one for each refusal of a delivered candidate, in their order. */
+    static List<NewRejection> fromOutcome(Candidate candidate, Outcome outcome, Instant firstSeenAt) {
+        if (candidate instanceof Candidate.Valid event) {
+            return outcome.refusals().stream()
+                    .map(refusal -> fromValid(event, refusal, event.consumers(), firstSeenAt))
+                    .toList();
+        }
+        return List.of(fromInvalid((Candidate.Invalid) candidate, firstSeenAt));
+    }
+
+    private static NewRejection fromInvalid(Candidate.Invalid invalid, Instant firstSeenAt) {
         List<Violation> violations = invalid.result().violations();
         Refusal refusal = new Refusal(State.REJECTED, null, violations, null);
         EventSummary event = invalid.result().event();
-        return new RefusedInput(
+        return new NewRejection(
                 invalid.rejectionId(), refusal, event, null, invalid.delivery(), List.of(), firstSeenAt);
     }
 
-    /** A consumer whose refusal of this event found no space has not had its turn, so a replay must reach it. */
-    RefusedInput withoutConsumersOf(List<RefusedInput> unkept) {
+    /** The time of this sighting, which must not be before the first. */
+    Instant lastSeenAt(Instant now) {
+        return firstSeenAt.isAfter(now) ? firstSeenAt : now;
+    }
+
+    /**
+     * Removes those consumers from {@code offeredTo} whose rejections of this event found no space. They have neither a
+     * receipt nor a rejection, so a replay of this rejection must reach them.
+     */
+    NewRejection withoutConsumersOf(List<NewRejection> unkept) {
         List<String> others = new ArrayList<>(offeredTo);
         unkept.stream()
                 .filter(input -> input.event.equals(event))
                 .forEach(input -> others.remove(input.refusal.consumer()));
-        return new RefusedInput(id, refusal, event, schemaVersion, delivery, others, firstSeenAt);
+        return new NewRejection(id, refusal, event, schemaVersion, delivery, others, firstSeenAt);
     }
 
     /** The refusal, with the rejection that keeps its input. */

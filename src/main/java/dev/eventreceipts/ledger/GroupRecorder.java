@@ -1,0 +1,218 @@
+package dev.eventreceipts.ledger;
+
+import dev.eventreceipts.cloudevent.Ids;
+import dev.eventreceipts.contract.Verdict;
+import dev.eventreceipts.database.SqlWriter;
+import dev.eventreceipts.ledger.MessageTable.NewMessage;
+import dev.eventreceipts.ledger.Outcome.State;
+import dev.eventreceipts.traffic.Kind;
+import dev.eventreceipts.traffic.RegisteredKind;
+import dev.eventreceipts.traffic.TrafficCounter;
+import dev.eventreceipts.traffic.TrafficCounter.Deliveries;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import org.springframework.dao.ConcurrencyFailureException;
+
+/**
+ * Writes what one group of candidates causes: it claims receipts, lets {@link Decisions} judge each candidate, counts
+ * the duplicates and keeps what is refused.
+ *
+ * <p>Tables are always written in that order, and rows in the order of their ids. Groups can therefore wait for one
+ * another, but never deadlock.
+ */
+final class GroupRecorder {
+
+    enum Mode {
+        /** Producers have sent the events. New receipts get outbox messages, and duplicates and refusals are stored. */
+        DELIVERY,
+        /** The events come from the ledger. Only missing receipts are written; the caller sees to everything else. */
+        REPLAY
+    }
+
+    /** After an hour, retention may be removing a stored event. A delivery stores its own copy well before that. */
+    private static final Duration MAX_AGE_TO_SHARE = Duration.ofMinutes(30);
+
+    private static final int MAX_CLAIM_ROUNDS = 5;
+
+    private final Mode mode;
+    private final SqlWriter writer;
+    private final Instant now;
+    private final ReceiptTable receipts;
+    private final RejectionKeeper rejections;
+    private final MessageTable messages;
+    private final TrafficCounter traffic;
+
+    /**
+     * The candidate that has won each new receipt. This outlives a failed call of {@link #record}, whose claims may be
+     * committed: when the same candidate is recorded again, it is still the first delivery.
+     */
+    private final Map<UUID, Candidate.Valid> winners = new HashMap<>();
+
+    /** The kind of traffic that each new receipt counts as. */
+    private final Map<UUID, RegisteredKind> kinds = new HashMap<>();
+
+    GroupRecorder(
+            Mode mode,
+            SqlWriter writer,
+            Instant now,
+            ReceiptTable receipts,
+            RejectionKeeper rejections,
+            MessageTable messages,
+            TrafficCounter traffic) {
+        this.mode = mode;
+        this.writer = writer;
+        this.now = now;
+        this.receipts = receipts;
+        this.rejections = rejections;
+        this.messages = messages;
+        this.traffic = traffic;
+    }
+
+    /** Returns the outcome of each candidate, in their order. */
+    List<Outcome> record(List<? extends Candidate> candidates) {
+        List<Candidate.Valid> events = candidates.stream()
+                .filter(Candidate.Valid.class::isInstance)
+                .map(Candidate.Valid.class::cast)
+                .toList();
+        KnownReceipts known = findEarlierReceipts(events);
+        claimOrFind(proposeReceipts(events, known), known);
+
+        Decisions decisions = new Decisions(known, winners, mode, now);
+        List<Outcome> outcomes = candidates.stream().map(decisions::decide).toList();
+        if (mode == Mode.REPLAY) {
+            return outcomes;
+        }
+        receipts.incrementRepeats(writer, decisions.repeats(), now);
+        return rejections.keepFromDeliveries(writer, candidates, outcomes, now);
+    }
+
+    /** Tells what {@link #record} would return, and writes nothing. Only a stored receipt makes a duplicate. */
+    List<Outcome> dryRun(List<Candidate.Valid> events) {
+        KnownReceipts known = findEarlierReceipts(events);
+        Map<UUID, NewReceipt> missing = proposeReceipts(events, known);
+        missing.values().forEach(receipt -> known.addNew(receipt.asRecorded(now, null)));
+        Decisions decisions = new Decisions(known, Map.of(), mode, now);
+        return events.stream()
+                .map(event -> decisions.decide(event).withNewReceipts(missing.keySet()))
+                .toList();
+    }
+
+    /** Counts the outcomes as traffic. Call it once they are committed. */
+    void countTraffic(List<Outcome> outcomes) {
+        Map<UUID, RegisteredKind> recorded = new HashMap<>();
+        long accepted = 0;
+        long repeats = 0;
+        for (Outcome outcome : outcomes) {
+            accepted += outcome.state() == State.EFFECT_RECORDED ? 1 : 0;
+            repeats += outcome.state() == State.DUPLICATE_OR_REPLAY_SUPPRESSED ? 1 : 0;
+            for (Outcome.Entry entry : outcome.receipts()) {
+                if (!entry.duplicate()) {
+                    recorded.put(entry.receipt().id(), kindOf(entry.receipt().id()));
+                }
+            }
+        }
+        Deliveries deliveries = new Deliveries(accepted, repeats, outcomes.size() - accepted - repeats);
+        traffic.count(recorded, mode == Mode.DELIVERY ? deliveries : Deliveries.NONE, now);
+    }
+
+    /**
+     * Reads the receipts that exist for these events. The common case needs no search: a delivery that its only
+     * consumer accepts learns all that it needs from the claim.
+     */
+    private KnownReceipts findEarlierReceipts(List<Candidate.Valid> events) {
+        List<UUID> toSearch = events.stream()
+                .filter(event -> mode == Mode.REPLAY || !isAcceptedByOnlyConsumer(event))
+                .map(Candidate.Valid::eventId)
+                .toList();
+        KnownReceipts known = new KnownReceipts(events);
+        receipts.forEach(writer, receipts.findIdsAbout(writer, toSearch), known::addStored);
+        return known;
+    }
+
+    private static boolean isAcceptedByOnlyConsumer(Candidate.Valid event) {
+        return event.verdicts().size() == 1 && event.verdicts().get(0) instanceof Verdict.Accepted;
+    }
+
+    /**
+     * Proposes a receipt for each consumer that accepts an event and is not known to have one. The first event wins.
+     */
+    private Map<UUID, NewReceipt> proposeReceipts(List<Candidate.Valid> events, KnownReceipts known) {
+        Map<UUID, NewReceipt> proposed = new HashMap<>();
+        for (Candidate.Valid event : events) {
+            NewEvent row = toEventRow(event, known);
+            for (Verdict.Accepted verdict : event.acceptances()) {
+                UUID id = event.receiptId(verdict);
+                if (!known.exists(id)) {
+                    proposed.putIfAbsent(id, new NewReceipt(id, row, verdict, event));
+                }
+            }
+        }
+        return proposed;
+    }
+
+    /** All consumers share one row of an event. If another one has stored it, the claim finds that row's key taken. */
+    private NewEvent toEventRow(Candidate.Valid event, KnownReceipts known) {
+        for (KnownReceipt other : known.withContentOf(event)) {
+            boolean isRecent = Ids.timeOf(other.eventKey()).isAfter(now.minus(MAX_AGE_TO_SHARE));
+            // Retention pauses while a replay runs, so a replay can share an event of any age.
+            if (!other.dataRemoved() && (isRecent || mode == Mode.REPLAY)) {
+                return new NewEvent(
+                        other.eventKey(), event.event(), other.view().producer());
+            }
+        }
+        return new NewEvent(
+                Ids.eventKey(now, event.contentHash()),
+                event.event(),
+                event.delivery().producer());
+    }
+
+    /** One round is enough, unless retention removes a receipt between the lost claim and the search for it. */
+    private void claimOrFind(Map<UUID, NewReceipt> proposed, KnownReceipts known) {
+        for (int round = 0; !proposed.isEmpty(); round++) {
+            if (round == MAX_CLAIM_ROUNDS) {
+                throw new ConcurrencyFailureException("A receipt can neither be claimed nor found");
+            }
+            claim(proposed.values(), known);
+            proposed.keySet().removeIf(known::exists);
+            receipts.forEach(writer, proposed.keySet(), known::addStored);
+            proposed.keySet().removeIf(known::exists);
+        }
+    }
+
+    private void claim(Collection<NewReceipt> proposed, KnownReceipts known) {
+        Map<UUID, Kind> actualKinds = new HashMap<>();
+        Map<UUID, NewMessage> newMessages = new HashMap<>();
+        for (NewReceipt receipt : proposed) {
+            actualKinds.put(receipt.id(), receipt.kind(now));
+            String target = receipt.verdict().deliverTo();
+            if (mode == Mode.DELIVERY && target != null) {
+                newMessages.put(
+                        receipt.id(),
+                        new NewMessage(receipt.id(), receipt.verdict().consumer(), target));
+            }
+        }
+        kinds.putAll(traffic.register(writer, actualKinds, now));
+
+        Set<UUID> won = receipts.claim(
+                writer, proposed, receipt -> kindOf(receipt.id()).id(), List.copyOf(newMessages.values()), now);
+
+        for (NewReceipt receipt : proposed) {
+            if (won.contains(receipt.id())) {
+                winners.put(receipt.id(), receipt.candidate());
+                String messageState = newMessages.containsKey(receipt.id()) ? messages.initialState() : null;
+                known.addNew(receipt.asRecorded(now, messageState));
+            }
+        }
+    }
+
+    private RegisteredKind kindOf(UUID receipt) {
+        return Objects.requireNonNull(kinds.get(receipt));
+    }
+}

@@ -1,0 +1,39 @@
+package dev.eventreceipts.ledger;
+
+import dev.eventreceipts.database.Rows;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * What the ledger needs from the table of outbox messages. A message must be committed together with its receipt, so
+ * some of the ledger's statements touch that table too. The outbox owns it, and supplies its part of those statements.
+ */
+public interface MessageTable {
+
+    /** A message about a receipt, for the target that the consumer's contract names. */
+    record NewMessage(UUID receipt, String consumer, String target) {}
+
+    /** The rows that the claim inserts. Their keys are the ids of the receipts. */
+    Rows<?> toRows(List<NewMessage> messages);
+
+    /** The state of those rows, as responses show it. */
+    String initialState();
+
+    /** Inserts the messages that do not exist yet, in the caller's transaction. They become due in the given order. */
+    void addInOrder(List<NewMessage> messages);
+
+    /**
+     * Makes those of the messages pending again that went to another target before. Works in the caller's transaction.
+     *
+     * @param targets all targets that exist. One that is missing may only have been renamed, so what it has confirmed
+     *     or may have processed is not sent again
+     */
+    void resend(List<NewMessage> messages, Set<String> targets);
+
+    /** A subquery for the state of the message about the receipt whose id is in this column; null without a message. */
+    String stateSql(String receiptIdColumn);
+
+    /** Like {@link #stateSql}, for whether the message still needs its receipt and its event. */
+    String isUnfinishedSql(String receiptIdColumn);
+}

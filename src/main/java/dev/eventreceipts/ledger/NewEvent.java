@@ -1,0 +1,31 @@
+package dev.eventreceipts.ledger;
+
+import dev.eventreceipts.cloudevent.Ids;
+import dev.eventreceipts.cloudevent.ValidEvent;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * An event's row that is about to be written.
+ *
+ * @param key see {@link Ids#eventKey}
+ * @param producer who delivered the event first; null where no producers are configured
+ */
+record NewEvent(UUID key, ValidEvent event, @Nullable String producer) {
+
+    boolean dataIsJson() {
+        return !event.json().isMissingNode();
+    }
+
+    @Nullable
+    String extensionsAsJson() {
+        return event.extensions().isEmpty() ? null : JsonMapper.shared().writeValueAsString(event.extensions());
+    }
+
+    @Nullable
+    String schemaVersionAsJson() {
+        return Objects.toString(event.schemaVersion(), null);
+    }
+}

@@ -1,0 +1,53 @@
+package dev.eventreceipts.ledger;
+
+import dev.eventreceipts.cloudevent.ValidEvent;
+import dev.eventreceipts.contract.Verdict;
+import dev.eventreceipts.traffic.Kind;
+import java.time.Instant;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A receipt that is about to be claimed.
+ *
+ * @param candidate the first delivery, if the claim wins
+ */
+record NewReceipt(UUID id, NewEvent eventRow, Verdict.Accepted verdict, Candidate.Valid candidate) {
+
+    /** The kind of traffic that it is. */
+    Kind kind(Instant now) {
+        ValidEvent event = candidate.event();
+        return new Kind(
+                Kind.periodOf(now),
+                event.source(),
+                event.type(),
+                verdict.schemaVersion(),
+                eventRow.producer(),
+                verdict.consumer(),
+                Kind.shapeOf(event));
+    }
+
+    /**
+     * What the database holds once the claim has won.
+     *
+     * @param messageState null if no outbox message was inserted with it
+     */
+    KnownReceipt asRecorded(Instant now, @Nullable String messageState) {
+        ValidEvent event = candidate.event();
+        ReceiptView view = new ReceiptView(
+                id,
+                verdict.consumer(),
+                verdict.schemaVersion(),
+                verdict.resultVersion(),
+                verdict.projection(),
+                verdict.adaptations(),
+                eventRow.producer(),
+                event.summary(),
+                messageState,
+                now,
+                0,
+                null,
+                false);
+        return new KnownReceipt(view, eventRow.key(), event.datacontenttype(), false);
+    }
+}

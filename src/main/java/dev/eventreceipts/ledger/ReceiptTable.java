@@ -1,0 +1,170 @@
+package dev.eventreceipts.ledger;
+
+import dev.eventreceipts.cloudevent.EventSummary;
+import dev.eventreceipts.cloudevent.Ids;
+import dev.eventreceipts.database.Database;
+import dev.eventreceipts.database.DependentRows;
+import dev.eventreceipts.database.Dialect;
+import dev.eventreceipts.database.Dialect.KeyRange;
+import dev.eventreceipts.database.Rows;
+import dev.eventreceipts.database.SqlValues;
+import dev.eventreceipts.database.SqlWriter;
+import dev.eventreceipts.ledger.Decisions.Repeats;
+import dev.eventreceipts.ledger.Ledger.Recording;
+import dev.eventreceipts.ledger.MessageTable.NewMessage;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.springframework.stereotype.Component;
+
+/** The SQL with which deliveries write and find receipts and their events. Each statement serves a whole group. */
+@Component
+class ReceiptTable {
+
+    private static final String RECEIPTS = "event_receipts_receipt";
+    private static final String EVENTS = "event_receipts_event";
+
+    /** Each receipt may be as large as an event. */
+    private static final int RECEIPTS_PER_QUERY = 32;
+
+    private final Dialect dialect;
+    private final MessageTable messages;
+    private final String selectByIds;
+
+    ReceiptTable(Database database, MessageTable messages) {
+        this.dialect = database.dialect();
+        this.messages = messages;
+        this.selectByIds = """
+                select r.*, e.source, e.event_id, e.type, e.subject, e.datacontenttype, e.producer, e.data_removed,
+                    %s as message_state
+                from event_receipts_receipt r join %s e on e.id = r.event
+                where r.id = any(?)""".formatted(messages.stateSql("r.id"), dialect.tableForJoin(EVENTS, "r.event"));
+    }
+
+    /**
+     * The claim: inserts the receipts whose ids are free, and for those their events and their outbox messages.
+     *
+     * @param kind the id of a receipt's row in the table of traffic
+     * @return the ids that were free
+     */
+    Set<UUID> claim(
+            SqlWriter writer,
+            Collection<NewReceipt> receipts,
+            Function<NewReceipt, Long> kind,
+            List<NewMessage> newMessages,
+            Instant now) {
+        Rows<NewReceipt> receiptRows = new Rows<>(RECEIPTS, receipts, "id", NewReceipt::id)
+                .time("recorded_at", now)
+                .column("event", UUID.class, receipt -> receipt.eventRow().key())
+                .column("kind", Long.class, kind::apply)
+                .column(
+                        "schema_version",
+                        Long.class,
+                        receipt -> receipt.verdict().schemaVersion())
+                .column(
+                        "result_version",
+                        Integer.class,
+                        receipt -> receipt.verdict().resultVersion())
+                .column("consumer", String.class, receipt -> receipt.verdict().consumer())
+                .column("projection", String.class, receipt -> receipt.verdict().projection())
+                .column(
+                        "adaptations",
+                        String.class,
+                        receipt -> receipt.verdict().adaptations());
+        List<NewEvent> events = receipts.stream().map(NewReceipt::eventRow).toList();
+        Rows<NewEvent> eventRows = new Rows<>(EVENTS, events, "id", NewEvent::key)
+                .time("received_at", now)
+                .column("data_is_json", Boolean.class, NewEvent::dataIsJson)
+                .column("source", String.class, row -> row.event().source())
+                .column("event_id", String.class, row -> row.event().id())
+                .column("type", String.class, row -> row.event().type())
+                .column("subject", String.class, row -> row.event().subject())
+                .column("event_time", String.class, row -> row.event().time())
+                .column("dataschema", String.class, row -> row.event().dataschema())
+                .column("datacontenttype", String.class, row -> row.event().datacontenttype())
+                .column("extensions", String.class, NewEvent::extensionsAsJson)
+                .column("schema_version", String.class, NewEvent::schemaVersionAsJson)
+                .column("producer", String.class, NewEvent::producer)
+                .column("data", byte[].class, row -> row.event().data());
+        return writer.claim(
+                receiptRows,
+                List.of(new DependentRows(eventRows, "event"), new DependentRows(messages.toRows(newMessages), "id")));
+    }
+
+    void incrementRepeats(SqlWriter writer, Collection<Repeats> repeats, Instant now) {
+        Rows<Repeats> rows = new Rows<>(RECEIPTS, repeats, "id", Repeats::receipt)
+                .time("last_repeated_at", now)
+                .column("repeats", Long.class, Repeats::times)
+                .column("input_differed", Boolean.class, Repeats::differed);
+        writer.update(rows, "last_repeated_at = %s, repeats = repeats + %s, input_differed = input_differed or %s");
+    }
+
+    /** Reads the receipts that have these ids. Only a few of them are in memory at a time. */
+    void forEach(SqlWriter writer, Collection<UUID> receipts, Consumer<KnownReceipt> action) {
+        List<UUID> ids = List.copyOf(receipts);
+        for (int start = 0; start < ids.size(); start += RECEIPTS_PER_QUERY) {
+            List<UUID> some = ids.subList(start, Math.min(ids.size(), start + RECEIPTS_PER_QUERY));
+            writer.jdbc()
+                    .query(selectByIds, (row, number) -> read(row), SqlValues.ids(some))
+                    .forEach(action);
+        }
+    }
+
+    /** See {@link Ledger#findReceiptIds}. The receipts of one event lie side by side in the primary key. */
+    List<UUID> findIdsAbout(SqlWriter writer, Collection<UUID> events) {
+        List<KeyRange> ranges = events.stream()
+                .map(Ids::lowest)
+                .distinct()
+                .map(lowest -> new KeyRange(lowest, Ids.highest(lowest)))
+                .toList();
+        return ranges.isEmpty() ? List.of() : dialect.findKeys(writer.jdbc(), RECEIPTS, ranges);
+    }
+
+    /** See {@link Ledger#findRecordings}. */
+    List<Recording> findRecordingsAbout(SqlWriter writer, Collection<UUID> events) {
+        List<UUID> ids = findIdsAbout(writer, events);
+        if (ids.isEmpty()) {
+            return List.of();
+        }
+        return writer.jdbc()
+                .query(
+                        "select id, consumer, recorded_at from event_receipts_receipt where id = any(?)",
+                        (row, number) -> new Recording(
+                                row.getObject("id", UUID.class),
+                                row.getString("consumer"),
+                                SqlValues.readInstant(row, "recorded_at")),
+                        SqlValues.ids(ids));
+    }
+
+    private static KnownReceipt read(ResultSet row) throws SQLException {
+        OffsetDateTime lastRepeatedAt = row.getObject("last_repeated_at", OffsetDateTime.class);
+        EventSummary event = new EventSummary(
+                row.getString("source"), row.getString("event_id"), row.getString("type"), row.getString("subject"));
+        ReceiptView view = new ReceiptView(
+                row.getObject("id", UUID.class),
+                row.getString("consumer"),
+                row.getLong("schema_version"),
+                row.getInt("result_version"),
+                row.getString("projection"),
+                row.getString("adaptations"),
+                row.getString("producer"),
+                event,
+                row.getString("message_state"),
+                SqlValues.readInstant(row, "recorded_at"),
+                row.getLong("repeats"),
+                lastRepeatedAt == null ? null : lastRepeatedAt.toInstant(),
+                row.getBoolean("input_differed"));
+        return new KnownReceipt(
+                view,
+                row.getObject("event", UUID.class),
+                row.getString("datacontenttype"),
+                row.getBoolean("data_removed"));
+    }
+}

@@ -1,0 +1,83 @@
+package dev.eventreceipts.ledger;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
+import com.fasterxml.jackson.annotation.JsonRawValue;
+import dev.eventreceipts.cloudevent.EventSummary;
+import dev.eventreceipts.ledger.Outcome.State;
+import dev.eventreceipts.web.Links;
+import io.swagger.v3.oas.annotations.media.Schema;
+import java.time.Instant;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A receipt as responses show it, both to a delivery and to a query.
+ *
+ * @param inputSchemaVersion the contract's integer for the version of the data
+ * @param projection the values that the consumer read, a JSON object
+ * @param applied the defaults and adapters that the projection contains, a JSON object; null where there are none
+ * @param producer who delivered the event first; null where no producers are configured
+ * @param messageState the state of the outbox message; null if the contract names no target
+ * @param repeats how many duplicates came since
+ * @param inputDiffered whether a duplicate was equal in what the consumer reads and differed elsewhere
+ */
+@Schema(name = "Receipt")
+@JsonPropertyOrder({
+    "id", "consumer", "key", "state", "inputSchemaVersion", "resultVersion", "projection", "applied",
+    "producer", "event", "messageState", "recordedAt", "repeats", "lastRepeatedAt", "inputDiffered", "href"
+})
+public record ReceiptView(
+        UUID id,
+        String consumer,
+        long inputSchemaVersion,
+        int resultVersion,
+        @JsonRawValue String projection,
+
+        @JsonRawValue @JsonInclude(Include.NON_NULL) @Nullable
+        String applied,
+
+        @JsonInclude(Include.NON_NULL) @Nullable String producer,
+        EventSummary event,
+        @JsonInclude(Include.NON_NULL) @Nullable String messageState,
+        Instant recordedAt,
+        long repeats,
+        @Nullable Instant lastRepeatedAt,
+        boolean inputDiffered) {
+
+    /** The receipt's identity for people. Only the id is unique. */
+    @JsonProperty
+    public String key() {
+        return consumer + ":" + event.source() + ":" + event.id();
+    }
+
+    @JsonProperty
+    public State state() {
+        return State.EFFECT_RECORDED;
+    }
+
+    @JsonProperty
+    public String href() {
+        return Links.to("/receipts/" + id);
+    }
+
+    /** This receipt after so many more duplicates. */
+    ReceiptView withRepeats(long more, boolean differed, Instant now) {
+        return new ReceiptView(
+                id,
+                consumer,
+                inputSchemaVersion,
+                resultVersion,
+                projection,
+                applied,
+                producer,
+                event,
+                messageState,
+                recordedAt,
+                repeats + more,
+                now,
+                inputDiffered || differed);
+    }
+}

@@ -1,0 +1,69 @@
+package dev.eventreceipts.outbox;
+
+import dev.eventreceipts.database.Database;
+import dev.eventreceipts.database.SqlValues;
+import java.util.List;
+import java.util.UUID;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.stereotype.Component;
+
+/**
+ * The statements with which retention treats messages. An unfinished message <em>holds</em> the data of its event: they
+ * stay after they have expired. Messages are named by the ids of their receipts. Call these methods in
+ * {@link Database#inWriteTransaction}.
+ */
+@Component
+public class MessageRetention {
+
+    static final String IS_FINISHED = "(state in ('confirmed', 'dismissed'))";
+
+    private final JdbcTemplate jdbc;
+
+    MessageRetention(JdbcTemplate jdbc) {
+        this.jdbc = jdbc;
+    }
+
+    /** Lets those of the messages that are unfinished hold their data. */
+    public void holdDataIfUnfinished(List<UUID> receipts) {
+        update(
+                "update event_receipts_outbox set keeps_data = true where receipt = any(?) and not " + IS_FINISHED,
+                receipts);
+    }
+
+    /**
+     * Finds messages that hold data and have finished since, and lets them release the data. Returns those messages.
+     */
+    public List<UUID> releaseFinished(int limit) {
+        String select =
+                "select receipt from event_receipts_outbox where keeps_data = true and %s order by keeps_data, state limit ?";
+        List<UUID> finished = jdbc.queryForList(select.formatted(IS_FINISHED), UUID.class, limit);
+        update(
+                "update event_receipts_outbox set keeps_data = false where receipt = any(?) and " + IS_FINISHED,
+                finished);
+        return finished;
+    }
+
+    /** Returns those of the messages that hold data. */
+    public List<UUID> findHolding(List<UUID> receipts) {
+        // Without coalesce, PostgreSQL would read the index of all messages that hold data.
+        return jdbc.queryForList(
+                "select receipt from event_receipts_outbox where receipt = any(?) and coalesce(keeps_data, false)",
+                UUID.class,
+                SqlValues.ids(receipts));
+    }
+
+    /** Removes the attempts of those messages that hold no data. A target's answer may quote the data. */
+    public void removeAttempts(List<UUID> receipts) {
+        update(
+                "update event_receipts_outbox set history = null where receipt = any(?) and keeps_data is not true",
+                receipts);
+    }
+
+    public void remove(List<UUID> receipts) {
+        update("delete from event_receipts_outbox where receipt = any(?)", receipts);
+    }
+
+    private void update(String sql, List<UUID> receipts) {
+        jdbc.update(sql, SqlValues.ids(receipts));
+    }
+}
