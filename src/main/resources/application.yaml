@@ -15,6 +15,8 @@ spring:
     exclude:
       # The receiver sets these up in its own context.
       - org.springdoc.core.configuration.SpringDocConfiguration
+      - org.springdoc.core.configuration.SpringDocWebServerConfiguration.DeployedWebServerConfiguration
+      - org.springdoc.core.configuration.SpringDocWebServerConfiguration.EmbeddedWebServerConfiguration
       - org.springframework.boot.data.autoconfigure.metrics.DataRepositoryMetricsAutoConfiguration
       - org.springframework.boot.data.autoconfigure.web.DataWebAutoConfiguration
       - org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration
