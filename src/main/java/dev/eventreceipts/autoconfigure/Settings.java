@@ -2,7 +2,17 @@ package dev.eventreceipts.autoconfigure;
 
 import static dev.eventreceipts.autoconfigure.SettingSources.PREFIX;
 
+import dev.eventreceipts.cloudevent.EventRules;
+import dev.eventreceipts.contract.ContractProperties;
+import dev.eventreceipts.database.DatabaseProperties;
+import dev.eventreceipts.delivery.DeliveryProperties;
+import dev.eventreceipts.host.HostProperties;
 import dev.eventreceipts.host.InvalidSetupException;
+import dev.eventreceipts.ledger.RejectionLimits;
+import dev.eventreceipts.outbox.TargetProperties;
+import dev.eventreceipts.retention.RetentionLimits;
+import dev.eventreceipts.security.LocalAccess;
+import dev.eventreceipts.security.SecurityProperties;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -20,10 +30,7 @@ import org.springframework.boot.context.properties.bind.PropertySourcesPlacehold
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
-import org.springframework.context.annotation.ClassPathScanningCandidateComponentProvider;
 import org.springframework.core.env.Environment;
-import org.springframework.core.type.filter.AnnotationTypeFilter;
-import org.springframework.util.ClassUtils;
 
 /**
  * The settings below {@code event-receipts}, bound to their records by Spring's {@link Binder}. Each record is a bean
@@ -34,7 +41,17 @@ import org.springframework.util.ClassUtils;
  */
 public final class Settings {
 
-    private static final List<Class<?>> RECORDS = findRecords();
+    private static final List<Class<?>> RECORDS = List.of(
+            EventRules.class,
+            ContractProperties.class,
+            DatabaseProperties.class,
+            DeliveryProperties.class,
+            HostProperties.class,
+            RejectionLimits.class,
+            TargetProperties.class,
+            RetentionLimits.class,
+            SecurityProperties.class,
+            LocalAccess.Properties.class);
 
     private final SettingSources sources;
     private final KnownKeys knownKeys = new KnownKeys();
@@ -57,14 +74,6 @@ public final class Settings {
         } catch (BindException e) {
             throw checks.explain(e);
         }
-    }
-
-    private static List<Class<?>> findRecords() {
-        var scanner = new ClassPathScanningCandidateComponentProvider(false);
-        scanner.addIncludeFilter(new AnnotationTypeFilter(ConfigurationProperties.class, false));
-        return scanner.findCandidateComponents("dev.eventreceipts").stream()
-                .<Class<?>>map(found -> ClassUtils.resolveClassName(String.valueOf(found.getBeanClassName()), null))
-                .toList();
     }
 
     private static String prefix(Class<?> type) {

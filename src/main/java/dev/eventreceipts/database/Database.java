@@ -11,8 +11,6 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.jdbc.DataSourceUnwrapper;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcUtils;
@@ -41,16 +39,7 @@ public class Database implements AutoCloseable {
     private final SqlWriter deliveries;
     private final SqlWriter shared;
 
-    /**
-     * What the receiver demands of its database.
-     *
-     * @param allowFsyncOff whether PostgreSQL may run with {@code fsync=off}, as it does in Testcontainers. A crash can
-     *     then lose events that were acknowledged, so set it only in tests
-     */
-    @ConfigurationProperties("event-receipts.database")
-    record Settings(@DefaultValue("false") boolean allowFsyncOff) {}
-
-    Database(Settings settings, DataSource dataSource, Host host, TransactionTemplate transactions)
+    Database(DatabaseProperties settings, DataSource dataSource, Host host, TransactionTemplate transactions)
             throws MetaDataAccessException {
         String product = JdbcUtils.extractDatabaseMetaData(dataSource, DatabaseMetaData::getDatabaseProductName);
         Assert.state(

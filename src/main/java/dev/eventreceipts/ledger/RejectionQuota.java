@@ -5,14 +5,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.stereotype.Component;
-import org.springframework.util.unit.DataSize;
 
 /**
- * Limits the space that rejections take, in all and for each producer. It counts in memory, so deliveries need no
- * query. {@link RejectionMaintenance} corrects the counts every minute, which brings in what other receivers have kept.
+ * RejectionLimits the space that rejections take, in all and for each producer. It counts in memory, so deliveries need
+ * no query. {@link RejectionMaintenance} corrects the counts every minute, which brings in what other receivers have
+ * kept.
  */
 @Component
 public class RejectionQuota {
@@ -23,22 +21,10 @@ public class RejectionQuota {
     /** About how many bytes a row and its index entries take beside the input. */
     private static final long ROW_OVERHEAD = 2_048;
 
-    private final Limits limits;
+    private final RejectionLimits limits;
     private final Map<String, Long> usedBytes = new ConcurrentHashMap<>(Map.of(TOTAL, 0L));
 
-    /**
-     * How much space refused inputs may take. If it runs short, the oldest closed rejections are removed. Without
-     * space, a refused input is answered and not kept.
-     *
-     * @param maxSize of all rejections
-     * @param maxSizePerProducer of the rejections of one producer
-     */
-    @ConfigurationProperties("event-receipts.rejections")
-    record Limits(
-            @DefaultValue("1GB") DataSize maxSize,
-            @DefaultValue("256MB") DataSize maxSizePerProducer) {}
-
-    RejectionQuota(Limits limits) {
+    RejectionQuota(RejectionLimits limits) {
         this.limits = limits;
     }
 

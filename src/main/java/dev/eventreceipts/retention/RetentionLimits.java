@@ -15,12 +15,12 @@ import org.springframework.boot.convert.DurationUnit;
  * @param audit entries of the audit log, and replays after they ended
  */
 @ConfigurationProperties("event-receipts.retention")
-record RetentionLimits(
+public record RetentionLimits(
         @DurationUnit(ChronoUnit.DAYS) @Nullable Duration data,
         @DurationUnit(ChronoUnit.DAYS) @Nullable Duration receipts,
         @DurationUnit(ChronoUnit.DAYS) @Nullable Duration audit) {
 
-    RetentionLimits {
+    public RetentionLimits {
         if (Stream.of(data, receipts, audit).anyMatch(age -> age != null && age.toHours() < 1)) {
             throw new IllegalArgumentException(
                     "event-receipts.retention must name at least an hour each; leave out what to keep for ever");

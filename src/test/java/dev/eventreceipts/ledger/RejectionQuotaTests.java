@@ -59,7 +59,6 @@ class RejectionQuotaTests {
     }
 
     private static RejectionQuota quota(long bytes, long bytesPerProducer) {
-        return new RejectionQuota(
-                new RejectionQuota.Limits(DataSize.ofBytes(bytes), DataSize.ofBytes(bytesPerProducer)));
+        return new RejectionQuota(new RejectionLimits(DataSize.ofBytes(bytes), DataSize.ofBytes(bytesPerProducer)));
     }
 }

@@ -1,0 +1,13 @@
+package dev.eventreceipts.database;
+
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * What the receiver demands of its database.
+ *
+ * @param allowFsyncOff whether PostgreSQL may run with {@code fsync=off}, as it does in Testcontainers. A crash can
+ *     then lose events that were acknowledged, so set it only in tests
+ */
+@ConfigurationProperties("event-receipts.database")
+public record DatabaseProperties(@DefaultValue("false") boolean allowFsyncOff) {}

@@ -1,0 +1,17 @@
+package dev.eventreceipts.ledger;
+
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * How much space refused inputs may take. If it runs short, the oldest closed rejections are removed. Without space, a
+ * refused input is answered and not kept.
+ *
+ * @param maxSize of all rejections
+ * @param maxSizePerProducer of the rejections of one producer
+ */
+@ConfigurationProperties("event-receipts.rejections")
+public record RejectionLimits(
+        @DefaultValue("1GB") DataSize maxSize,
+        @DefaultValue("256MB") DataSize maxSizePerProducer) {}
