@@ -36,6 +36,7 @@ class HostTests {
     private static final Path HOSTS = Path.of("target/hosts/it");
     private static final Path JAR = PackagedReceiver.jar(HOSTS.resolve("shop-with-receiver/target"));
     private static final String PATH = "/event-receipts";
+    private static final String ALLOW_IN_MEMORY = "EVENTRECEIPTS_DATABASE_ALLOWINMEMORY";
     private static final String PAID = Receiver.data(1, "paid");
     private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
 
@@ -190,6 +191,8 @@ class HostTests {
                         jarWithout("springdoc-*", "swagger-*"),
                         directory,
                         Map.of(
+                                ALLOW_IN_MEMORY,
+                                "true",
                                 "SERVER_SERVLET_CONTEXTPATH",
                                 "/shop",
                                 "SERVER_FORWARDHEADERSSTRATEGY",
@@ -222,6 +225,8 @@ class HostTests {
                 JAR,
                 directory,
                 Map.of(
+                        ALLOW_IN_MEMORY,
+                        "true",
                         "EVENTRECEIPTS_PATH",
                         "",
                         "EVENTRECEIPTS_CONSOLE",

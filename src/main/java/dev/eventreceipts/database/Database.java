@@ -51,8 +51,9 @@ public class Database implements AutoCloseable {
         JdbcTemplate jdbc = new JdbcTemplate(dataSource);
         this.transactions = transactions;
         this.schema = quote(Objects.requireNonNull(jdbc.queryForObject("select current_schema", String.class)));
-        this.dialect =
-                product.equals("H2") ? new H2Dialect() : choosePostgresDialect(jdbc, schema, settings.allowFsyncOff());
+        this.dialect = product.equals("H2")
+                ? new H2Dialect(settings.allowInMemory() || host.isTest())
+                : choosePostgresDialect(jdbc, schema, settings.allowFsyncOff());
         dialect.ensureDurability(jdbc);
 
         this.deliveryPool = createDeliveryPool(dataSource, dialect);

@@ -8,6 +8,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param allowFsyncOff whether PostgreSQL may run with {@code fsync=off}, as it does in Testcontainers. A crash can
  *     then lose events that were acknowledged, so set it only in tests
+ * @param allowInMemory whether H2 may keep its data in memory, and so lose all events when the application ends. Tests
+ *     that Spring starts need no setting for that
  */
 @ConfigurationProperties("event-receipts.database")
-public record DatabaseProperties(@DefaultValue("false") boolean allowFsyncOff) {}
+public record DatabaseProperties(
+        @DefaultValue("false") boolean allowFsyncOff,
+        @DefaultValue("false") boolean allowInMemory) {}

@@ -1,5 +1,6 @@
 package dev.eventreceipts.database;
 
+import dev.eventreceipts.host.InvalidSetupException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -9,6 +10,8 @@ import java.util.Set;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -20,9 +23,28 @@ import org.springframework.transaction.PlatformTransactionManager;
  */
 final class H2Dialect implements Dialect {
 
-    /** By default H2 writes a commit to its file later. A kill has lost 9,000 acknowledged rows that way. */
+    private static final Logger log = LoggerFactory.getLogger(H2Dialect.class);
+
+    private final boolean allowInMemory;
+
+    H2Dialect(boolean allowInMemory) {
+        this.allowInMemory = allowInMemory;
+    }
+
     @Override
     public void ensureDurability(JdbcTemplate jdbc) {
+        // Spring Boot creates a database in memory if an application has H2 and no URL.
+        boolean isInMemory = jdbc.queryForObject("select database_path()", String.class) == null;
+        if (isInMemory) {
+            if (!allowInMemory) {
+                throw new InvalidSetupException(
+                        "The database is H2 in memory: it would lose events that were acknowledged.",
+                        "Set spring.datasource.url to a PostgreSQL database. To try the receiver out, set"
+                                + " event-receipts.database.allow-in-memory=true instead.");
+            }
+            log.warn("The database is in memory, so all events are lost when the application ends");
+        }
+        // By default H2 writes a commit to its file later. A kill has lost 9,000 acknowledged rows that way.
         jdbc.execute("set write_delay 0");
     }
 

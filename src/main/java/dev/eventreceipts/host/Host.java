@@ -2,6 +2,7 @@ package dev.eventreceipts.host;
 
 import java.util.Optional;
 import org.springframework.context.ApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
  * The application that the receiver runs in. Its beans and settings reach the receiver only where they are asked for.
@@ -11,6 +12,12 @@ public record Host(ApplicationContext context) {
     /** Whether this is the standalone program, whose {@code application.yaml} says so, and not a user's application. */
     public boolean isProgram() {
         return context.getEnvironment().getProperty("standalone.program", Boolean.class, false);
+    }
+
+    /** Whether {@code @SpringBootTest} has started the application. It always adds a property source of this name. */
+    public boolean isTest() {
+        return context.getEnvironment() instanceof ConfigurableEnvironment environment
+                && environment.getPropertySources().contains("Inlined Test Properties");
     }
 
     /** The primary bean of a type, or else the first. */

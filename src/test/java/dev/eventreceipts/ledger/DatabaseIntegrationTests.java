@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,6 +106,7 @@ class DatabaseIntegrationTests {
     }
 
     @Test
+    @Tag("slow")
     void readinessSaysSteadilyThatAReadOnlyDatabaseAcceptsNoWrites() {
         receiver.binary(Receiver.newId(), Receiver.data(1, "paid"));
         assertThat(receiver.get("/console").text()).contains("writes a row in");
@@ -181,6 +183,7 @@ class DatabaseIntegrationTests {
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
+    @Tag("slow")
     void userWhoMayNotCreateTablesIsToldAboutTheMigrationUser(CapturedOutput output) {
         String owner = PostgresServer.newDatabase();
         PostgresServer.execute(owner, """
@@ -224,6 +227,7 @@ class DatabaseIntegrationTests {
     }
 
     @Test
+    @Tag("slow")
     void migrationMayTakeLongerThanAQuery() {
         String slow = PostgresServer.newDatabase();
         PostgresServer.execute(slow, """

@@ -98,6 +98,7 @@ class DefaultsTests {
     private static WebApplicationContextRunner start(String settings) {
         return new WebApplicationContextRunner()
                 .withUserConfiguration(Application.class)
+                .withPropertyValues("event-receipts.database.allow-in-memory=true")
                 .withPropertyValues(
                         settings.replaceAll("\\S+", "event-receipts.$0").split(" "));
     }
