@@ -8,7 +8,7 @@ import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.contract.Contracts;
 import dev.eventreceipts.ledger.Candidate;
 import dev.eventreceipts.ledger.Rejection;
-import dev.eventreceipts.security.ProducerAuthentication;
+import dev.eventreceipts.security.SecurityProperties;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.stereotype.Component;
@@ -21,11 +21,11 @@ import org.springframework.stereotype.Component;
 public class ValidationService {
 
     private final CloudEventReader reader;
-    private final ProducerAuthentication producers;
+    private final SecurityProperties security;
 
-    ValidationService(CloudEventReader reader, ProducerAuthentication producers) {
+    ValidationService(CloudEventReader reader, SecurityProperties security) {
         this.reader = reader;
-        this.producers = producers;
+        this.security = security;
     }
 
     /**
@@ -54,11 +54,11 @@ public class ValidationService {
 
     private ReadResult checkSources(Delivery delivery, ReadResult read) {
         if (read instanceof ReadResult.Invalid invalid
-                && !producers.maySend(delivery.producer(), invalid.event().source())) {
+                && !security.maySend(delivery.producer(), invalid.event().source())) {
             return foreignSource(invalid.event());
         }
         for (ReadResult.Item item : read.events()) {
-            if (!producers.maySend(delivery.producer(), item.event().source())) {
+            if (!security.maySend(delivery.producer(), item.event().source())) {
                 return foreignSource(item.event().summary());
             }
         }

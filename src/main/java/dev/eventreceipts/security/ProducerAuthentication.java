@@ -3,7 +3,6 @@ package dev.eventreceipts.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.eventreceipts.cloudevent.CloudEventReader;
-import dev.eventreceipts.cloudevent.EventRules;
 import dev.eventreceipts.cloudevent.Fingerprint;
 import dev.eventreceipts.host.Host;
 import dev.eventreceipts.security.SecurityProperties.Producer;
@@ -277,19 +276,6 @@ public class ProducerAuthentication {
         if (events > 1) {
             account.events().consumeIgnoringRateLimits(events - 1L);
         }
-    }
-
-    /**
-     * Whether a producer may use a source, as configured now.
-     *
-     * @param producer null where the delivery had none
-     * @param source null if it could not be read
-     */
-    public boolean maySend(@Nullable String producer, @Nullable String source) {
-        Account account = byName.get(producer);
-        return account == null
-                || source == null
-                || EventRules.contains(account.producer().sources(), source);
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.eventreceipts.security;
 
+import dev.eventreceipts.cloudevent.EventRules;
 import dev.eventreceipts.cloudevent.Fingerprint;
 import dev.eventreceipts.host.Dependency;
 import dev.eventreceipts.host.InvalidSetupException;
@@ -73,6 +74,17 @@ public record SecurityProperties(
             return new InvalidSetupException(
                     "event-receipts.topics and topics of targets need spring.kafka.bootstrap-servers");
         }
+    }
+
+    /**
+     * Whether a producer may use a source, as configured now.
+     *
+     * @param producer null where the delivery had none
+     * @param source null if it could not be read
+     */
+    public boolean maySend(@Nullable String producer, @Nullable String source) {
+        Producer sender = producer == null ? null : producers.get(producer);
+        return sender == null || source == null || EventRules.contains(sender.sources(), source);
     }
 
     /** Whether a producer or an operator is configured. Then every request needs credentials. */
