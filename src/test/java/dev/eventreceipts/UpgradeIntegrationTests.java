@@ -25,8 +25,10 @@ class UpgradeIntegrationTests {
         boolean isH2 = product.equals("h2");
         String url = isH2 ? OnH2.Database.newDatabase() + ";MODE=PostgreSQL" : PostgresServer.newDatabase();
         new JdbcTemplate(new DriverManagerDataSource(url, isH2 ? "receiver" : "postgres", ""))
-                .execute(Files.readString(RELEASE.resolve(product + ".sql"))
-                        + "update event_receipts_outbox set due_at = current_timestamp, target = 'renamed'");
+                .execute(
+                        Files.readString(RELEASE.resolve(product + ".sql"))
+                                + "update event_receipts_outbox set due_at = current_timestamp, target = 'renamed';"
+                                + "update event_receipts_replay set state = 'RUNNING', ended_at = null, next_page_at = created_at");
         List<String> sent = new CopyOnWriteArrayList<>();
 
         try (WebServer billing = new WebServer(exchange -> {
@@ -43,6 +45,9 @@ class UpgradeIntegrationTests {
             assertThat(receiver.get("/incidents").text()).containsOnlyOnce("\"schema-version-not-accepted\"");
             assertThat(receiver.get("/audit").text()).contains("test event");
             assertThat(receiver.get("/replays").at("/items/0/reason")).isEqualTo("new target");
+            await("the unfinished replay")
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> receiver.get("/replays").at("/items/0/state").equals("finished"));
             assertThat(receiver.get("/console/events").text()).contains(">recorded<");
 
             assertThat(receiver.binary("recorded", Receiver.data(1, "paid")).status())

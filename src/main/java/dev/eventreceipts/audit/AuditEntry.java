@@ -31,6 +31,10 @@ public class AuditEntry {
     @SuppressWarnings("NullAway.Init")
     protected AuditEntry() {}
 
+    UUID id() {
+        return id;
+    }
+
     @JsonProperty
     public Instant at() {
         return at;

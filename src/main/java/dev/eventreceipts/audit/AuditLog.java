@@ -1,15 +1,14 @@
 package dev.eventreceipts.audit;
 
-import java.time.Instant;
+import dev.eventreceipts.web.Position;
+import dev.eventreceipts.web.Search;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.Limit;
 import org.springframework.data.jpa.repository.JpaSpecificationExecutor;
 import org.springframework.data.jpa.repository.Modifying;
 import org.springframework.data.jpa.repository.NativeQuery;
-import org.springframework.data.jpa.repository.Query;
 import org.springframework.data.repository.Repository;
 import org.springframework.transaction.annotation.Transactional;
 
@@ -34,7 +33,8 @@ public interface AuditLog extends Repository<AuditEntry, UUID>, JpaSpecification
     /** What was done to these targets, which are paths without a context path; newest first. */
     List<AuditEntry> findByTargetInOrderByAtDesc(List<String> targets, Limit limit);
 
-    /** The time of the newest entry before this time, after skipping so many; empty if there are fewer. */
-    @Query("select e.at from AuditEntry e where e.at < ?1 order by e.at desc limit 1 offset ?2")
-    Optional<Instant> findTimeBefore(Instant time, int places);
+    /** All entries, by their time. */
+    default Search<AuditEntry> search() {
+        return new Search<>(this, "at", entry -> new Position(entry.at(), entry.id()));
+    }
 }

@@ -37,6 +37,7 @@ final class StartupLog {
     private final Environment environment;
     private final SecurityProperties security;
     private final boolean isOpen;
+    private final boolean hasConsole;
     private final HostDatabase database;
     private final Boundary boundary;
     private final ContractRegistry contracts;
@@ -49,6 +50,8 @@ final class StartupLog {
         this.environment = host.context().getEnvironment();
         this.security = beans.getBean(SecurityProperties.class);
         this.isOpen = beans.getBean(LocalAccess.class).isOpen();
+        // Later, a search by type can deadlock with a worker thread that creates a lazy repository.
+        this.hasConsole = beans.getBeanNamesForType(ReceiverConfiguration.Console.class).length > 0;
         this.database = beans.getBean(HostDatabase.class);
         this.boundary = beans.getBean(CloudEventReader.class).boundary();
         this.contracts = beans.getBean(ContractRegistry.class);
@@ -103,7 +106,7 @@ final class StartupLog {
     }
 
     private String console(String address) {
-        return beans.getBeanNamesForType(ReceiverConfiguration.Console.class).length > 0
+        return hasConsole
                 ? address + "/console"
                 : "none. It needs spring-boot-starter-thymeleaf, and event-receipts.console must not be false";
     }

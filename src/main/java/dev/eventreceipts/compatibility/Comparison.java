@@ -31,8 +31,7 @@ final class Comparison {
     private final Events newlyRefused = new Events();
     private final Events readDifferently = new Events();
     private long stillAccepted;
-    private long tried;
-    private long untried;
+    private long sampledFrom;
     private boolean complete = true;
 
     /** @param current null for a new consumer */
@@ -51,23 +50,21 @@ final class Comparison {
      * anybody still sends such events, there are rejections.
      *
      * @param href where it can be found
-     * @param weight how many events it stands for
      */
-    void addAccepted(ValidEvent event, String href, long weight) {
+    void addAccepted(ValidEvent event, String href) {
         Verdict now = current != null && current.takes(event.type()) ? current.verdict(event) : null;
         if (!isConcerned(event.type()) || now instanceof Verdict.Refused) {
             return;
         }
-        tried++;
         String read = now instanceof Verdict.Accepted accepted ? accepted.projection() : null;
         Sample sample = sample(event, href, read);
         if (sample.then() == null) {
-            // also if only others accept it now: one refusal makes the response a refusal
-            newlyRefused.add(sample, weight);
+            // This also counts if only other consumers accept it now: one refusal makes the response a refusal.
+            newlyRefused.add(sample);
         } else if (read != null && !(readsAllFields && JsonValues.sameContent(read, sample.then()))) {
-            readDifferently.add(sample, weight);
+            readDifferently.add(sample);
         } else {
-            stillAccepted += weight;
+            stillAccepted++;
         }
     }
 
@@ -81,25 +78,25 @@ final class Comparison {
         for (ReadResult.Item item : input.events()) {
             if (isConcerned(item.event().type())) {
                 Sample sample = sample(item.event(), href, null);
-                (sample.then() == null ? stillRefused : newlyAccepted).add(sample, 1);
+                (sample.then() == null ? stillRefused : newlyAccepted).add(sample);
             }
         }
         if (input instanceof ReadResult.Invalid invalid) {
             EventSummary event = invalid.event();
             boolean couldBeNamed = invalid.violations().get(0).kind() == Reason.MISSING_SCHEMA_VERSION;
             if (couldBeNamed && event.type() != null && isConcerned(event.type())) {
-                stillRefused.add(new Sample(event, href, null, null, invalid.violations()), 1);
+                stillRefused.add(new Sample(event, href, null, null, invalid.violations()));
             }
         }
     }
 
-    /** Adds accepted events that no sample stands for. */
-    void addUntried(long events) {
-        untried += events;
+    /** Notes that the accepted events are only a sample of about so many. */
+    void markAsSampleOf(long events) {
+        sampledFrom = events;
         markIncomplete();
     }
 
-    /** There are events or rejections that are not tried. */
+    /** Notes that some events or rejections are not tried. */
     void markIncomplete() {
         complete = false;
     }
@@ -140,9 +137,11 @@ final class Comparison {
                         accepted,
                         newlyRefused.describe("would be refused"),
                         readDifferently.describe("would be read differently"));
-        if (!complete) {
-            summary += " These are estimates from a sample of %,d accepted events and the newest refused ones."
-                    .formatted(tried);
+        long known = Math.max(accepted, sampledFrom);
+        if (known > accepted) {
+            summary += " The check tried %,d of about %,d accepted events.".formatted(accepted, known);
+        } else if (!complete) {
+            summary += " Some older events were not tried.";
         }
         return new CompatibilityReport(
                 verdict,
@@ -152,8 +151,8 @@ final class Comparison {
                 newlyRefused,
                 readDifferently,
                 stillAccepted,
-                accepted + untried,
-                tried,
+                known,
+                accepted,
                 complete);
     }
 

@@ -5,32 +5,32 @@ import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Contracts;
+import dev.eventreceipts.ledger.LedgerRetention;
+import dev.eventreceipts.ledger.ReceiptQueries;
 import dev.eventreceipts.ledger.Receipts;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
+import dev.eventreceipts.ledger.RejectionQueries;
 import dev.eventreceipts.ledger.Rejections;
 import dev.eventreceipts.ledger.StoredReceipt;
+import dev.eventreceipts.traffic.Kind;
 import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Links;
-import dev.eventreceipts.web.Page;
-import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.Position;
+import dev.eventreceipts.web.Search;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.util.Comparator;
+import java.time.LocalDate;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.data.domain.Limit;
 import org.springframework.data.jpa.domain.Specification;
-import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
 /**
@@ -39,33 +39,35 @@ import org.springframework.stereotype.Component;
 @Component
 public class CompatibilityCheck {
 
-    private static final int MAX_TYPES = 1_000;
+    private static final Limit MAX_TYPES = Limit.of(1_000);
     private static final int MAX_REJECTIONS = 1_000;
-
-    private static final int PAGE = Paging.ROWS_IN_MEMORY;
-
-    private static final Executor READER = new SimpleAsyncTaskExecutor("contract-check-");
 
     private final ContractRegistry contracts;
     private final CloudEventReader reader;
     private final Receipts receipts;
     private final Rejections rejections;
+    private final RejectionQueries rejectionQueries;
     private final Traffic traffic;
-    private final JdbcClient jdbc;
+    private final ReceiptQueries receiptQueries;
+    private final LedgerRetention retention;
 
     CompatibilityCheck(
             ContractRegistry contracts,
             CloudEventReader reader,
             Receipts receipts,
             Rejections rejections,
+            RejectionQueries rejectionQueries,
             Traffic traffic,
-            JdbcClient jdbc) {
+            ReceiptQueries receiptQueries,
+            LedgerRetention retention) {
         this.contracts = contracts;
         this.reader = reader;
         this.receipts = receipts;
         this.rejections = rejections;
+        this.rejectionQueries = rejectionQueries;
         this.traffic = traffic;
-        this.jdbc = jdbc;
+        this.receiptQueries = receiptQueries;
+        this.retention = retention;
     }
 
     /** Reports what the candidate would change. */
@@ -87,66 +89,64 @@ public class CompatibilityCheck {
                 .toList();
         Position end = Position.END.before(filter.to);
         Instant from = Objects.requireNonNullElse(filter.from, Instant.EPOCH);
-        // Starts where retention has stopped: older events have no data, and would waste the sample.
-        Instant kept = jdbc.sql("select recorded_at from event_receipts_retention")
-                .query(OffsetDateTime.class)
-                .single()
-                .toInstant();
-        if (kept.isAfter(from)) {
-            if (rows.stream().anyMatch(row -> hasReceipts(row, filter.from, end.before(kept)))) {
+        // Events whose data retention has removed cannot be tried, and would waste the sample.
+        Instant oldestData = retention.dataRemovedUntil();
+        if (oldestData.isAfter(from)) {
+            if (rows.stream().anyMatch(row -> hasReceipts(row, filter.from, end.before(oldestData)))) {
                 comparison.markIncomplete();
             }
-            from = kept;
+            from = oldestData;
         }
-        Sampler sampler = new Sampler(traffic, from, end);
-        List<UUID> ids = sampler.choose(rows, comparison);
-        Set<Long> tried = new HashSet<>(); // several consumers record one event
-        CompletableFuture<List<StoredReceipt>> ahead = readPage(ids, 0);
-        for (int i = 0; i < ids.size(); i += PAGE) {
-            CompletableFuture<List<StoredReceipt>> read = ahead;
-            ahead = readPage(ids, i + PAGE);
-            List<StoredReceipt> page = read.join().stream()
+        LocalDate firstMonth = Kind.periodOf(from);
+        List<Traffic.Row> withData = rows.stream()
+                .filter(row -> !row.kind().period().isBefore(firstMonth))
+                .toList();
+        Sampler.Choice choice = new Sampler(traffic, receiptQueries, from, end).choose(withData);
+        if (!choice.isAll()) {
+            comparison.markAsSampleOf(Traffic.countEvents(withData));
+        }
+        addReceipts(choice.receipts(), filter, comparison);
+    }
+
+    /** Tries each event once, however many consumers have a receipt for it. */
+    private void addReceipts(List<UUID> ids, Filter filter, Comparison comparison) {
+        Set<Long> tried = new HashSet<>();
+        for (int start = 0; start < ids.size(); start += Search.ROWS_IN_MEMORY) {
+            List<UUID> some = ids.subList(start, Math.min(ids.size(), start + Search.ROWS_IN_MEMORY));
+            for (StoredReceipt receipt : receipts.findWithDataByIdIn(some).stream()
                     .filter(filter::matches)
-                    .sorted(Comparator.comparing(receipt -> -sampler.weightOf(receipt)))
-                    .toList();
-            for (StoredReceipt receipt : page) {
+                    .toList()) {
                 RecordedEvent event = receipt.event();
                 if (event.dataRemoved()) {
                     comparison.markIncomplete();
                 } else if (tried.add(event.contentHash())) {
-                    String href = event.summary().hasLongIdentity()
-                            ? receipt.href()
-                            : Links.toEvent(event.source(), event.eventId());
-                    comparison.addAccepted(event.toCloudEvent(), href, sampler.weightOf(receipt));
+                    comparison.addAccepted(event.toCloudEvent(), linkTo(receipt));
                 }
             }
         }
     }
 
+    private static String linkTo(StoredReceipt receipt) {
+        RecordedEvent event = receipt.event();
+        return event.summary().hasLongIdentity() ? receipt.href() : Links.toEvent(event.source(), event.eventId());
+    }
+
     private boolean hasReceipts(Traffic.Row row, @Nullable Instant from, Position end) {
         return row.first().isBefore(end.time())
-                && !traffic.newest(row, from, end, 1).isEmpty();
+                && !receiptQueries.findNewestOfKind(row.id(), from, end, 1).isEmpty();
     }
 
     private void addRejections(Specification<Rejection> solvable, Contracts next, Comparison comparison) {
-        Specification<Rejection> open = solvable.and(ofConcernedTypes(comparison));
-        String cursor = null;
-        for (int i = 0; i == 0 || (cursor != null && i < MAX_REJECTIONS); i += PAGE) {
-            Page<Rejection> page = new Paging(PAGE, cursor).newestFirst(rejections, open, "firstSeenAt", "input");
-            page.items().forEach(each -> comparison.addRefused(each.read(reader, next), each.href()));
-            cursor = page.next();
+        Iterator<Rejection> newestFirst =
+                rejections.search().where(solvable).where(ofConcernedTypes(comparison)).fetching("input").stream()
+                        .iterator();
+        for (int tried = 0; tried < MAX_REJECTIONS && newestFirst.hasNext(); tried++) {
+            Rejection rejection = newestFirst.next();
+            comparison.addRefused(rejection.read(reader, next), rejection.href());
         }
-        if (cursor != null) {
+        if (newestFirst.hasNext()) {
             comparison.markIncomplete();
         }
-    }
-
-    /** Samples lie at random places on the disk, so the next page is read meanwhile. */
-    private CompletableFuture<List<StoredReceipt>> readPage(List<UUID> ids, int start) {
-        List<UUID> page = ids.stream().skip(start).limit(PAGE).toList();
-        return page.isEmpty()
-                ? CompletableFuture.completedFuture(List.of())
-                : CompletableFuture.supplyAsync(() -> receipts.findWithDataByIdIn(page), READER);
     }
 
     /** Reports what a contract would say about refused inputs, such as those that a replay would process. */
@@ -157,16 +157,15 @@ public class CompatibilityCheck {
         return comparison.report();
     }
 
-    /** Rejections of other types would use up the limit. A list can use an index, and a contract's patterns cannot. */
+    /**
+     * Leaves out rejections of other types, which would use up the limit. The types are listed, because no index serves
+     * a contract's patterns.
+     */
     private Specification<Rejection> ofConcernedTypes(Comparison comparison) {
-        var refusedTypes = jdbc.sql(
-                        "select distinct type from event_receipts_rejection where resolution = 'open' and type is not null limit ?")
-                .param(MAX_TYPES)
-                .query((row, number) -> row.getString(1));
-        List<String> types = refusedTypes.list();
+        List<String> types = rejectionQueries.findOpenTypes(MAX_TYPES);
         List<String> concerned = types.stream().filter(comparison::isConcerned).toList();
         return (rejection, query, criteria) ->
-                types.size() == MAX_TYPES ? null : rejection.get("type").in(concerned);
+                types.size() == MAX_TYPES.max() ? null : rejection.get("type").in(concerned);
     }
 
     /** Open rejections by this consumer, and of events that reach none. A new consumer may replace any other. */

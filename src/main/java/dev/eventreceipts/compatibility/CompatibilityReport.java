@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * @param newlyRefused accepted now, and refused by the contract
  * @param readDifferently accepted now, and read by the contract with another value or without one
  * @param stillAccepted how many are accepted now, and by the contract too
- * @param known how many accepted events there are
+ * @param known how many accepted events there are; approximate if only a sample was tried
  * @param tried how many of them were tried
- * @param complete whether every event and rejection was tried; otherwise counts are estimates
+ * @param complete whether every event and rejection was tried; the other counts are only of those that were tried
  */
 public record CompatibilityReport(
         Result verdict,
@@ -94,10 +94,10 @@ public record CompatibilityReport(
         private final Map<String, Long> reasons = new TreeMap<>();
         private final List<Sample> samples = new ArrayList<>();
 
-        void add(Sample sample, long weight) {
-            count += weight;
+        void add(Sample sample) {
+            count++;
             if (sample.violations != null) {
-                reasons.merge(sample.violations.get(0).reason(), weight, Long::sum);
+                reasons.merge(sample.violations.get(0).reason(), 1L, Long::sum);
             }
             if (samples.size() < MAX_SAMPLES) {
                 samples.add(sample.abbreviated());

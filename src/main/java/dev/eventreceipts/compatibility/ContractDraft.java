@@ -12,6 +12,7 @@ import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Field;
 import dev.eventreceipts.contract.Verdict;
+import dev.eventreceipts.ledger.ReceiptQueries;
 import dev.eventreceipts.ledger.Receipts;
 import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.traffic.Traffic;
@@ -59,12 +60,19 @@ public class ContractDraft {
     private final ContractRegistry contracts;
     private final Receipts receipts;
     private final Traffic traffic;
+    private final ReceiptQueries queries;
 
-    ContractDraft(CloudEventReader reader, ContractRegistry contracts, Receipts receipts, Traffic traffic) {
+    ContractDraft(
+            CloudEventReader reader,
+            ContractRegistry contracts,
+            Receipts receipts,
+            Traffic traffic,
+            ReceiptQueries queries) {
         this.reader = reader;
         this.contracts = contracts;
         this.receipts = receipts;
         this.traffic = traffic;
+        this.queries = queries;
     }
 
     /**
@@ -141,8 +149,8 @@ public class ContractDraft {
         return traffic.flushAndFind(new Traffic.Filter(contract.id(), null, null, type, null, null, null)).stream()
                 .filter(row -> !row.kind().isOverflow())
                 .max(Comparator.comparing(Traffic.Row::last))
-                .flatMap(row ->
-                        traffic.newest(row, null, Position.END, 1).stream().findFirst())
+                .flatMap(row -> queries.findNewestOfKind(row.id(), null, Position.END, 1).stream()
+                        .findFirst())
                 .flatMap(newest -> receipts.findById(newest.id()));
     }
 

@@ -11,7 +11,6 @@ import dev.eventreceipts.query.Incidents;
 import dev.eventreceipts.query.Usages;
 import dev.eventreceipts.query.Usages.Usage;
 import dev.eventreceipts.security.Operators;
-import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.web.ProblemException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -41,7 +40,6 @@ class ConsumerPages {
 
     private final ContractRegistry contracts;
     private final Usages usages;
-    private final Traffic traffic;
     private final Incidents incidents;
     private final ContractEditor editor;
     private final CompatibilityCheck check;
@@ -50,14 +48,12 @@ class ConsumerPages {
     ConsumerPages(
             ContractRegistry contracts,
             Usages usages,
-            Traffic traffic,
             Incidents incidents,
             ContractEditor editor,
             CompatibilityCheck check,
             EventTypes types) {
         this.contracts = contracts;
         this.usages = usages;
-        this.traffic = traffic;
         this.incidents = incidents;
         this.editor = editor;
         this.check = check;
@@ -162,7 +158,7 @@ class ConsumerPages {
         Set<String> versions = new LinkedHashSet<>();
         contract.accepts().forEach(version -> versions.add(Long.toString(version.version())));
         Map<String, Map<String, Counts>> sources = new TreeMap<>();
-        for (Usage usage : usages.find(traffic, contract.id(), null)) {
+        for (Usage usage : usages.find(contract.id(), null)) {
             String version = usage.schemaVersion() == null ? "none" : usage.schemaVersion();
             if (versions.size() < MAX_VERSIONS) {
                 versions.add(version);

@@ -16,9 +16,9 @@ import dev.eventreceipts.query.ReceiptFilter;
 import dev.eventreceipts.query.ReceiptSearch;
 import dev.eventreceipts.query.RejectionFilter;
 import dev.eventreceipts.query.RejectionSearch;
-import dev.eventreceipts.replay.RejectionReplays;
+import dev.eventreceipts.replay.Dismissals;
+import dev.eventreceipts.replay.Replayer;
 import dev.eventreceipts.security.Operators;
-import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemException;
@@ -52,7 +52,7 @@ import org.springframework.web.servlet.support.ServletUriComponentsBuilder;
 class EventPages {
 
     private static final Limit MAX_ACTIONS = Limit.of(50);
-    private static final Paging FOUND = new Paging(50, null);
+    private static final Paging FOUND = Paging.first(50);
     private static final String EVENT = "event/source,event/id,event/type,event/subject,producer,consumer";
 
     private final ReceiptSearch search;
@@ -61,7 +61,8 @@ class EventPages {
     private final EventHistories histories;
     private final OutboxMessages messages;
     private final AuditLog audit;
-    private final RejectionReplays replays;
+    private final Replayer replayer;
+    private final Dismissals dismissals;
     private final Texts texts;
     private final Receipts receipts;
 
@@ -72,7 +73,8 @@ class EventPages {
             EventHistories histories,
             OutboxMessages messages,
             AuditLog audit,
-            RejectionReplays replays,
+            Replayer replayer,
+            Dismissals dismissals,
             Texts texts,
             Receipts receipts) {
         this.search = search;
@@ -81,7 +83,8 @@ class EventPages {
         this.histories = histories;
         this.messages = messages;
         this.audit = audit;
-        this.replays = replays;
+        this.replayer = replayer;
+        this.dismissals = dismissals;
         this.texts = texts;
         this.receipts = receipts;
     }
@@ -137,10 +140,10 @@ class EventPages {
     /** Leads to the event with this id, subject or receipt, or lists them if there are several. */
     @GetMapping("/console/find")
     String find(@RequestParam("id") String text, Model model) {
-        var byId = search.find(new ReceiptFilter(null, null, null, text, null, null, null, null, null), FOUND);
-        var bySubject = search.find(new ReceiptFilter(null, null, null, null, null, text, null, null, null), FOUND);
-        var refusedById = FOUND.newestFirst(rejections, Conditions.equal("eventId", text), "firstSeenAt");
-        var refusedBySubject = FOUND.newestFirst(rejections, RejectionFilter.hasSubject(text), "firstSeenAt");
+        var byId = search.find(ReceiptFilter.byEventId(text), FOUND);
+        var bySubject = search.find(ReceiptFilter.bySubject(text), FOUND);
+        var refusedById = rejectionSearch.find(RejectionFilter.byEventId(text), FOUND);
+        var refusedBySubject = rejectionSearch.find(RejectionFilter.bySubject(text), FOUND);
         List<StoredReceipt> accepted = union(byId, bySubject, StoredReceipt::id);
         List<Rejection> refused = union(refusedById, refusedBySubject, Rejection::id);
         if (text.matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}")) {
@@ -261,7 +264,7 @@ class EventPages {
             String note = "Receipt " + receipt.id();
             steps.add(new Step(receipt.recordedAt(), "accepted", receipt.consumer(), "accepted it", note));
             producer = Objects.requireNonNullElse(receipt.producer(), producer);
-            repeats = Math.max(repeats, receipt.repeats()); // each consumer counts all of them
+            repeats = Math.max(repeats, receipt.repeats()); // Each consumer counts all repeats.
             Instant repeated = receipt.lastRepeatedAt();
             last = repeated != null && repeated.isAfter(last) ? repeated : last;
         }
@@ -276,20 +279,20 @@ class EventPages {
             String reason = action.reason() == null ? null : "“" + action.reason() + "”";
             steps.add(new Step(action.at(), "action", action.operator(), text, reason));
         }
-        // the database, which sets the time of an action, may have another clock
+        // The database sets the time of an action, and its clock may be up to a second ahead of the receiver's.
         steps.sort(Comparator.comparing(step -> step.style.equals("action") ? step.at.minusSeconds(1) : step.at));
         return steps;
     }
 
     @PostMapping("/console/rejections/{id}/replay")
     String replay(@PathVariable UUID id, @RequestParam(required = false) @Nullable String reason) {
-        replays.replay(id, Operators.actingAs(null), reason);
+        replayer.replay(id, Operators.actingAs(null), reason);
         return "redirect:/console/rejections/" + id;
     }
 
     @PostMapping("/console/rejections/{id}/dismissal")
     String dismiss(@PathVariable UUID id, @RequestParam String reason) {
-        replays.dismiss(id, Operators.actingAs(null), reason);
+        dismissals.dismiss(id, Operators.actingAs(null), reason);
         return "redirect:/console/rejections/" + id;
     }
 }

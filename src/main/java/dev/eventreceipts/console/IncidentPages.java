@@ -16,6 +16,7 @@ import dev.eventreceipts.contract.AcceptedVersion;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Field;
+import dev.eventreceipts.job.Job;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
 import dev.eventreceipts.ledger.StoredReceipt;
@@ -23,17 +24,14 @@ import dev.eventreceipts.query.EventTypes;
 import dev.eventreceipts.query.Incidents;
 import dev.eventreceipts.query.Incidents.Incident;
 import dev.eventreceipts.query.RejectionFilter;
-import dev.eventreceipts.replay.BulkReplays;
-import dev.eventreceipts.replay.RejectionReplays;
-import dev.eventreceipts.replay.Replay;
-import dev.eventreceipts.replay.Replays;
+import dev.eventreceipts.replay.Dismissals;
+import dev.eventreceipts.replay.ReplayJobs;
 import dev.eventreceipts.replay.Selection;
 import dev.eventreceipts.security.Operators;
-import dev.eventreceipts.web.BulkActions;
-import dev.eventreceipts.web.Changed;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
+import dev.eventreceipts.web.Search;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,10 +62,9 @@ import tools.jackson.databind.node.MissingNode;
 @RequestMapping("/console/incident")
 class IncidentPages {
 
-    private static final Paging NEWEST = new Paging(10, null);
+    private static final Paging NEWEST = Paging.first(10);
     private static final int MAX_PREVIEW = 1000;
     private static final int SMALL_SAMPLE = 50_000;
-    private static final int REPLAY_RATE = 500;
 
     private final Incidents incidents;
     private final Rejections rejections;
@@ -75,13 +72,11 @@ class IncidentPages {
     private final ContractDraft draft;
     private final ContractEditor editor;
     private final CompatibilityCheck check;
-    private final BulkReplays bulk;
-    private final BulkActions actions;
-    private final RejectionReplays single;
-    private final Replays replays;
+    private final ReplayJobs replays;
+    private final Dismissals dismissals;
     private final Texts texts;
     private final CloudEventReader reader;
-    private final Refusals refusals;
+    private final RejectionDiagnosis diagnosis;
 
     IncidentPages(
             Incidents incidents,
@@ -90,32 +85,28 @@ class IncidentPages {
             ContractDraft draft,
             ContractEditor editor,
             CompatibilityCheck check,
-            BulkReplays bulk,
-            BulkActions actions,
-            RejectionReplays single,
-            Replays replays,
+            ReplayJobs replays,
+            Dismissals dismissals,
             Texts texts,
             CloudEventReader reader,
-            Refusals refusals) {
+            RejectionDiagnosis diagnosis) {
         this.incidents = incidents;
         this.rejections = rejections;
         this.contracts = contracts;
         this.draft = draft;
         this.editor = editor;
         this.check = check;
-        this.bulk = bulk;
-        this.actions = actions;
-        this.single = single;
+        this.dismissals = dismissals;
         this.replays = replays;
         this.texts = texts;
         this.reader = reader;
-        this.refusals = refusals;
+        this.diagnosis = diagnosis;
     }
 
     /** What the rejections of an incident have in common. */
     record Cause(String reason, String consumer, String type, String schemaVersion, String producer) {
 
-        /** What is null in an incident is null in all its rejections; in a filter, null is any value. */
+        /** In a filter, null matches any value. So an attribute that the incident lacks becomes an empty text. */
         Cause {
             consumer = Objects.toString(consumer, "");
             type = Objects.toString(type, "");
@@ -123,10 +114,8 @@ class IncidentPages {
             producer = Objects.toString(producer, "");
         }
 
-        Selection selection() {
-            var filter = new RejectionFilter(
-                    null, null, reason, consumer, producer, null, null, type, null, schemaVersion, null, null);
-            return new Selection(filter, null, null);
+        RejectionFilter filter() {
+            return RejectionFilter.byCause(reason, consumer, producer, type, schemaVersion);
         }
 
         /** The address of the page, relative to the context path. */
@@ -195,23 +184,21 @@ class IncidentPages {
 
     @PostMapping("/replay")
     String replay(Cause cause) {
-        bulk.start(cause.selection(), REPLAY_RATE, Operators.actingAs(null), null);
+        replays.start(Selection.ofRejections(cause.filter()), ReplayJobs.DEFAULT_RATE, Operators.actingAs(null), null);
         return "redirect:" + cause.address("");
     }
 
     /** Pauses, continues or stops the replay. */
     @PostMapping("/replay/{state}")
-    String changeReplay(Cause cause, @PathVariable Replay.State state, @RequestParam UUID replay) {
-        bulk.change(replay, state, Operators.actingAs(null), null);
+    String changeReplay(Cause cause, @PathVariable Job.State state, @RequestParam UUID replay) {
+        replays.changeState(replay, state, Operators.actingAs(null), null);
         return "redirect:" + cause.address("");
     }
 
     @PostMapping("/dismiss")
     String dismiss(Cause cause, @RequestParam String why) {
-        String operator = Operators.actingAs(null);
-        Changed first =
-                actions.start(cursor -> single.dismissMany(cause.selection().openRejections(), cursor, operator, why));
-        return "redirect:" + cause.address("") + (first.next() == null ? "" : "&dismissing=true");
+        Job job = dismissals.dismissAll(cause.filter(), Operators.actingAs(null), why);
+        return "redirect:" + cause.address("") + (job.hasEnded() ? "" : "&dismissing=true");
     }
 
     /**
@@ -241,11 +228,11 @@ class IncidentPages {
                 .addAttribute("shown", contract(cause).map(contracts::revision).orElse("none"))
                 .addAttribute("isOpen", open.isPresent())
                 .addAttribute("isFixed", false);
-        replays.findTop50ByOrderByCreatedAtDesc().stream()
-                .filter(replay -> replay.selection().equals(cause.selection()))
+        replays.findLatest().stream()
+                .filter(replay -> cause.filter().equals(replay.selection().rejections()))
                 .findFirst()
                 .ifPresent(replay -> model.addAttribute("replay", replay));
-        var newest = NEWEST.newestFirst(rejections, cause.selection().openRejections(), "firstSeenAt", "input");
+        var newest = searchOpen(cause).read(NEWEST);
         if (!newest.items().isEmpty()) {
             addEvents(cause, newest.items(), parameters, yaml, model);
         }
@@ -258,8 +245,11 @@ class IncidentPages {
     }
 
     private Stream<Rejection> oldest(Cause cause) {
-        return Paging.all(rejections, cause.selection().openRejections(), "firstSeenAt", "input")
-                .limit(MAX_PREVIEW);
+        return searchOpen(cause).oldestFirst().stream().limit(MAX_PREVIEW);
+    }
+
+    private Search<Rejection> searchOpen(Cause cause) {
+        return rejections.search().where(cause.filter().openRejections()).fetching("input");
     }
 
     private Optional<Incident> find(Cause cause, String... resolutions) {
@@ -281,7 +271,7 @@ class IncidentPages {
         model.addAttribute("newest", newest.get(0)).addAttribute("why", texts.firstViolation(newest.get(0)));
         model.addAttribute(
                 "isBatch", reader.splitBatch(newest.get(0).delivery()).size() > 1);
-        // parsed events take many times their size, so only the newest may be large
+        // A parsed event takes many times its size in memory, so only the newest may be large.
         var older = newest.stream().skip(1).filter(rejection -> rejection.length() <= SMALL_SAMPLE);
         List<ValidEvent> samples = Stream.concat(Stream.of(newest.get(0)), older)
                 .map(rejection -> rejection.read(reader, new KnownVersions() {}))
@@ -290,8 +280,8 @@ class IncidentPages {
                 .toList();
         ConsumerContract contract = contract(cause).orElse(null);
         boolean isConflict = cause.reason.equals(Reason.IDENTITY_CONFLICT.code());
-        if (newest.stream().anyMatch(refusals::isFixed)) {
-            model.addAttribute("isFixed", true).addAttribute("forecast", refusals.forecast(oldest(cause)));
+        if (newest.stream().anyMatch(diagnosis::isFixed)) {
+            model.addAttribute("isFixed", true).addAttribute("forecast", diagnosis.forecast(oldest(cause)));
             if (contract != null && !samples.isEmpty() && !isConflict) {
                 boolean mayUndo =
                         editor.isEditable() && editor.previousText(contract).isPresent();

@@ -1,6 +1,7 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.audit.AuditLog;
+import dev.eventreceipts.job.Job;
 import dev.eventreceipts.outbox.MessageDecisions;
 import dev.eventreceipts.outbox.MessageDecisions.Command;
 import dev.eventreceipts.outbox.MessageDecisions.Decision;
@@ -12,8 +13,6 @@ import dev.eventreceipts.outbox.OutboxMessages;
 import dev.eventreceipts.outbox.TargetReports;
 import dev.eventreceipts.outbox.TargetStatus;
 import dev.eventreceipts.security.Operators;
-import dev.eventreceipts.web.BulkActions;
-import dev.eventreceipts.web.Changed;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemType;
 import java.time.Instant;
@@ -21,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.springframework.data.jpa.domain.Specification;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -45,7 +43,6 @@ class OutboxPages {
     private final MessageDecisions decisions;
     private final TargetReports reports;
     private final AuditLog audit;
-    private final BulkActions actions;
 
     OutboxPages(
             Outbox outbox,
@@ -53,15 +50,13 @@ class OutboxPages {
             MessageSearch search,
             MessageDecisions decisions,
             TargetReports reports,
-            AuditLog audit,
-            BulkActions actions) {
+            AuditLog audit) {
         this.outbox = outbox;
         this.messages = messages;
         this.search = search;
         this.decisions = decisions;
         this.reports = reports;
         this.audit = audit;
-        this.actions = actions;
     }
 
     /** @param show {@code undecided}, {@code waiting} or {@code done} */
@@ -93,10 +88,10 @@ class OutboxPages {
                 "safe".equals(form.all) ? outbox.statesSafeToRetry(target) : filter.stateOr(MessageState.UNDECIDED);
         Command command = new Command(form.decision, states, form.seenAt, Operators.actingAs(null), form.reason);
         if (form.all != null && target != null) {
-            Changed first = actions.start(cursor -> decisions.decideMany(filter, cursor, command));
+            Job job = decisions.decideAll(filter, command);
             next.addAttribute("target", target)
-                    .addAttribute("decided", first.changed())
-                    .addAttribute("goesOn", first.next() != null);
+                    .addAttribute("decided", job.done())
+                    .addAttribute("goesOn", !job.hasEnded());
             outbox.probe(form.decision == Decision.RETRY ? target : null);
             return "redirect:/console/outage";
         }
@@ -131,7 +126,7 @@ class OutboxPages {
     String activity(Paging paging, Model model) {
         var listing = new Listing<>(
                 "at,operator,action,target,reason,outcome",
-                page -> page.newestFirst(audit, Specification.unrestricted(), "at"));
+                page -> audit.search().read(page));
         model.addAttribute("entries", listing.show(paging, model));
         return "activity";
     }

@@ -18,7 +18,6 @@ import java.util.List;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.data.domain.Limit;
-import org.springframework.data.jpa.domain.Specification;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -30,7 +29,7 @@ class OverviewPage {
 
     private static final int MAX_INCIDENTS = 50;
     private static final int BARS = 60;
-    private static final Paging LATEST = new Paging(10, null);
+    private static final Paging LATEST = Paging.first(10);
 
     /** Messages that wait no longer than this are as usual. */
     private static final Duration LATE = Duration.ofMinutes(1);
@@ -63,8 +62,8 @@ class OverviewPage {
     @GetMapping("/console")
     String overview(Model model) {
         List<Incident> open = incidents.findOpen(Limit.of(MAX_INCIDENTS), producers);
-        List<StoredReceipt> latest = LATEST.newestFirst(receipts, Specification.unrestricted(), "recordedAt", "event")
-                .items();
+        List<StoredReceipt> latest =
+                receipts.search().fetching("event").read(LATEST).items();
         List<TargetStatus> targets = reports.findAll();
         List<Outage> outages = reports.findOutages(targets);
         String title = Texts.quantity(open.size() + (long) outages.size(), "open incident");

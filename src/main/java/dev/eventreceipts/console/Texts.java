@@ -8,8 +8,8 @@ import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.host.HostDatabase;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.query.Incidents;
-import dev.eventreceipts.replay.Replay;
-import dev.eventreceipts.replay.Replays;
+import dev.eventreceipts.replay.ReplayJob;
+import dev.eventreceipts.replay.ReplayJobs;
 import dev.eventreceipts.security.LocalAccess;
 import dev.eventreceipts.security.Operators;
 import dev.eventreceipts.web.Links;
@@ -49,11 +49,11 @@ class Texts {
 
     private final JsonMapper json;
     private final Incidents incidents;
-    private final Replays replays;
+    private final ReplayJobs replays;
     private final HostDatabase database;
     private final LocalAccess local;
 
-    Texts(JsonMapper json, Incidents incidents, Replays replays, HostDatabase database, LocalAccess local) {
+    Texts(JsonMapper json, Incidents incidents, ReplayJobs replays, HostDatabase database, LocalAccess local) {
         this.json = json;
         this.incidents = incidents;
         this.replays = replays;
@@ -83,10 +83,10 @@ class Texts {
     }
 
     /** The replay that an action was about; null if there is none, or retention has removed it. */
-    public @Nullable Replay replay(AuditEntry action) {
+    public @Nullable ReplayJob replay(AuditEntry action) {
         String id = action.target().replaceFirst(".*/", "");
         boolean isReplay = action.action().startsWith("replay-");
-        return isReplay ? replays.findById(UUID.fromString(id)).orElse(null) : null;
+        return isReplay ? replays.find(UUID.fromString(id)).orElse(null) : null;
     }
 
     /** Such as "1 attempt" and "1,200 events". */

@@ -1,5 +1,7 @@
 package dev.eventreceipts.ledger;
 
+import dev.eventreceipts.web.Position;
+import dev.eventreceipts.web.Search;
 import java.util.Optional;
 import java.util.UUID;
 import org.springframework.data.jpa.repository.JpaSpecificationExecutor;
@@ -12,4 +14,9 @@ public interface Events extends Repository<RecordedEvent, UUID>, JpaSpecificatio
     /** The key of the event so many places after this one; empty if there are fewer. */
     @Query("select e.id from RecordedEvent e where e.id > ?1 order by e.id limit 1 offset ?2")
     Optional<UUID> findKeyAfter(UUID key, int places);
+
+    /** All events, by their keys, which begin with the time of arrival. */
+    default Search<RecordedEvent> search() {
+        return new Search<>(this, null, event -> new Position(event.receivedAt(), event.id()));
+    }
 }

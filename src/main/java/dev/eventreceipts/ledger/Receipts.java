@@ -1,5 +1,7 @@
 package dev.eventreceipts.ledger;
 
+import dev.eventreceipts.web.Position;
+import dev.eventreceipts.web.Search;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -18,4 +20,8 @@ public interface Receipts extends Repository<StoredReceipt, UUID>, JpaSpecificat
     /** Receipts with their events and the data of those, in any order. */
     @EntityGraph(attributePaths = {"event", "event.content"})
     List<StoredReceipt> findWithDataByIdIn(Collection<UUID> ids);
+    /** All receipts, by the time of their recording. */
+    default Search<StoredReceipt> search() {
+        return new Search<>(this, "recordedAt", receipt -> new Position(receipt.recordedAt(), receipt.id()));
+    }
 }

@@ -1,6 +1,7 @@
 package dev.eventreceipts.ledger;
 
-import java.time.Instant;
+import dev.eventreceipts.web.Position;
+import dev.eventreceipts.web.Search;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -26,8 +27,8 @@ public interface Rejections extends Repository<Rejection, UUID>, JpaSpecificatio
     @EntityGraph(attributePaths = "input")
     List<Rejection> findByIdInOrderById(Collection<UUID> ids);
 
-    /** When the rejection so many places before this time was first seen; empty if there are fewer. */
-    @Query(
-            "select r.firstSeenAt from Rejection r where r.firstSeenAt < ?1 order by r.firstSeenAt desc limit 1 offset ?2")
-    Optional<Instant> findTimeBefore(Instant time, int places);
+    /** All rejections, by the time at which they were first seen. */
+    default Search<Rejection> search() {
+        return new Search<>(this, "firstSeenAt", rejection -> new Position(rejection.firstSeenAt(), rejection.id()));
+    }
 }

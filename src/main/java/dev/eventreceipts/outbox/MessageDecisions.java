@@ -3,11 +3,17 @@ package dev.eventreceipts.outbox;
 import dev.eventreceipts.audit.AuditLog;
 import dev.eventreceipts.database.Database;
 import dev.eventreceipts.database.SqlValues;
-import dev.eventreceipts.web.Changed;
+import dev.eventreceipts.job.Job;
+import dev.eventreceipts.job.JobKind;
+import dev.eventreceipts.job.JobRequest;
+import dev.eventreceipts.job.Jobs;
+import dev.eventreceipts.job.Step;
+import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -19,7 +25,7 @@ import org.springframework.util.StringUtils;
 
 /** Stores what people decide about messages, and writes it to the audit log. */
 @Component
-public class MessageDecisions {
+public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
 
     /**
      * Locks messages by their ids, and returns null for each that the decision must leave alone. In the {@code where}
@@ -50,6 +56,7 @@ public class MessageDecisions {
     private final AuditLog audit;
     private final MessageSearch search;
     private final MessageRoutes routes;
+    private final Jobs jobs;
 
     public enum Decision {
         /** Send the message again. */
@@ -80,24 +87,50 @@ public class MessageDecisions {
             String operator,
             @Nullable String reason) {}
 
-    MessageDecisions(Database database, JdbcTemplate jdbc, AuditLog audit, MessageSearch search, MessageRoutes routes) {
+    /** What a job decides, and about which messages. It is stored as JSON. */
+    public record Selection(MessageFilter filter, Command command) {}
+
+    MessageDecisions(
+            Database database,
+            JdbcTemplate jdbc,
+            AuditLog audit,
+            MessageSearch search,
+            MessageRoutes routes,
+            Jobs jobs) {
         this.database = database;
         this.jdbc = jdbc;
         this.audit = audit;
         this.search = search;
         this.routes = routes;
+        this.jobs = jobs;
     }
 
     /**
-     * Like {@link #decide}, for up to 1,000 messages that match.
+     * Like {@link #decide}, for all messages that match. It changes up to 1,000 now, and any others in the background.
      *
-     * @param cursor null for those with the latest change
+     * @return the job, which tells how many were changed and whether that was all
      */
-    public Changed decideMany(MessageFilter filter, @Nullable String cursor, Command command) {
-        return Paging.change(
-                cursor,
-                paging -> search.find(filter, command.states, paging),
-                page -> decide(page.stream().map(OutboxMessage::id).toList(), command));
+    public Job decideAll(MessageFilter filter, Command command) {
+        return jobs.startNow(new JobRequest<>(this, new Selection(filter, command), command.operator, command.reason));
+    }
+
+    @Override
+    public String name() {
+        return "decision";
+    }
+
+    @Override
+    public Class<Selection> selectionType() {
+        return Selection.class;
+    }
+
+    @Override
+    public Step findNextStep(Job job, Selection selection, Paging paging) {
+        Page<OutboxMessage> page = search.find(selection.filter, selection.command.states, paging);
+        return Step.fromPage(page, OutboxMessage::id, messages -> {
+            int changed = decide(messages.stream().map(OutboxMessage::id).toList(), selection.command);
+            return Collections.nCopies(changed, "changed");
+        });
     }
 
     /**

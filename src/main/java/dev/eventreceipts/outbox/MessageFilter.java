@@ -27,8 +27,4 @@ public record MessageFilter(
     public List<MessageState> stateOr(List<MessageState> states) {
         return state == null ? states : List.of(MessageState.parse(state));
     }
-
-    boolean needsReceipts() {
-        return consumer != null || source != null || id != null || type != null;
-    }
 }

@@ -5,6 +5,7 @@ import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
+import dev.eventreceipts.web.Search;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -14,9 +15,6 @@ import org.springframework.stereotype.Component;
 /** Lists the messages that match a filter. */
 @Component
 public class MessageSearch {
-
-    /** How many messages one page examines if the filter needs the receipt of each. */
-    private static final int MAX_SEARCHED = 500;
 
     private final OutboxMessages messages;
     private final MessageCounts counts;
@@ -39,8 +37,7 @@ public class MessageSearch {
         Specification<OutboxMessage> indexed = Specification.allOf(
                 Conditions.equal("result", filter.result()),
                 (message, query, criteria) ->
-                        filter.result() == null ? null : message.get("failedAt").isNotNull(),
-                Conditions.between("changedAt", filter.from(), filter.to()));
+                        filter.result() == null ? null : message.get("failedAt").isNotNull());
         Specification<OutboxMessage> conditions = Specification.allOf(
                 (message, query, criteria) -> message.get("state").in(states),
                 Conditions.equal("target", filter.target()),
@@ -48,9 +45,13 @@ public class MessageSearch {
                 Conditions.equal("receipt.event.type", filter.type()),
                 Conditions.equal("receipt.event.source", filter.source()),
                 Conditions.equal("receipt.event.eventId", filter.id()));
+        Search<OutboxMessage> search = messages.search()
+                .where(conditions.and(indexed))
+                .between(filter.from(), filter.to())
+                .fetching(fetch);
         List<UUID> ids = findIdsOfEvent(filter);
         if (ids != null) {
-            return paging.newestFirst(messages, conditions.and(indexed).and(Conditions.idIn(ids)), "changedAt", fetch);
+            return search.where(Conditions.idIn(ids)).read(paging);
         }
         // The messages of each target and state are one range of the index outbox_by_state.
         List<Specification<OutboxMessage>> ranges = counts.findGroups(states).stream()
@@ -58,8 +59,7 @@ public class MessageSearch {
                 .map(group -> indexed.and(Conditions.equal("state", group.state()))
                         .and(Conditions.equal("target", group.target())))
                 .toList();
-        int most = filter.needsReceipts() ? MAX_SEARCHED : paging.size() + 1;
-        return paging.merge(messages, ranges, most, conditions, "changedAt", fetch);
+        return search.inSlicesOf(ranges).read(paging);
     }
 
     /** The ids of the messages about the filter's event. Null if it names none, or if not all sources are known. */

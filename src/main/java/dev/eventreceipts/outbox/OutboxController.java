@@ -1,10 +1,9 @@
 package dev.eventreceipts.outbox;
 
+import dev.eventreceipts.job.Job;
 import dev.eventreceipts.outbox.MessageDecisions.Command;
 import dev.eventreceipts.outbox.MessageDecisions.Decision;
 import dev.eventreceipts.security.Operators;
-import dev.eventreceipts.web.BulkActions;
-import dev.eventreceipts.web.Changed;
 import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemException;
@@ -34,7 +33,6 @@ class OutboxController {
     private final MessageRoutes routes;
     private final TargetReports reports;
     private final Outbox outbox;
-    private final BulkActions actions;
 
     OutboxController(
             OutboxMessages messages,
@@ -42,15 +40,13 @@ class OutboxController {
             MessageDecisions decisions,
             MessageRoutes routes,
             TargetReports reports,
-            Outbox outbox,
-            BulkActions actions) {
+            Outbox outbox) {
         this.messages = messages;
         this.search = search;
         this.decisions = decisions;
         this.routes = routes;
         this.reports = reports;
         this.outbox = outbox;
-        this.actions = actions;
     }
 
     /**
@@ -92,6 +88,9 @@ class OutboxController {
         return get(id);
     }
 
+    /** @param changed how many messages the request itself has changed */
+    record Changed(long changed) {}
+
     /** Changes up to 1,000 messages. If more may match, the status is 202, and they follow in the background. */
     @PostMapping("/outbox/" + DECISION)
     @Operation(summary = "Retries, confirms or dismisses all messages that match; needs a state and a reason")
@@ -102,10 +101,10 @@ class OutboxController {
             throw new ProblemException(ProblemType.INVALID_PARAMETER, "state is required.");
         }
         Command command = toCommand(decision, MessageState.parse(filter.state()), request);
-        Changed first = actions.start(cursor -> decisions.decideMany(filter, cursor, command));
+        Job job = decisions.decideAll(filter, command);
         outbox.probe(decision.equals("retry") ? filter.target() : null);
-        return ResponseEntity.status(first.next() == null ? HttpStatus.OK : HttpStatus.ACCEPTED)
-                .body(first);
+        return ResponseEntity.status(job.hasEnded() ? HttpStatus.OK : HttpStatus.ACCEPTED)
+                .body(new Changed(job.done()));
     }
 
     private Command toCommand(String decision, MessageState state, DecisionRequest request) {

@@ -1,5 +1,7 @@
 package dev.eventreceipts.outbox;
 
+import dev.eventreceipts.web.Position;
+import dev.eventreceipts.web.Search;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +16,11 @@ public interface OutboxMessages extends Repository<OutboxMessage, UUID>, JpaSpec
 
     @EntityGraph(attributePaths = "receipt.event")
     Optional<OutboxMessage> findById(UUID id);
+
+    /** All messages, by the time of their last change. */
+    default Search<OutboxMessage> search() {
+        return new Search<>(this, "changedAt", message -> new Position(message.changedAt(), message.id()));
+    }
 
     @EntityGraph(attributePaths = "receipt.event")
     List<OutboxMessage> findByIdIn(List<UUID> ids);

@@ -45,6 +45,7 @@
             "contract",
             "database",
             "host",
+            "job",
             "ledger",
             "security",
             "traffic",

@@ -22,7 +22,7 @@ import org.springframework.stereotype.Service;
 public class EventHistories {
 
     /** A producer can have thousands of contents refused under one id. */
-    private static final Paging MOST = new Paging(200, null);
+    private static final Paging MOST = Paging.first(Paging.MAX_LIMIT);
 
     private final Receipts receipts;
     private final Rejections rejections;
@@ -47,10 +47,11 @@ public class EventHistories {
      * @throws ProblemException with 404 if no such event was delivered
      */
     public History find(String source, String id) {
-        List<StoredReceipt> recorded = MOST.newestFirst(
-                        receipts, RecordedEvent.isAbout("event.", source, id), "recordedAt", "event")
-                .items();
-        List<Rejection> refused = MOST.newestFirst(rejections, RecordedEvent.isAbout("", source, id), "firstSeenAt")
+        List<StoredReceipt> recorded = findReceipts(source, id, "event");
+        List<Rejection> refused = rejections
+                .search()
+                .where(RecordedEvent.isAbout("", source, id))
+                .read(MOST)
                 .items();
         boolean isUnknown = recorded.isEmpty() && refused.isEmpty();
         ProblemType.NOT_FOUND.throwIf(isUnknown, "No event with this source and id was delivered.");
@@ -63,13 +64,19 @@ public class EventHistories {
     /** The recorded contents of an event, oldest first; empty if none was recorded. */
     List<RecordedEvent> contents(String source, String id) {
         Set<Long> seen = new HashSet<>();
-        var page =
-                MOST.newestFirst(receipts, RecordedEvent.isAbout("event.", source, id), "recordedAt", "event.content");
-        return reverse(page.items()).stream()
+        return reverse(findReceipts(source, id, "event.content")).stream()
                 .map(StoredReceipt::event)
                 .sorted(Comparator.comparing(RecordedEvent::dataRemoved))
                 .filter(event -> seen.add(event.contentHash()))
                 .toList();
+    }
+
+    private List<StoredReceipt> findReceipts(String source, String id, String association) {
+        return receipts.search()
+                .where(RecordedEvent.isAbout("event.", source, id))
+                .fetching(association)
+                .read(MOST)
+                .items();
     }
 
     private static <T> List<T> reverse(List<T> rows) {

@@ -7,6 +7,7 @@ import dev.eventreceipts.contract.AcceptedVersion;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Field;
+import dev.eventreceipts.ledger.ReceiptQueries;
 import dev.eventreceipts.ledger.Receipts;
 import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.traffic.Kind;
@@ -54,11 +55,13 @@ public class EventTypes {
     private static final int MIXED_SAMPLE = 20;
 
     private final Traffic traffic;
+    private final ReceiptQueries queries;
     private final Receipts receipts;
     private final ContractRegistry contracts;
 
-    EventTypes(Traffic traffic, Receipts receipts, ContractRegistry contracts) {
+    EventTypes(Traffic traffic, ReceiptQueries queries, Receipts receipts, ContractRegistry contracts) {
         this.traffic = traffic;
+        this.queries = queries;
         this.receipts = receipts;
         this.contracts = contracts;
     }
@@ -137,7 +140,7 @@ public class EventTypes {
             Row row = Collections.max(shape, Comparator.comparing(Row::last)); // retention takes its data last
             List<UUID> sample = row.kind().shape() == 0
                     ? traffic.sample(row).stream().limit(MIXED_SAMPLE).toList()
-                    : traffic.newest(row, null, Position.END, 1).stream()
+                    : queries.findNewestOfKind(row.id(), null, Position.END, 1).stream()
                             .map(Position::id)
                             .toList();
             long events = count(shape);

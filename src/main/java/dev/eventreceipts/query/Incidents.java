@@ -1,44 +1,30 @@
 package dev.eventreceipts.query;
 
 import dev.eventreceipts.cloudevent.Reason;
+import dev.eventreceipts.ledger.RejectionQueries;
+import dev.eventreceipts.ledger.RejectionQueries.CauseCount;
 import dev.eventreceipts.security.ProducerAuthentication;
 import dev.eventreceipts.security.SecurityProperties;
+import dev.eventreceipts.web.CappedCount;
 import dev.eventreceipts.web.ProblemType;
-import java.sql.ResultSet;
-import java.sql.SQLException;
 import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.Limit;
-import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Service;
 
-/** Groups rejections by their cause. Counts in an index, and reads one row for each cause. */
+/** Groups rejections by their cause. Each such group is an incident. */
 @Service
 public class Incidents {
 
-    /** The trend has this many numbers, one for each five minutes. */
-    private static final int TREND = 24;
-
-    private static final int MAX_COMPARED = 20_000;
-
-    /** Counting ranges of the index is faster than rounding each time. */
-    private static final String TREND_COUNTS = IntStream.range(0, TREND)
-            .mapToObj(part -> """
-                    (select count(*) from event_receipts_rejection t where t.resolution in (:resolutions) and t.cause = c.cause
-                        and t.first_seen_at >= :time%s and t.first_seen_at < :time%s)""".formatted(part, part + 1))
-            .collect(Collectors.joining(", "));
-
-    private final JdbcClient jdbc;
+    private final RejectionQueries rejections;
     private final SecurityProperties security;
 
-    Incidents(JdbcClient jdbc, SecurityProperties security) {
-        this.jdbc = jdbc;
+    Incidents(RejectionQueries rejections, SecurityProperties security) {
+        this.rejections = rejections;
         this.security = security;
     }
 
@@ -67,20 +53,24 @@ public class Incidents {
             Instant lastSeenAt,
             List<Long> trend) {
 
-        private static Incident fromRow(ResultSet row, Incidents incidents) throws SQLException {
-            String consumer = row.getString("consumer");
-            String reason = row.getString("reason");
-            String type = row.getString("type");
-            String version = row.getString("schema_version");
-            String producer = row.getString("producer");
-            String title = title(consumer, reason, type, version) + (producer == null ? "" : " from " + producer);
-            String fixedBy = incidents.fixedBy(reason, producer);
-            long count = row.getLong("inputs");
-            Instant first = row.getTimestamp("first_at").toInstant();
-            Instant last = row.getTimestamp("last_at").toInstant();
-            Object[] counts = (Object[]) row.getArray("trend").getArray();
-            List<Long> trend = Stream.of(counts).map(Long.class::cast).toList();
-            return new Incident(title, fixedBy, consumer, reason, type, version, producer, count, first, last, trend);
+        private static Incident fromRejections(CauseCount cause, String fixedBy) {
+            String title = title(cause.consumer(), cause.reason(), cause.type(), cause.schemaVersion());
+            return new Incident(
+                    cause.producer() == null ? title : title + " from " + cause.producer(),
+                    fixedBy,
+                    cause.consumer(),
+                    cause.reason(),
+                    cause.type(),
+                    cause.schemaVersion(),
+                    cause.producer(),
+                    cause.count(),
+                    cause.firstSeenAt(),
+                    cause.lastSeenAt(),
+                    cause.trend());
+        }
+
+        private boolean keepsInputs() {
+            return !trend.isEmpty();
         }
 
         private static String title(
@@ -105,7 +95,7 @@ public class Incidents {
             };
         }
 
-        private static Incident of(ProducerAuthentication.Failures failures) {
+        private static Incident fromFailures(ProducerAuthentication.Failures failures) {
             String title = "Not authenticated: " + failures.detail();
             String reason = ProblemType.UNAUTHORIZED.code();
             Instant first = failures.firstSeenAt();
@@ -132,27 +122,30 @@ public class Incidents {
                 .anyMatch(each -> each.name().equals(producer) && each.webhook() != null);
     }
 
-    /** The number of events that these open incidents keep; empty if there are too many to compare. */
+    /**
+     * The number of events that these open incidents keep. An event that several consumers refuse counts once.
+     *
+     * @return empty if several consumers refuse events, and there are too many rejections to compare them
+     */
     public OptionalLong countEvents(List<Incident> open) {
-        var kept = open.stream().filter(each -> !each.trend.isEmpty());
-        long inputs = kept.mapToLong(Incident::count).sum();
-        var consumers = open.stream().flatMap(each -> Stream.ofNullable(each.consumer));
-        if (consumers.distinct().count() < 2) {
+        long inputs = open.stream()
+                .filter(Incident::keepsInputs)
+                .mapToLong(Incident::count)
+                .sum();
+        long consumers = open.stream()
+                .map(Incident::consumer)
+                .filter(Objects::nonNull)
+                .distinct()
+                .count();
+        if (consumers < 2) {
             return OptionalLong.of(inputs);
         }
-        // all ids about one event begin with the same 18 characters
-        var events = jdbc.sql("""
-                select count(distinct left(cast(id as varchar), case when consumer is null then 36 else 18 end))
-                from (select id, consumer from event_receipts_rejection where resolution = 'open' limit %s) r
-                having count(*) <= %s""".formatted(MAX_COMPARED + 1, MAX_COMPARED)).query(Long.class);
-        return inputs > MAX_COMPARED
-                ? OptionalLong.empty()
-                : events.list().stream().mapToLong(Long::longValue).findAny();
+        return new CappedCount(inputs).isCapped() ? OptionalLong.empty() : rejections.countOpenEvents();
     }
 
     /** The open incidents, the largest first, and then the failed authentications. */
     public List<Incident> findOpen(Limit limit, ProducerAuthentication producers) {
-        Stream<Incident> unauthenticated = producers.failures().stream().map(Incident::of);
+        Stream<Incident> unauthenticated = producers.failures().stream().map(Incident::fromFailures);
         return Stream.concat(findOpen(limit).stream(), unauthenticated).toList();
     }
 
@@ -163,25 +156,11 @@ public class Incidents {
 
     /**
      * @param resolutions which rejections count, such as {@code open}
-     * @param cause null for all
+     * @param cause the hash of the only cause to find; null for all
      */
     public List<Incident> find(List<String> resolutions, @Nullable Long cause, Limit limit) {
-        JdbcClient.StatementSpec query =
-                jdbc.sql("""
-                select r.consumer, r.reason, r.type, r.schema_version, r.producer, c.*, array[%s] as trend
-                from (select cause, count(*) as inputs, min(first_seen_at) as first_at, max(last_seen_at) as last_at
-                    from event_receipts_rejection where resolution in (:resolutions) %s
-                    group by cause order by inputs desc, last_at desc limit %s) c
-                left join event_receipts_rejection r on r.id = (select s.id from event_receipts_rejection s
-                    where s.resolution in (:resolutions) and s.cause = c.cause and s.first_seen_at = c.first_at limit 1)
-                order by inputs desc, last_at desc""".formatted(TREND_COUNTS, cause == null ? "" : "and cause = :cause", limit.max()));
-        Instant start = Instant.ofEpochSecond((Instant.now().getEpochSecond() / 300 - TREND + 1) * 300);
-        for (int part = 0; part <= TREND; part++) {
-            query = query.param("time" + part, start.plusSeconds(part * 300L).atOffset(ZoneOffset.UTC));
-        }
-        var incidents = query.param("resolutions", resolutions)
-                .param("cause", cause)
-                .query((row, number) -> Incident.fromRow(row, this));
-        return incidents.list();
+        return rejections.countByCause(resolutions, cause, limit).stream()
+                .map(group -> Incident.fromRejections(group, fixedBy(group.reason(), group.producer())))
+                .toList();
     }
 }

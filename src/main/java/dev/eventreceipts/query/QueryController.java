@@ -13,7 +13,6 @@ import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
 import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.security.ProducerAuthentication;
-import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemException;
@@ -27,6 +26,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.Limit;
 import org.springframework.http.ResponseEntity;
+import org.springframework.util.function.ThrowingConsumer;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestParam;
@@ -41,7 +41,6 @@ class QueryController {
     private final EventHistories histories;
     private final Receipts receipts;
     private final ReceiptSearch search;
-    private final Traffic traffic;
     private final Rejections rejections;
     private final RejectionSearch rejectionSearch;
     private final Incidents incidents;
@@ -54,7 +53,6 @@ class QueryController {
             EventHistories histories,
             Receipts receipts,
             ReceiptSearch search,
-            Traffic traffic,
             Rejections rejections,
             RejectionSearch rejectionSearch,
             Incidents incidents,
@@ -65,7 +63,6 @@ class QueryController {
         this.histories = histories;
         this.receipts = receipts;
         this.search = search;
-        this.traffic = traffic;
         this.rejections = rejections;
         this.rejectionSearch = rejectionSearch;
         this.incidents = incidents;
@@ -119,10 +116,11 @@ class QueryController {
     void exportEvents(Filter filter, HttpServletResponse response) throws IOException {
         response.setContentType("application/jsonl");
         OutputStream lines = response.getOutputStream();
-        search.forEachEvent(filter.receipts(), event -> {
+        ThrowingConsumer<RecordedEvent> writeLine = event -> {
             lines.write(CloudEventWriter.toJson(event.toCloudEvent()));
             lines.write('\n');
-        });
+        };
+        search.streamEvents(filter.receipts()).forEach(writeLine);
     }
 
     /**
@@ -193,7 +191,7 @@ class QueryController {
     /** Who sends what to a consumer, by source and schema version. */
     @GetMapping("/consumers/{id}/usage")
     Page<Usages.Usage> listUsage(@PathVariable String id, @RequestParam(required = false) @Nullable String source) {
-        return new Page<>(usages.find(traffic, findContract(id).id(), source), null);
+        return new Page<>(usages.find(findContract(id).id(), source), null);
     }
 
     /** @param problem why the contract files on disk are not in force; absent if they are */

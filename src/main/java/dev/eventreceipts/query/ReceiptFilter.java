@@ -6,6 +6,7 @@ import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.web.Conditions;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.jpa.domain.Specification;
 
@@ -28,22 +29,30 @@ public record ReceiptFilter(
         @Nullable Instant from,
         @Nullable Instant to) {
 
+    public static ReceiptFilter byEventId(String id) {
+        return new ReceiptFilter(null, null, null, id, null, null, null, null, null);
+    }
+
+    public static ReceiptFilter bySubject(String subject) {
+        return new ReceiptFilter(null, null, null, null, null, subject, null, null, null);
+    }
+
     boolean hasOnlyTimes() {
-        return equals(new ReceiptFilter(null, null, null, null, null, null, null, from, to));
+        return Stream.of(consumer, producer, source, id, type, subject, schemaVersion)
+                .allMatch(Objects::isNull);
     }
 
     Traffic.Filter kinds() {
         return new Traffic.Filter(consumer, producer, source, type, Objects.toString(schemaVersion, null), from, to);
     }
 
-    Specification<StoredReceipt> conditions() {
+    Specification<StoredReceipt> conditionsWithoutTimes() {
         return Specification.allOf(
                 RecordedEvent.isAbout("event.", source, id),
                 Conditions.equal("event.type", type),
                 Conditions.equal("event.subject", subject),
                 Conditions.equal("event.producer", producer),
                 Conditions.equal("consumer", consumer),
-                Conditions.equal("schemaVersion", schemaVersion),
-                Conditions.between("recordedAt", from, to));
+                Conditions.equal("schemaVersion", schemaVersion));
     }
 }

@@ -37,8 +37,26 @@ public record RejectionFilter(
         @Nullable Instant from,
         @Nullable Instant to) {
 
-    public Specification<Rejection> conditions() {
-        return conditionsWithoutTimes().and(Conditions.between("firstSeenAt", from, to));
+    public static RejectionFilter byEventId(String id) {
+        return new RejectionFilter(null, null, null, null, null, null, id, null, null, null, null, null);
+    }
+
+    public static RejectionFilter bySubject(String subject) {
+        return new RejectionFilter(null, null, null, null, null, null, null, null, subject, null, null, null);
+    }
+
+    /** The rejections of one incident. An empty text stands for an attribute that they do not have. */
+    public static RejectionFilter byCause(
+            String reason, String consumer, String producer, String type, String schemaVersion) {
+        return new RejectionFilter(
+                null, null, reason, consumer, producer, null, null, type, null, schemaVersion, null, null);
+    }
+
+    /** Those of the matching rejections that are neither resolved nor dismissed. */
+    public Specification<Rejection> openRejections() {
+        return conditionsWithoutTimes()
+                .and(Conditions.between("firstSeenAt", from, to))
+                .and(Conditions.equal("resolution", "open"));
     }
 
     boolean hasOnlyTimes() {
@@ -63,7 +81,7 @@ public record RejectionFilter(
     }
 
     /** PostgreSQL has an index for the beginning of the subject, H2 for all of it. */
-    public static Specification<Rejection> hasSubject(String subject) {
+    private static Specification<Rejection> hasSubject(String subject) {
         return Conditions.<Rejection>equal("subject", subject)
                 .and((row, query, criteria) -> criteria.equal(
                         criteria.left(row.get("subject"), criteria.literal(200)),

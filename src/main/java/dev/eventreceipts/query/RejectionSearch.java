@@ -1,53 +1,54 @@
 package dev.eventreceipts.query;
 
 import dev.eventreceipts.ledger.Rejection;
+import dev.eventreceipts.ledger.RejectionQueries;
 import dev.eventreceipts.ledger.Rejections;
 import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.Position;
+import dev.eventreceipts.web.Search;
+import dev.eventreceipts.web.Slice;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.springframework.stereotype.Service;
 
 /** Finds rejections within a second, also where each filter matches many and all of them together match few. */
 @Service
 public class RejectionSearch {
 
-    /** Rejections that one statement reads where no index helps. Measured from the disk: up to 0.35 s. */
-    private static final int SLICE = 50_000;
-
-    /** Fewer matches are all read and sorted, however old they are. */
+    /** If fewer rejections match, all of them are read and sorted, however old they are. */
     private static final int FEW = 5_000;
 
     private final Rejections rejections;
+    private final RejectionQueries queries;
 
-    RejectionSearch(Rejections rejections) {
+    RejectionSearch(Rejections rejections, RejectionQueries queries) {
         this.rejections = rejections;
+        this.queries = queries;
     }
 
-    /** A rejection's place in the listing. */
+    /** The two attributes that tell a rejection's place in the listing. */
     record Match(UUID id, Instant firstSeenAt) {}
 
     /** Newest first. A short or empty page may have a next one. */
     public Page<Rejection> find(RejectionFilter filter, Paging paging) {
-        if (filter.id() != null || filter.subject() != null || filter.hasOnlyTimes()) {
-            return paging.newestFirst(rejections, filter.conditions(), "firstSeenAt");
-        }
+        Search<Rejection> search =
+                rejections.search().where(filter.conditionsWithoutTimes()).between(filter.from(), filter.to());
+        boolean hasIndex = filter.id() != null || filter.subject() != null || filter.hasOnlyTimes();
+        return (hasIndex ? search : search.inSlices(chooseSlices(filter))).read(paging);
+    }
+
+    private Slice.Finder chooseSlices(RejectionFilter filter) {
         List<Match> matches = rejections.findBy(
                 filter.conditionsWithoutTimes(),
                 query -> query.as(Match.class).limit(FEW).all());
         if (matches.size() == FEW) {
-            var slices =
-                    new Paging.Slices(filter.from(), filter.to(), start -> rejections.findTimeBefore(start, SLICE));
-            return paging.search(rejections, filter.conditions(), slices, "firstSeenAt");
+            return queries::findSliceAfter;
         }
-        Position start = paging.start().before(filter.to());
-        Stream<Position> inTime = matches.stream()
-                .filter(match -> filter.from() == null || !match.firstSeenAt.isBefore(filter.from()))
-                .map(match -> new Position(match.firstSeenAt, match.id))
-                .filter(position -> position.compareTo(start) < 0);
-        return paging.among(rejections, inTime, paging.size() + 1, filter.conditions(), "firstSeenAt");
+        List<Position> all = matches.stream()
+                .map(match -> new Position(match.firstSeenAt(), match.id()))
+                .toList();
+        return (start, direction) -> Slice.fromCandidates(all, start, direction);
     }
 }

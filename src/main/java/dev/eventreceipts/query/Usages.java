@@ -1,6 +1,7 @@
 package dev.eventreceipts.query;
 
-import dev.eventreceipts.ledger.StoredReceipt;
+import dev.eventreceipts.ledger.RejectionQueries;
+import dev.eventreceipts.ledger.RejectionQueries.SourceCount;
 import dev.eventreceipts.traffic.Kind;
 import dev.eventreceipts.traffic.Traffic;
 import java.time.Instant;
@@ -9,17 +10,25 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.Limit;
-import org.springframework.data.jpa.repository.Query;
-import org.springframework.data.repository.Repository;
+import org.springframework.stereotype.Service;
 
 /** Counts who sends what to a consumer. */
-public interface Usages extends Repository<StoredReceipt, UUID> {
+@Service
+public class Usages {
 
-    Limit MAX_ROWS = Limit.of(1000);
+    /** Of recorded events, and as many of refused ones. */
+    private static final Limit MAX_ROWS = Limit.of(1000);
+
+    private final Traffic traffic;
+    private final RejectionQueries rejections;
+
+    Usages(Traffic traffic, RejectionQueries rejections) {
+        this.traffic = traffic;
+        this.rejections = rejections;
+    }
 
     /**
      * The events of one source in one schema version with the same result.
@@ -27,13 +36,30 @@ public interface Usages extends Repository<StoredReceipt, UUID> {
      * @param schemaVersion what the data name as their schema version; null if they name none
      * @param reason why they were refused; null if they were recorded
      */
-    record Usage(
+    public record Usage(
             String source,
             @Nullable String schemaVersion,
             @Nullable String reason,
             long count,
             Instant firstSeenAt,
             Instant lastSeenAt) {
+
+        private static Usage fromRecorded(Traffic.Row row) {
+            Kind kind = row.kind();
+            String source = kind.isOverflow() ? "(other sources)" : kind.source();
+            String version = kind.isOverflow() ? null : Long.toString(kind.schemaVersion());
+            return new Usage(source, version, null, row.events(), row.first(), row.last());
+        }
+
+        private static Usage fromRefused(SourceCount refused) {
+            return new Usage(
+                    refused.source(),
+                    refused.schemaVersion(),
+                    refused.reason(),
+                    refused.count(),
+                    refused.firstSeenAt(),
+                    refused.lastSeenAt());
+        }
 
         private Usage plus(Usage more) {
             Instant first = Collections.min(List.of(firstSeenAt, more.firstSeenAt));
@@ -43,43 +69,27 @@ public interface Usages extends Repository<StoredReceipt, UUID> {
     }
 
     /**
-     * The most frequent kinds of events, by source.
+     * The most frequent kinds of events, sorted by source.
      *
      * @param source null for all sources
      */
-    default List<Usage> find(Traffic traffic, String consumer, @Nullable String source) {
-        Map<List<Object>, Usage> recorded = new HashMap<>();
-        for (Traffic.Row row :
-                traffic.flushAndFind(new Traffic.Filter(consumer, null, source, null, null, null, null))) {
-            Kind kind = row.kind();
-            String sender = kind.isOverflow() ? "(other sources)" : kind.source();
-            String version = kind.isOverflow() ? null : Long.toString(kind.schemaVersion());
-            Usage usage = new Usage(sender, version, null, row.events(), row.first(), row.last());
-            recorded.merge(List.of(sender, kind.schemaVersion()), usage, Usage::plus);
-        }
-        Stream<Usage> mostFrequent = recorded.values().stream()
-                .sorted(Comparator.comparing(Usage::count).reversed())
-                .limit(MAX_ROWS.max());
-        List<Usage> refused = countRefused(consumer, source, MAX_ROWS);
-        return Stream.concat(mostFrequent, refused.stream())
+    public List<Usage> find(String consumer, @Nullable String source) {
+        Stream<Usage> refused =
+                rejections.countBySource(consumer, source, MAX_ROWS).stream().map(Usage::fromRefused);
+        return Stream.concat(findRecorded(consumer, source), refused)
                 .sorted(Comparator.comparing(Usage::source))
                 .toList();
     }
 
-    /**
-     * Counts in the index {@code rejection_by_cause}, and reads one row for each of the largest groups. Cuts long
-     * sources.
-     */
-    @Query("""
-            select new dev.eventreceipts.query.Usages$Usage(left(r.source, 1000), r.schemaVersion, r.reason, sum(c.inputs),
-                min(c.firstAt), max(c.lastAt))
-            from (select a.cause as cause, a.sourceHash as sourceHash, count(*) as inputs,
-                    min(a.firstSeenAt) as firstAt, max(a.lastSeenAt) as lastAt
-                from Rejection a group by a.cause, a.sourceHash order by count(*) desc limit 5000) c
-            join Rejection r on r.id = (select s.id from Rejection s
-                where s.firstSeenAt = c.firstAt and s.cause = c.cause and s.sourceHash = c.sourceHash
-                order by s.id limit 1)
-            where r.consumer = :consumer and r.source = coalesce(:source, r.source)
-            group by left(r.source, 1000), r.schemaVersion, r.reason order by sum(c.inputs) desc""")
-    List<Usage> countRefused(String consumer, @Nullable String source, Limit limit);
+    private Stream<Usage> findRecorded(String consumer, @Nullable String source) {
+        Map<List<Object>, Usage> bySourceAndVersion = new HashMap<>();
+        var ofConsumer = new Traffic.Filter(consumer, null, source, null, null, null, null);
+        for (Traffic.Row row : traffic.flushAndFind(ofConsumer)) {
+            Usage usage = Usage.fromRecorded(row);
+            bySourceAndVersion.merge(List.of(usage.source(), row.kind().schemaVersion()), usage, Usage::plus);
+        }
+        return bySourceAndVersion.values().stream()
+                .sorted(Comparator.comparing(Usage::count).reversed())
+                .limit(MAX_ROWS.max());
+    }
 }

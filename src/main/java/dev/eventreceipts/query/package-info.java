@@ -1,6 +1,6 @@
 /** Read-only endpoints over the ledger and the contracts. */
 @NullMarked
-@ApplicationModule(allowedDependencies = {"cloudevent", "database", "contract", "ledger", "security", "traffic", "web"})
+@ApplicationModule(allowedDependencies = {"cloudevent", "contract", "ledger", "security", "traffic", "web"})
 package dev.eventreceipts.query;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,10 @@
 package dev.eventreceipts.replay;
 
 import dev.eventreceipts.delivery.DeliveryResponses;
+import dev.eventreceipts.job.Job;
+import dev.eventreceipts.job.Job.State;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.query.RejectionFilter;
-import dev.eventreceipts.replay.Replay.State;
 import dev.eventreceipts.replay.Selection.EventFilter;
 import dev.eventreceipts.security.Operators;
 import dev.eventreceipts.web.Links;
@@ -26,16 +27,13 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 class ReplayController {
 
-    private static final int DEFAULT_RATE = 500;
-    private static final int MAX_RATE = 10_000;
+    private final Replayer replayer;
+    private final Dismissals dismissals;
+    private final ReplayJobs replays;
 
-    private final RejectionReplays rejections;
-    private final BulkReplays bulk;
-    private final Replays replays;
-
-    ReplayController(RejectionReplays rejections, BulkReplays bulk, Replays replays) {
-        this.rejections = rejections;
-        this.bulk = bulk;
+    ReplayController(Replayer replayer, Dismissals dismissals, ReplayJobs replays) {
+        this.replayer = replayer;
+        this.dismissals = dismissals;
         this.replays = replays;
     }
 
@@ -52,15 +50,15 @@ class ReplayController {
     ResponseEntity<Object> replay(
             @PathVariable UUID id, @RequestBody(required = false) @Nullable ActionRequest request) {
         ResponseEntity<Object> response = DeliveryResponses.respond(
-                        rejections.replay(id, operator(request), reason(request)))
+                        replayer.replay(id, operator(request), reason(request)))
                 .toEntity();
         if (response.getBody() instanceof ProblemDetail problem && !namesRejection(problem)) {
-            problem.setProperty("rejection", Links.to(RejectionReplays.path(id)));
+            problem.setProperty("rejection", Links.to(Replayer.path(id)));
         }
         return response;
     }
 
-    /** It does if another consumer refuses the event, and has a rejection of its own. */
+    /** A problem names a rejection already if another consumer refuses the event, and so has a rejection of its own. */
     private static boolean namesRejection(ProblemDetail problem) {
         return problem.getProperties() != null && problem.getProperties().containsKey("rejection");
     }
@@ -71,7 +69,7 @@ class ReplayController {
         if (request.reason == null || request.reason.isBlank()) {
             throw new ProblemException(ProblemType.INVALID_PARAMETER, "reason is required.");
         }
-        return rejections.dismiss(id, operator(request), request.reason);
+        return dismissals.dismiss(id, operator(request), request.reason);
     }
 
     /**
@@ -93,43 +91,43 @@ class ReplayController {
     @PostMapping("/replays")
     ResponseEntity<Object> start(@RequestBody ReplayRequest request) {
         Selection selection = new Selection(request.rejections, request.events, request.deliver);
-        int rate = request.rate == null ? DEFAULT_RATE : request.rate;
-        ProblemType.INVALID_PARAMETER.throwIf(rate < 1 || rate > MAX_RATE, "rate must be from 1 to 10,000.");
+        int rate = request.rate == null ? ReplayJobs.DEFAULT_RATE : request.rate;
+        ProblemType.INVALID_PARAMETER.throwIf(rate < 1 || rate > Job.MAX_RATE, "rate must be from 1 to 10,000.");
         if (Boolean.TRUE.equals(request.preview)) {
-            return ResponseEntity.ok(Map.of("total", bulk.count(selection)));
+            return ResponseEntity.ok(Map.of("total", replays.count(selection)));
         }
-        Replay started = bulk.start(selection, rate, Operators.actingAs(request.operator), request.reason);
+        ReplayJob started = replays.start(selection, rate, Operators.actingAs(request.operator), request.reason);
         return ResponseEntity.accepted().location(URI.create(started.href())).body(started);
     }
 
     @Operation(summary = "The latest fifty replays, newest first")
     @GetMapping("/replays")
-    Page<Replay> latest() {
-        return new Page<>(replays.findTop50ByOrderByCreatedAtDesc(), null);
+    Page<ReplayJob> latest() {
+        return new Page<>(replays.findLatest(), null);
     }
 
     @Operation(summary = "A replay and its progress")
     @GetMapping("/replays/{id}")
-    Replay find(@PathVariable UUID id) {
-        return replays.findById(id).orElseThrow(() -> ProblemException.notFound("replay"));
+    ReplayJob find(@PathVariable UUID id) {
+        return replays.find(id).orElseThrow(() -> ProblemException.notFound("replay"));
     }
 
     @Operation(summary = "Pauses a replay after its current page")
     @PostMapping("/replays/{id}/pause")
-    Replay pause(@PathVariable UUID id, @RequestBody(required = false) @Nullable ActionRequest request) {
-        return bulk.change(id, State.PAUSED, operator(request), reason(request));
+    ReplayJob pause(@PathVariable UUID id, @RequestBody(required = false) @Nullable ActionRequest request) {
+        return replays.changeState(id, State.PAUSED, operator(request), reason(request));
     }
 
     @Operation(summary = "Continues a paused replay")
     @PostMapping("/replays/{id}/resume")
-    Replay resume(@PathVariable UUID id, @RequestBody(required = false) @Nullable ActionRequest request) {
-        return bulk.change(id, State.RUNNING, operator(request), reason(request));
+    ReplayJob resume(@PathVariable UUID id, @RequestBody(required = false) @Nullable ActionRequest request) {
+        return replays.changeState(id, State.RUNNING, operator(request), reason(request));
     }
 
     @Operation(summary = "Ends a replay after its current page")
     @PostMapping("/replays/{id}/cancel")
-    Replay cancel(@PathVariable UUID id, @RequestBody(required = false) @Nullable ActionRequest request) {
-        return bulk.change(id, State.CANCELLED, operator(request), reason(request));
+    ReplayJob cancel(@PathVariable UUID id, @RequestBody(required = false) @Nullable ActionRequest request) {
+        return replays.changeState(id, State.CANCELLED, operator(request), reason(request));
     }
 
     private static String operator(@Nullable ActionRequest request) {

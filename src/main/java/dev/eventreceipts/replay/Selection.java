@@ -33,9 +33,13 @@ public record Selection(
                 (rejections == null) == (events == null), "Name either rejections or events.");
     }
 
+    public static Selection ofRejections(RejectionFilter filter) {
+        return new Selection(filter, null, null);
+    }
+
     /** @throws NullPointerException if this selects recorded events */
-    public Specification<Rejection> openRejections() {
-        return Objects.requireNonNull(rejections).conditions().and(Conditions.equal("resolution", "open"));
+    Specification<Rejection> openRejections() {
+        return Objects.requireNonNull(rejections).openRejections();
     }
 
     /**
@@ -84,7 +88,7 @@ public record Selection(
                             .map(taken -> taken.replaceAll("[!%_]", "!$0").replace('*', '%'))
                             .map(pattern -> criteria.like(event.get("type"), pattern, '!'))
                             .toList()),
-                    // stored as JSON: an integer or a text
+                    // The schema version is stored as JSON, so it is an integer or a quoted text.
                     (event, query, criteria) -> schemaVersion == null
                             ? null
                             : event.get("schemaVersion").in(schemaVersion, '"' + schemaVersion + '"'));

@@ -7,6 +7,7 @@
             "database",
             "contract",
             "delivery",
+            "job",
             "ledger",
             "query",
             "security",

@@ -3,10 +3,10 @@ package dev.eventreceipts.retention;
 import dev.eventreceipts.audit.AuditRetention;
 import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.database.Database;
+import dev.eventreceipts.job.JobRetention;
 import dev.eventreceipts.ledger.LedgerRetention;
 import dev.eventreceipts.ledger.LedgerRetention.OldReceipt;
 import dev.eventreceipts.outbox.MessageRetention;
-import dev.eventreceipts.replay.ReplayRetention;
 import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.web.Position;
 import java.time.Duration;
@@ -35,7 +35,7 @@ class Retention {
     private final Database database;
     private final LedgerRetention ledger;
     private final MessageRetention messages;
-    private final ReplayRetention replays;
+    private final JobRetention jobs;
     private final AuditRetention audit;
     private final Traffic traffic;
 
@@ -46,13 +46,13 @@ class Retention {
             Database database,
             LedgerRetention ledger,
             MessageRetention messages,
-            ReplayRetention replays,
+            JobRetention jobs,
             AuditRetention audit,
             Traffic traffic) {
         this.database = database;
         this.ledger = ledger;
         this.messages = messages;
-        this.replays = replays;
+        this.jobs = jobs;
         this.audit = audit;
         this.traffic = traffic;
     }
@@ -69,7 +69,7 @@ class Retention {
         Instant auditCutoff = cutoff(now, limits.audit());
         return database.inWriteTransaction(() -> {
             Optional<Position> progress = ledger.lockProgress();
-            if (progress.isEmpty() || replays.isAnyRunning()) {
+            if (progress.isEmpty() || jobs.isAnyRunning()) {
                 return false;
             }
             if (progress.get().time().isAfter(now)) { // The database's clock has been set back.
@@ -81,7 +81,7 @@ class Retention {
                             removeReleasedData(),
                             removeReceipts(cutoff(now, limits.receipts())),
                             ledger.removeClosedRejections(dataCutoff, BATCH_SIZE),
-                            replays.removeEnded(auditCutoff, BATCH_SIZE),
+                            jobs.removeEnded(auditCutoff, BATCH_SIZE),
                             audit.removeEntries(auditCutoff, BATCH_SIZE))
                     .anyMatch(removed -> removed == BATCH_SIZE);
         });

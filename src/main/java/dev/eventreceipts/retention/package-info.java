@@ -1,7 +1,7 @@
 /** Decides what has expired, and has the owner of each table remove it in small batches. It has no SQL of its own. */
 @NullMarked
 @ApplicationModule(
-        allowedDependencies = {"audit", "cloudevent", "database", "ledger", "outbox", "replay", "traffic", "web"})
+        allowedDependencies = {"audit", "cloudevent", "database", "job", "ledger", "outbox", "traffic", "web"})
 package dev.eventreceipts.retention;
 
 import org.jspecify.annotations.NullMarked;

@@ -6,12 +6,11 @@ import java.sql.Array;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +56,16 @@ public class Traffic {
         return find(filter);
     }
 
+    /**
+     * About how many events these rows stand for. Each consumer counts the same events in a row of its own, so only the
+     * largest of such rows is taken.
+     */
+    public static long countEvents(List<Row> rows) {
+        Map<Kind, Long> largest = new HashMap<>();
+        rows.forEach(row -> largest.merge(row.kind().withoutConsumer(), row.events(), Math::max));
+        return largest.values().stream().mapToLong(Long::longValue).sum();
+    }
+
     /** The kinds that may have such receipts, the newest month first. */
     public List<Row> find(Filter filter) {
         var firstMonth = Kind.periodOf(Objects.requireNonNullElse(filter.from, Instant.EPOCH));
@@ -94,57 +103,6 @@ public class Traffic {
         List<Kind> kinds = find(filter).stream().map(Row::kind).toList();
         var keys = kinds.stream().map(Kind::source).distinct().map(source -> Ids.lowest(source, id));
         return kinds.stream().anyMatch(Kind::isOverflow) ? null : keys.toList();
-    }
-
-    /** The newest receipts of a kind in a range, newest first. */
-    public List<Position> newest(Row row, @Nullable Instant from, Position before, int limit) {
-        String range = "between :end and :time and (recorded_at < :time or id < :id)";
-        Instant end = Objects.requireNonNullElse(from, Instant.EPOCH);
-        return positions(row, range + " order by kind desc, recorded_at desc, id desc", before, end, limit);
-    }
-
-    /** The oldest receipts of a kind after a position and before a time, oldest first. */
-    public List<Position> oldest(Row row, Position after, @Nullable Instant to, int limit) {
-        String range = ">= :time and recorded_at < :end and (recorded_at > :time or id > :id)";
-        return positions(
-                row,
-                range + " order by kind, recorded_at, id",
-                after,
-                Position.END.before(to).time(),
-                limit);
-    }
-
-    /**
-     * When the first receipt of any of these kinds was recorded, from a time on.
-     *
-     * @param rows the newest month first
-     */
-    public Optional<Instant> findNextTime(List<Row> rows, Instant from) {
-        Instant next = null;
-        for (int i = rows.size() - 1; i >= 0; i--) {
-            LocalDate month = rows.get(i).kind.period();
-            if (!month.isBefore(Kind.periodOf(from)) && (next == null || !month.isAfter(Kind.periodOf(next)))) {
-                for (Position first : oldest(rows.get(i), new Position(from), next, 1)) {
-                    next = first.time();
-                }
-            }
-        }
-        return Optional.ofNullable(next);
-    }
-
-    private List<Position> positions(Row row, String range, Position start, Instant end, int limit) {
-        // In a list, the kind must be sorted too, and that leaves PostgreSQL no other index.
-        return jdbc.sql("""
-                select recorded_at, id from event_receipts_receipt
-                where kind = any(array[cast(:kind as bigint)]) and recorded_at %s limit :limit""".formatted(range))
-                .param("kind", row.id)
-                .param("time", start.time().atOffset(ZoneOffset.UTC))
-                .param("id", start.id())
-                .param("end", end.atOffset(ZoneOffset.UTC))
-                .param("limit", limit)
-                .query((found, number) ->
-                        new Position(found.getTimestamp(1).toInstant(), found.getObject(2, UUID.class)))
-                .list();
     }
 
     /** Up to 100 receipts of a kind, chosen at random. Retention may have removed some. */

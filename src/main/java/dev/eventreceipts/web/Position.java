@@ -2,18 +2,27 @@ package dev.eventreceipts.web;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.springframework.data.domain.Sort.Direction;
 
 /** A place in a listing, which is sorted by time and then by id. As text, it is a cursor. */
-public record Position(Instant time, UUID id) implements Comparable<Position> {
+public record Position(Instant time, UUID id) {
+
+    /** Before all rows. */
+    public static final Position BEGINNING = new Position(Instant.EPOCH);
 
     /** After all rows. */
     public static final Position END = new Position(Instant.parse("9999-01-01T00:00:00Z"));
 
-    /** Before all rows of this time. */
+    /** Before all rows of this time, and after all earlier ones. */
     public Position(Instant time) {
         this(time, new UUID(0, 0));
+    }
+
+    static boolean isCursor(String text) {
+        return text.matches("\\d{1,18}-\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
     }
 
     static Position parse(String cursor) {
@@ -21,14 +30,20 @@ public record Position(Instant time, UUID id) implements Comparable<Position> {
         return new Position(Instant.EPOCH.plus(Long.parseLong(parts[0]), ChronoUnit.MICROS), UUID.fromString(parts[1]));
     }
 
-    /** This position, or that of a time that is not later. */
+    /** The order of a listing that is read in this direction. */
+    static Comparator<Position> order(Direction direction) {
+        Comparator<Position> ascending = Comparator.comparing(Position::time).thenComparing(Position::id);
+        return direction.isAscending() ? ascending : ascending.reversed();
+    }
+
+    /** The earlier of this position and the limit. Null is no limit. */
     public Position before(@Nullable Instant limit) {
         return limit == null || limit.isAfter(time) ? this : new Position(limit);
     }
 
-    @Override
-    public int compareTo(Position other) {
-        return time.equals(other.time) ? id.compareTo(other.id) : time.compareTo(other.time);
+    /** The later of this position and the limit. Null is no limit. */
+    Position notBefore(@Nullable Instant limit) {
+        return limit == null || !limit.isAfter(time) ? this : new Position(limit);
     }
 
     @Override

@@ -55,7 +55,7 @@ class ComparisonTests {
             String data, String text, @Nullable String replacement, String expected) {
         Comparison comparison = new Comparison(contract(text, replacement), contract());
 
-        comparison.addAccepted(event("evt-1", 1, data), "/events", 1);
+        comparison.addAccepted(event("evt-1", 1, data), "/events");
 
         CompatibilityReport report = comparison.report();
         assertThat(report.newlyRefused().count()).isEqualTo(expected.equals("refused") ? 1 : 0);
@@ -69,7 +69,7 @@ class ComparisonTests {
         ConsumerContract candidate = read(ORDERS.replace("result-version: 1", "result-version: 2")
                 .replace("type: string }", "type: string, pointer: /state }"));
         Comparison comparison = new Comparison(candidate, contract());
-        comparison.addAccepted(event("evt-1", 1, "{\"status\":\"paid\",\"state\":\"PAID\"}"), "/events", 1);
+        comparison.addAccepted(event("evt-1", 1, "{\"status\":\"paid\",\"state\":\"PAID\"}"), "/events");
 
         assertThat(comparison.report().readDifferently().count()).isEqualTo(1);
         assertThat(comparison.report().verdict()).isEqualTo(Result.COMPATIBLE);
@@ -97,8 +97,8 @@ class ComparisonTests {
     @Test
     void newConsumerIsBreakingIfItRefusesWhatOthersAccept() {
         Comparison comparison = new Comparison(read(ORDERS.replace("status", "total")), null);
-        comparison.addAccepted(event("evt-1", 1, "{\"status\":\"paid\"}"), "/events", 1);
-        comparison.addAccepted(event("evt-2", 1, "{\"total\":\"1\"}"), "/events", 1);
+        comparison.addAccepted(event("evt-1", 1, "{\"status\":\"paid\"}"), "/events");
+        comparison.addAccepted(event("evt-2", 1, "{\"total\":\"1\"}"), "/events");
 
         CompatibilityReport report = comparison.report();
 
@@ -120,9 +120,22 @@ class ComparisonTests {
     }
 
     @Test
+    void sampleIsReportedWithItsOwnCounts() {
+        Comparison comparison = new Comparison(contract(), null);
+        comparison.markAsSampleOf(2_000_000);
+
+        comparison.addAccepted(event("evt-1", 1, "{\"status\":\"paid\"}"), "/events");
+        comparison.addAccepted(event("evt-2", 1, "{}"), "/events");
+
+        assertThat(comparison.report().summary())
+                .contains("Of 2 accepted events, 1 would be refused")
+                .endsWith("The check tried 2 of about 2,000,000 accepted events.");
+    }
+
+    @Test
     void eventsOfOtherTypesLeaveTheContractUntested() {
         Comparison comparison = new Comparison(contract("[order]", "[payment]"), contract("[order]", "[payment]"));
-        comparison.addAccepted(event("evt-1", 1, "{}"), "/events", 1);
+        comparison.addAccepted(event("evt-1", 1, "{}"), "/events");
 
         assertThat(comparison.report().verdict()).isEqualTo(Result.UNTESTED);
     }

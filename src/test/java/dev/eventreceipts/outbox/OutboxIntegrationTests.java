@@ -648,14 +648,16 @@ class OutboxIntegrationTests {
                     "insert into event_receipts_outbox (receipt, target, state) select cast(lpad(cast(n as varchar), 32, '0') as uuid), ?, 'refused' from generate_series(1, 500) as s (n)",
                     target);
             String filter = "?state=refused&target=%s&consumer=%s".formatted(target, first.at("/items/0/consumer"));
-            Response empty = receiver.get("/outbox" + filter);
-            assertThat(empty.body().path("items")).isEmpty();
-            assertThat(receiver.get("/outbox" + filter + "&cursor=" + empty.at("/next"))
-                            .at("/items/0/id"))
-                    .isEqualTo(messages.get(0));
+            Response page = receiver.get("/outbox" + filter);
+            while (page.body().path("items").isEmpty()) {
+                assertThat(page.at("/next")).isNotEmpty();
+                page = receiver.get("/outbox" + filter + "&cursor=" + page.at("/next"));
+            }
+            assertThat(page.at("/items/0/id")).isEqualTo(messages.get(0));
             receiver.post(
                     "/outbox/dismiss" + filter, Map.of("Content-Type", "application/json"), "{\"reason\":\"test\"}");
-            assertThat(count(target, "state = 'dismissed'")).isEqualTo(2);
+            await().untilAsserted(() ->
+                    assertThat(count(target, "state = 'dismissed'")).isEqualTo(2));
             jdbc.update("delete from event_receipts_outbox where target = ?", target);
         }
 

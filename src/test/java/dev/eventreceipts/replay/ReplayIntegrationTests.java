@@ -13,9 +13,9 @@ import dev.eventreceipts.Together;
 import dev.eventreceipts.WebServer;
 import dev.eventreceipts.contract.ContractDirectory;
 import dev.eventreceipts.contract.ContractRegistry;
+import dev.eventreceipts.job.Job;
 import dev.eventreceipts.ledger.Rejections;
-import dev.eventreceipts.web.Changed;
-import dev.eventreceipts.web.Conditions;
+import dev.eventreceipts.query.RejectionFilter;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -39,6 +39,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** What operators do with rejections and recorded events, on both databases. */
 class ReplayIntegrationTests {
@@ -189,7 +190,7 @@ class ReplayIntegrationTests {
         JdbcTemplate jdbc;
 
         @Autowired
-        private RejectionReplays rejectionReplays;
+        private Dismissals dismissals;
 
         @Autowired
         private RejectionResolver resolver;
@@ -418,7 +419,7 @@ class ReplayIntegrationTests {
 
             assertThat(run.isSettled()).isFalse();
             assertThat(run.input().invalidEvents().size()).isEqualTo(2);
-            rejectionReplays.dismiss(UUID.fromString(id), "ada", "not needed");
+            dismissals.dismiss(UUID.fromString(id), "ada", "not needed");
         }
 
         /** The input is invalid once no contract declares names for versions. */
@@ -449,7 +450,7 @@ class ReplayIntegrationTests {
                                 .at("/total"))
                         .isEqualTo("500");
             });
-            rejectionReplays.dismissMany(Conditions.equal("source", source), null, "ada", "not needed");
+            dismissAll("not needed");
         }
 
         @ParameterizedTest
@@ -459,7 +460,7 @@ class ReplayIntegrationTests {
             acceptVersions(3);
             deliverBatch(3, 3);
             String filter = "{\"consumer\":\"invoices\",\"source\":\"%s\"}".formatted(source);
-            String replay = start(selection.formatted(filter) + ",\"rate\":2}");
+            String replay = start(selection.formatted(filter) + ",\"rate\":5}");
 
             JsonNode finished = await().atMost(Duration.ofSeconds(60))
                     .until(
@@ -525,17 +526,15 @@ class ReplayIntegrationTests {
 
         @Test
         void manyRejectionsAreDismissedInBatches() {
-            refuse(501);
+            deliverBatch(501, 3);
 
-            assertThat(rejectionReplays.dismissMany(Conditions.equal("source", source), null, "ada", source))
-                    .isEqualTo(new Changed(501, null));
+            Job job = dismissAll(source);
 
+            assertThat(job.state()).isEqualTo(Job.State.FINISHED);
+            assertThat(job.done()).isEqualTo(501);
             assertThat(openRejections()).isEmpty();
-            assertThat(jdbc.queryForList(
-                            "select outcome from event_receipts_audit_entry where reason = ? order by at",
-                            String.class,
-                            source))
-                    .containsExactly("200 dismissed", "200 dismissed", "101 dismissed");
+            assertThat(receiver.get("/audit?target=/rejections&limit=3").body().findValuesAsString("outcome"))
+                    .containsExactly("101 dismissed", "200 dismissed", "200 dismissed");
         }
 
         @Test
@@ -670,7 +669,7 @@ class ReplayIntegrationTests {
 
         @Test
         void slowReplaySharesTheTimeWithAnother() {
-            refuse(20);
+            deliverBatch(20, 3);
             String slow = start("{\"rejections\":%s,\"rate\":1}".formatted(ofThisTest()));
 
             JsonNode other = awaitState(start("{\"rejections\":%s}".formatted(ofThisTest())), "finished");
@@ -703,16 +702,14 @@ class ReplayIntegrationTests {
 
         @Test
         void replayFailsOnceNoContractDeclaresItsConsumer() {
-            for (int second = 0; second < 30; second++) {
-                deliver(1);
-            }
+            deliverBatch(30, 1);
             writeContract("invoices", 1);
             acceptVersions(1);
             String replay =
                     start("{\"events\":{\"consumer\":\"invoices\",\"source\":\"%s\"},\"rate\":1}".formatted(source));
             CONTRACTS.delete("invoices");
             acceptVersions(1);
-            jdbc.update("update event_receipts_replay set created_at = current_timestamp - interval '1' minute");
+            jdbc.update("update event_receipts_job set created_at = current_timestamp - interval '1' minute");
 
             assertThat(awaitState(replay, "failed").path("failure").stringValue())
                     .isEqualTo("No contract declares the consumer any more.");
@@ -764,6 +761,11 @@ class ReplayIntegrationTests {
                 resolver.run();
                 assertThat(openRejections().findValuesAsString("href")).containsExactly(addresses);
             });
+        }
+
+        private Job dismissAll(String reason) {
+            return dismissals.dismissAll(
+                    JsonMapper.shared().readValue(ofThisTest(), RejectionFilter.class), "ada", reason);
         }
 
         String ofThisTest() {

@@ -10,16 +10,9 @@ import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebServer;
-import dev.eventreceipts.ledger.Rejection;
-import dev.eventreceipts.ledger.Rejections;
 import dev.eventreceipts.outbox.TargetReports;
 import dev.eventreceipts.retention.ManualRetention;
-import dev.eventreceipts.web.Conditions;
-import dev.eventreceipts.web.Page;
-import dev.eventreceipts.web.Paging;
-import dev.eventreceipts.web.Position;
 import java.io.IOException;
-import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -27,12 +20,9 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
-import org.springframework.data.jpa.domain.Specification;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.test.util.ReflectionTestUtils;
@@ -309,61 +299,6 @@ class LargeDatabaseIntegrationTests {
             assertThat(eventIds(receiver.get(few + "&cursor=" + first.at("/next"))))
                     .containsExactly("50101", "50201");
             assertThat(receiver.get("/rejections?type=unknown").at("/next")).isEmpty();
-
-            Rejections rejections = running.bean(Rejections.class);
-            Page<Rejection> slow = new Paging(null, null)
-                    .search(
-                            rejections,
-                            Specification.unrestricted(),
-                            new Paging.Slices(null, null, start -> {
-                                jdbc.sql("select pg_sleep(0.5)").query().listOfRows();
-                                return rejections.findTimeBefore(start, 1);
-                            }),
-                            "firstSeenAt");
-            assertThat(slow.items()).map(each -> each.event().id()).containsExactly("1", "2");
-            assertThat(eventIds(receiver.get("/rejections?limit=1&cursor=" + slow.next())))
-                    .containsExactly("3");
-
-            Rejection newest = slow.items().get(0);
-            Page<Rejection> changed = new Paging(null, null)
-                    .among(
-                            rejections,
-                            Stream.of(new Position(newest.firstSeenAt(), newest.id())),
-                            1,
-                            Conditions.equal("resolution", "dismissed"),
-                            "firstSeenAt");
-            assertThat(changed.items()).isEmpty();
-            assertThat(eventIds(receiver.get("/rejections?limit=1&cursor=" + changed.next())))
-                    .as("the list goes on after candidates that no longer match")
-                    .containsExactly("2");
-        }
-    }
-
-    /** Both filters match half of the entries, and together only the oldest one. */
-    @Test
-    void searchOfTheAuditLogFindsOldEntriesOrReturnsACursor() throws Exception {
-        String search = "/audit?operator=ada&action=replay";
-        try (RunningReceiver running = RunningReceiver.start(url);
-                Connection lock = database.getConnection()) {
-            jdbc.sql("""
-                    insert into event_receipts_audit_entry (id, at, operator, action, target, outcome)
-                    select md5(n::text)::uuid, now() - n * interval '1 second', case n % 2 when 0 then 'ada' else 'bob' end,
-                        case when n % 2 = 0 and n < 60000 then 'dismiss' else 'replay' end, '/rejections/' || n, 'done'
-                    from generate_series(1, 60000) n""").update();
-            Receiver receiver = running.client();
-            lock.setAutoCommit(false);
-            lock.createStatement().execute("lock table event_receipts_audit_entry");
-            var slow = CompletableFuture.supplyAsync(() -> receiver.get(search));
-            await().until(() -> jdbc.sql("""
-                    select count(*) > 0 from pg_stat_activity where wait_event = 'relation' and datname = current_database()
-                        and query like '%audit_entry%offset%' and query_start < now() - interval '0.5 seconds'""").query(Boolean.class).single());
-            lock.commit();
-
-            assertThat(slow.get().body().path("items")).isEmpty();
-            Receiver.Response rest =
-                    receiver.get(search + "&cursor=" + slow.get().at("/next"));
-            assertThat(rest.body().findValuesAsString("target")).containsExactly("/rejections/60000");
-            assertThat(rest.at("/next")).isEmpty();
         }
     }
 

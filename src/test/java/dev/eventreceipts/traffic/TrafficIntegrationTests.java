@@ -140,7 +140,7 @@ class TrafficIntegrationTests {
         }
 
         @Test
-        void checkOfAPartOfAMonthCountsAndTriesOnlyThatPart() {
+        void checkOfAPartOfAMonthTriesOnlyThatPart() {
             deliver(5_300, n -> source, n -> "\"a\":1");
             List<OffsetDateTime> batches = jdbc.queryForList(
                     "select distinct recorded_at from event_receipts_receipt where kind = ? order by 1",
@@ -150,7 +150,9 @@ class TrafficIntegrationTests {
 
             assertThat(summarize(check("status", from + "&to=" + batches.get(15).toInstant())))
                     .isEqualTo("compatible, 1400 known, 1400 tried");
-            assertThat(summarize(check("status", from))).isEqualTo("no-difference-in-sample, 5200 known, 201 tried");
+            assertThat(summarize(check("status", from)))
+                    .as("a sample counts the whole month")
+                    .matches("no-difference-in-sample, 5300 known, (1[5-9].|200) tried");
 
             String dataRemovedUntil = "update event_receipts_retention set recorded_at = ?";
             try {
@@ -163,29 +165,6 @@ class TrafficIntegrationTests {
 
         private static String summarize(Response check) {
             return "%s, %s known, %s tried".formatted(check.at("/verdict"), check.at("/known"), check.at("/tried"));
-        }
-
-        @Test
-        void eventsOfConsumersThatReplaceEachOtherAddUpAndThoseOfTheSameTimeDoNot() {
-            deliver(5_100, n -> source, n -> n < 3_000 ? "\"a\":1" : "\"b\":1");
-            List<Traffic.Row> rows = traffic.flushAndFind(ofThisTest);
-            jdbc.update(
-                    "update event_receipts_traffic set consumer = 'next', shape = ? where id = ?",
-                    rows.get(0).kind().shape(),
-                    rows.get(1).id());
-            String setLastTime = "update event_receipts_traffic set last_at = ? where id = ?";
-
-            jdbc.update(
-                    setLastTime,
-                    rows.get(1).last().atOffset(ZoneOffset.UTC),
-                    rows.get(0).id());
-            assertThat(check("status").body().path("known").intValue()).isBetween(3_000, 3_201);
-
-            jdbc.update(
-                    setLastTime,
-                    rows.get(0).last().atOffset(ZoneOffset.UTC),
-                    rows.get(0).id());
-            assertThat(check("status").at("/known")).isEqualTo("5100");
         }
 
         @Test

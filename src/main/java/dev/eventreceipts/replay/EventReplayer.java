@@ -24,13 +24,13 @@ import org.springframework.stereotype.Service;
  * validated again, so settings that have changed since cannot change it.
  */
 @Service
-class EventReplays {
+class EventReplayer {
 
     private final Ledger ledger;
     private final RejectionKeeper keeper;
     private final TargetNames targets;
 
-    EventReplays(Ledger ledger, RejectionKeeper keeper, TargetNames targets) {
+    EventReplayer(Ledger ledger, RejectionKeeper keeper, TargetNames targets) {
         this.ledger = ledger;
         this.keeper = keeper;
         this.targets = targets;
@@ -58,9 +58,10 @@ class EventReplays {
         for (int i = 0; i < events.size(); i++) {
             RecordedEvent event = events.get(i);
             for (Outcome.Refusal refusal : outcomes.get(i).refusals()) {
-                // with all consumers named, a replay of this rejection reaches none of the others
+                // The rejection names all consumers, so that its own replay reaches none of the others.
                 List<String> offeredTo = consumersOf(event.type(), snapshot);
-                refused.add(NewRejection.fromValid(candidates.get(i), refusal, offeredTo, event.receivedAt()));
+                refused.add(
+                        NewRejection.fromValid(withInput(candidates.get(i)), refusal, offeredTo, event.receivedAt()));
             }
         }
         Set<UUID> kept = keeper.keepFromReplay(refused);
@@ -71,11 +72,18 @@ class EventReplays {
                 refused.stream().allMatch(input -> kept.contains(input.id())));
     }
 
-    /** The delivery is only what a rejection would keep. */
+    /** Recording needs only the producer of a delivery, so its headers and body stay empty. */
     private static Candidate.Valid toCandidate(RecordedEvent recorded, ConsumerContract consumer) {
         ValidEvent event = recorded.toCloudEvent();
-        Delivery delivery = CloudEventWriter.toReadableDelivery(event, recorded.producer());
-        return new Candidate.Valid(event, delivery, List.of(consumer.verdict(event)));
+        Delivery empty = new Delivery(recorded.producer(), List.of(), new byte[0]);
+        return new Candidate.Valid(event, empty, List.of(consumer.verdict(event)));
+    }
+
+    /** A rejection keeps an input, so a refused event is written as a delivery again. */
+    private static Candidate.Valid withInput(Candidate.Valid refused) {
+        Delivery input = CloudEventWriter.toReadableDelivery(
+                refused.event(), refused.delivery().producer());
+        return new Candidate.Valid(refused.event(), input, refused.verdicts());
     }
 
     private static List<String> consumersOf(String type, Contracts snapshot) {

@@ -9,11 +9,8 @@ import dev.eventreceipts.ledger.Outcome;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.RejectionKeeper;
 import dev.eventreceipts.ledger.Rejections;
-import dev.eventreceipts.web.Changed;
-import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
-import jakarta.persistence.EntityManager;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,15 +20,14 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.springframework.data.jpa.domain.Specification;
 import org.springframework.stereotype.Service;
 
 /**
- * Processes stored inputs again, and closes rejections. If several operators close the same rejection at the same time,
- * one succeeds; the others get a {@link ProblemException} with 409.
+ * Processes the stored inputs of rejections again. If several operators replay the same rejection at the same time, one
+ * closes it, and the others get a {@link ProblemException} with 409.
  */
 @Service
-public class RejectionReplays {
+public class Replayer {
 
     private final Rejections rejections;
     private final OpenRejections openRejections;
@@ -40,17 +36,15 @@ public class RejectionReplays {
     private final Ledger ledger;
     private final Database database;
     private final AuditLog audit;
-    private final EntityManager entities;
 
-    RejectionReplays(
+    Replayer(
             Rejections rejections,
             OpenRejections openRejections,
             RejectionKeeper keeper,
             DryRuns dryRuns,
             Ledger ledger,
             Database database,
-            AuditLog audit,
-            EntityManager entities) {
+            AuditLog audit) {
         this.rejections = rejections;
         this.openRejections = openRejections;
         this.keeper = keeper;
@@ -58,7 +52,6 @@ public class RejectionReplays {
         this.ledger = ledger;
         this.database = database;
         this.audit = audit;
-        this.entities = entities;
     }
 
     /**
@@ -68,48 +61,10 @@ public class RejectionReplays {
     public Result replay(UUID rejection, String operator, @Nullable String reason) {
         return database.inWriteTransaction(() -> {
             Result result =
-                    replay(List.of(find(rejection))).stream().findFirst().orElseThrow(RejectionReplays::closed);
+                    replay(List.of(find(rejection))).stream().findFirst().orElseThrow(Replayer::rejectionIsClosed);
             audit.add(operator, "replay", path(rejection), reason, result.summary());
             return result;
         });
-    }
-
-    /** Spring Data would count ids, which are not in the indexes for filters. */
-    long count(Specification<Rejection> which) {
-        var criteria = entities.getCriteriaBuilder();
-        var query = criteria.createQuery(Long.class).select(criteria.count(criteria.literal(1)));
-        query.where(which.toPredicate(query.from(Rejection.class), query, criteria));
-        return entities.createQuery(query).getSingleResult();
-    }
-
-    /** Closes a rejection without an effect. */
-    public Rejection dismiss(UUID rejection, String operator, String reason) {
-        database.runInWriteTransaction(() -> {
-            if (openRejections.dismiss(List.of(rejection)) == 0) {
-                find(rejection);
-                throw closed();
-            }
-            audit.add(operator, "dismiss", path(rejection), reason, "dismissed");
-        });
-        return find(rejection);
-    }
-
-    /**
-     * Closes up to 1,000 rejections without an effect. Each 200 have a transaction and an entry in the audit log.
-     *
-     * @param cursor null for the newest ones
-     */
-    public Changed dismissMany(
-            Specification<Rejection> which, @Nullable String cursor, String operator, String reason) {
-        return Paging.change(
-                cursor,
-                paging -> paging.newestFirst(rejections, which, "firstSeenAt"),
-                batch -> database.inWriteTransaction(() -> {
-                    int dismissed = openRejections.dismiss(
-                            batch.stream().map(Rejection::id).toList());
-                    audit.add(operator, "dismiss", "/rejections", reason, dismissed + " dismissed");
-                    return dismissed;
-                }));
     }
 
     /**
@@ -174,7 +129,7 @@ public class RejectionReplays {
         return rejections.findById(rejection).orElseThrow(() -> ProblemException.notFound("rejection"));
     }
 
-    private static ProblemException closed() {
+    static ProblemException rejectionIsClosed() {
         return new ProblemException(ProblemType.REJECTION_CLOSED, "The rejection was resolved or dismissed before.");
     }
 

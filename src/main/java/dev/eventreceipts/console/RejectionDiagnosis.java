@@ -27,16 +27,19 @@ import org.springframework.util.StringUtils;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 
-/** Reads refused inputs again, with today's contracts and configuration. Templates call it {@code @refusals}. */
+/**
+ * Reads refused inputs again, with today's contracts and configuration. Templates call it {@code @rejectionDiagnosis}.
+ */
 @Component
-class Refusals {
+class RejectionDiagnosis {
 
     private final ValidationService validation;
     private final ContractRegistry contracts;
     private final Rejections rejections;
     private final DryRuns dryRuns;
 
-    Refusals(ValidationService validation, ContractRegistry contracts, Rejections rejections, DryRuns dryRuns) {
+    RejectionDiagnosis(
+            ValidationService validation, ContractRegistry contracts, Rejections rejections, DryRuns dryRuns) {
         this.validation = validation;
         this.contracts = contracts;
         this.rejections = rejections;

@@ -1,0 +1,200 @@
+package dev.eventreceipts.ledger;
+
+import dev.eventreceipts.cloudevent.Ids;
+import dev.eventreceipts.web.CappedCount;
+import dev.eventreceipts.web.Position;
+import dev.eventreceipts.web.Slice;
+import jakarta.persistence.EntityManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.util.HashSet;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.data.domain.Limit;
+import org.springframework.data.domain.Sort.Direction;
+import org.springframework.data.jpa.domain.Specification;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.stereotype.Component;
+
+/** Counts and groups rejections, mostly from their indexes alone. {@link Rejections} loads whole rows. */
+@Component
+public class RejectionQueries {
+
+    /** How many rejections one statement reads where no index serves the filter. From the disk, that took 0.35 s. */
+    private static final int SLICE = 50_000;
+
+    private static final int TREND_LENGTH = 24;
+    private static final Duration TREND_INTERVAL = Duration.ofMinutes(5);
+
+    /** One count for each interval. Counting ranges of the index is faster than rounding the time of each row. */
+    private static final String TREND_COUNTS = IntStream.range(0, TREND_LENGTH)
+            .mapToObj(interval -> """
+                    (select count(*) from event_receipts_rejection t where t.resolution in (:resolutions) and t.cause = c.cause
+                        and t.first_seen_at >= :time%s and t.first_seen_at < :time%s)""".formatted(interval, interval + 1))
+            .collect(Collectors.joining(", "));
+
+    private final JdbcClient jdbc;
+    private final EntityManager entities;
+
+    RejectionQueries(JdbcClient jdbc, EntityManager entities) {
+        this.jdbc = jdbc;
+        this.entities = entities;
+    }
+
+    /** The next 50,000 rejections by time. */
+    public Slice findSliceAfter(Position start, Direction direction) {
+        String range = direction.isAscending() ? "> ? order by first_seen_at" : "< ? order by first_seen_at desc";
+        return Slice.endingAt(
+                jdbc.sql("select first_seen_at from event_receipts_rejection where first_seen_at %s limit 1 offset ?"
+                                .formatted(range))
+                        .params(start.time().atOffset(ZoneOffset.UTC), SLICE)
+                        .query(OffsetDateTime.class)
+                        .optional()
+                        .map(OffsetDateTime::toInstant));
+    }
+
+    /** Counts without reading ids. Spring Data counts ids, and the index for filters does not have them. */
+    public long count(Specification<Rejection> which) {
+        var criteria = entities.getCriteriaBuilder();
+        var query = criteria.createQuery(Long.class).select(criteria.count(criteria.literal(1)));
+        query.where(which.toPredicate(query.from(Rejection.class), query, criteria));
+        return entities.createQuery(query).getSingleResult();
+    }
+
+    /**
+     * How many events the open rejections keep. An event that several consumers refuse counts once.
+     *
+     * @return empty if there are {@link CappedCount#LIMIT} open rejections or more
+     */
+    public OptionalLong countOpenEvents() {
+        List<UUID> events = jdbc.sql(
+                        "select id, consumer is null from event_receipts_rejection where resolution = 'open' limit ?")
+                .param(CappedCount.LIMIT)
+                .query((row, number) -> {
+                    UUID id = row.getObject(1, UUID.class);
+                    boolean isOfNoConsumer = row.getBoolean(2);
+                    return isOfNoConsumer ? id : Ids.lowest(id);
+                })
+                .list();
+        return new CappedCount(events.size()).isCapped()
+                ? OptionalLong.empty()
+                : OptionalLong.of(new HashSet<>(events).size());
+    }
+
+    /** The event types of open rejections. */
+    public List<String> findOpenTypes(Limit limit) {
+        return jdbc.sql("""
+                        select distinct type from event_receipts_rejection
+                        where resolution = 'open' and type is not null limit ?""")
+                .param(limit.max())
+                .query((row, number) -> row.getString(1))
+                .list();
+    }
+
+    /**
+     * The rejections that have the same reason, consumer, producer, schema version and type.
+     *
+     * @param trend how many were first seen in each five minutes of the last two hours, the oldest first
+     */
+    public record CauseCount(
+            String reason,
+            @Nullable String consumer,
+            @Nullable String producer,
+            @Nullable String schemaVersion,
+            @Nullable String type,
+            long count,
+            Instant firstSeenAt,
+            Instant lastSeenAt,
+            List<Long> trend) {}
+
+    /**
+     * Groups rejections by their cause, the largest group first. Reads one row for each group.
+     *
+     * @param resolutions which rejections count, such as {@code open}
+     * @param cause the {@link Rejection#hash} of the only cause to count; null for all
+     */
+    public List<CauseCount> countByCause(List<String> resolutions, @Nullable Long cause, Limit limit) {
+        String select = """
+                select r.consumer, r.reason, r.type, r.schema_version, r.producer, c.*, array[%s] as trend
+                from (select cause, count(*) as inputs, min(first_seen_at) as first_at, max(last_seen_at) as last_at
+                    from event_receipts_rejection where resolution in (:resolutions) %s
+                    group by cause order by inputs desc, last_at desc limit %s) c
+                left join event_receipts_rejection r on r.id = (select s.id from event_receipts_rejection s
+                    where s.resolution in (:resolutions) and s.cause = c.cause and s.first_seen_at = c.first_at limit 1)
+                order by inputs desc, last_at desc""".formatted(TREND_COUNTS, cause == null ? "" : "and cause = :cause", limit.max());
+        JdbcClient.StatementSpec query =
+                jdbc.sql(select).param("resolutions", resolutions).param("cause", cause);
+        long seconds = TREND_INTERVAL.toSeconds();
+        long firstInterval = Instant.now().getEpochSecond() / seconds - TREND_LENGTH + 1;
+        for (int interval = 0; interval <= TREND_LENGTH; interval++) {
+            Instant start = Instant.ofEpochSecond((firstInterval + interval) * seconds);
+            query = query.param("time" + interval, start.atOffset(ZoneOffset.UTC));
+        }
+        return query.query(RejectionQueries::readCauseCount).list();
+    }
+
+    private static CauseCount readCauseCount(ResultSet row, int number) throws SQLException {
+        Object[] trend = (Object[]) row.getArray("trend").getArray();
+        return new CauseCount(
+                row.getString("reason"),
+                row.getString("consumer"),
+                row.getString("producer"),
+                row.getString("schema_version"),
+                row.getString("type"),
+                row.getLong("inputs"),
+                row.getTimestamp("first_at").toInstant(),
+                row.getTimestamp("last_at").toInstant(),
+                Stream.of(trend).map(Long.class::cast).toList());
+    }
+
+    /**
+     * The rejections of one consumer that have the same source, schema version and reason.
+     *
+     * @param source cut after 1,000 characters
+     */
+    public record SourceCount(
+            String source,
+            @Nullable String schemaVersion,
+            String reason,
+            long count,
+            Instant firstSeenAt,
+            Instant lastSeenAt) {}
+
+    /**
+     * Groups what a consumer has refused, the largest group first. Reads one row for each of the 5,000 largest groups
+     * of all consumers.
+     *
+     * @param source null for all sources
+     */
+    public List<SourceCount> countBySource(String consumer, @Nullable String source, Limit limit) {
+        return jdbc.sql("""
+                        select left(r.source, 1000), r.schema_version, r.reason, sum(c.inputs), min(c.first_at), max(c.last_at)
+                        from (select cause, source_hash, count(*) as inputs, min(first_seen_at) as first_at, max(last_seen_at) as last_at
+                            from event_receipts_rejection group by cause, source_hash order by inputs desc limit 5000) c
+                        join event_receipts_rejection r on r.id = (select s.id from event_receipts_rejection s
+                            where s.first_seen_at = c.first_at and s.cause = c.cause and s.source_hash = c.source_hash
+                            order by s.id limit 1)
+                        where r.consumer = ? and r.source = coalesce(?, r.source)
+                        group by left(r.source, 1000), r.schema_version, r.reason order by sum(c.inputs) desc limit ?""")
+                .param(consumer)
+                .param(source)
+                .param(limit.max())
+                .query((row, number) -> new SourceCount(
+                        row.getString(1),
+                        row.getString(2),
+                        row.getString(3),
+                        row.getLong(4),
+                        row.getTimestamp(5).toInstant(),
+                        row.getTimestamp(6).toInstant()))
+                .list();
+    }
+}

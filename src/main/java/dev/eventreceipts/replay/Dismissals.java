@@ -1,0 +1,95 @@
+package dev.eventreceipts.replay;
+
+import dev.eventreceipts.audit.AuditLog;
+import dev.eventreceipts.database.Database;
+import dev.eventreceipts.job.Job;
+import dev.eventreceipts.job.JobKind;
+import dev.eventreceipts.job.JobRequest;
+import dev.eventreceipts.job.Jobs;
+import dev.eventreceipts.job.Step;
+import dev.eventreceipts.ledger.OpenRejections;
+import dev.eventreceipts.ledger.Rejection;
+import dev.eventreceipts.ledger.Rejections;
+import dev.eventreceipts.query.RejectionFilter;
+import dev.eventreceipts.web.Page;
+import dev.eventreceipts.web.Paging;
+import dev.eventreceipts.web.ProblemException;
+import java.util.Collections;
+import java.util.List;
+import java.util.UUID;
+import org.springframework.stereotype.Service;
+
+/** Closes rejections without an effect, because an operator says so. */
+@Service
+public class Dismissals implements JobKind<RejectionFilter> {
+
+    private final Rejections rejections;
+    private final OpenRejections openRejections;
+    private final Database database;
+    private final AuditLog audit;
+    private final Jobs jobs;
+
+    Dismissals(Rejections rejections, OpenRejections openRejections, Database database, AuditLog audit, Jobs jobs) {
+        this.rejections = rejections;
+        this.openRejections = openRejections;
+        this.database = database;
+        this.audit = audit;
+        this.jobs = jobs;
+    }
+
+    /**
+     * Dismisses one rejection, and returns it as it is then.
+     *
+     * @throws ProblemException with 404 if there is no such rejection, and with 409 if it is closed already
+     */
+    public Rejection dismiss(UUID id, String operator, String reason) {
+        boolean wasOpen = database.inWriteTransaction(() -> {
+            boolean isDismissed = openRejections.dismiss(List.of(id)) > 0;
+            if (isDismissed) {
+                audit.add(operator, "dismiss", Replayer.path(id), reason, "dismissed");
+            }
+            return isDismissed;
+        });
+        Rejection rejection = rejections.findById(id).orElseThrow(() -> ProblemException.notFound("rejection"));
+        if (!wasOpen) {
+            throw Replayer.rejectionIsClosed();
+        }
+        return rejection;
+    }
+
+    /**
+     * Dismisses all open rejections that match now. The audit log gets an entry for each step of up to 200.
+     *
+     * @return a job that has ended, unless more than about 1,000 match
+     */
+    public Job dismissAll(RejectionFilter filter, String operator, String reason) {
+        return jobs.startNow(new JobRequest<>(this, filter, operator, reason));
+    }
+
+    @Override
+    public String name() {
+        return "dismissal";
+    }
+
+    @Override
+    public Class<RejectionFilter> selectionType() {
+        return RejectionFilter.class;
+    }
+
+    @Override
+    public Step findNextStep(Job job, RejectionFilter filter, Paging paging) {
+        Page<Rejection> page = rejections
+                .search()
+                .where(filter.openRejections())
+                .between(null, job.createdAt())
+                .read(paging);
+        return Step.fromPage(page, Rejection::id, open -> {
+            int dismissed =
+                    openRejections.dismiss(open.stream().map(Rejection::id).toList());
+            if (dismissed > 0) {
+                audit.add(job.operator(), "dismiss", "/rejections", job.reason(), dismissed + " dismissed");
+            }
+            return Collections.nCopies(dismissed, "dismissed");
+        });
+    }
+}

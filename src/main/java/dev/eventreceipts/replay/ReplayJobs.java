@@ -1,0 +1,133 @@
+package dev.eventreceipts.replay;
+
+import dev.eventreceipts.audit.AuditLog;
+import dev.eventreceipts.contract.ConsumerContract;
+import dev.eventreceipts.contract.ContractRegistry;
+import dev.eventreceipts.database.DatabaseClock;
+import dev.eventreceipts.job.Job;
+import dev.eventreceipts.job.JobRequest;
+import dev.eventreceipts.job.Jobs;
+import dev.eventreceipts.ledger.Events;
+import dev.eventreceipts.ledger.RejectionQueries;
+import dev.eventreceipts.replay.Selection.EventFilter;
+import dev.eventreceipts.traffic.Traffic;
+import dev.eventreceipts.web.ProblemException;
+import dev.eventreceipts.web.ProblemType;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.springframework.data.domain.Limit;
+import org.springframework.stereotype.Service;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Starts, controls and finds replays of many inputs. Each is a {@link Job}, whose work {@link ReplaySteps} does. */
+@Service
+public class ReplayJobs {
+
+    /** Inputs a second. */
+    public static final int DEFAULT_RATE = 500;
+
+    private static final Limit LATEST = Limit.of(50);
+
+    private final Jobs jobs;
+    private final ReplaySteps steps;
+    private final RejectionQueries rejections;
+    private final Events events;
+    private final Traffic traffic;
+    private final ContractRegistry contracts;
+    private final AuditLog audit;
+    private final TransactionTemplate transactions;
+    private final DatabaseClock clock;
+
+    ReplayJobs(
+            Jobs jobs,
+            ReplaySteps steps,
+            RejectionQueries rejections,
+            Events events,
+            Traffic traffic,
+            ContractRegistry contracts,
+            AuditLog audit,
+            TransactionTemplate transactions,
+            DatabaseClock clock) {
+        this.jobs = jobs;
+        this.steps = steps;
+        this.rejections = rejections;
+        this.events = events;
+        this.traffic = traffic;
+        this.contracts = contracts;
+        this.audit = audit;
+        this.transactions = transactions;
+        this.clock = clock;
+    }
+
+    /**
+     * How many inputs a replay would process. If the period has more recorded events than one statement may read, this
+     * is an upper estimate from the traffic of whole months and all schema versions.
+     *
+     * @throws ProblemException with 400 if no contract declares the consumer
+     */
+    long count(Selection selection) {
+        EventFilter filter = selection.events();
+        if (filter == null) {
+            return rejections.count(selection.openRejections());
+        }
+        ConsumerContract consumer = contracts
+                .current()
+                .find(filter.consumer())
+                .orElseThrow(
+                        () -> new ProblemException(ProblemType.INVALID_PARAMETER, "consumer must have a contract."));
+        if (steps.findEndOfSlice(filter, filter.firstKey()).isEmpty()) {
+            return events.count(filter.conditions(consumer));
+        }
+        return Traffic.countEvents(traffic.flushAndFind(filter.kinds()).stream()
+                .filter(row ->
+                        row.kind().isOverflow() || consumer.takes(row.kind().type()))
+                .toList());
+    }
+
+    /**
+     * Starts a replay in the background.
+     *
+     * @param rate how many inputs a second it processes at most
+     * @throws ProblemException with 400 if no contract declares the consumer
+     */
+    public ReplayJob start(Selection selection, int rate, String operator, @Nullable String reason) {
+        long total = count(selection);
+        var request = new JobRequest<>(steps, selection, operator, reason);
+        return transactions.execute(status -> {
+            ReplayJob replay = toReplay(jobs.startInBackground(request, total, rate));
+            audit.add(operator, "replay-start", replay.path(), reason, "running");
+            return replay;
+        });
+    }
+
+    /**
+     * Pauses, resumes or cancels a replay after its current step.
+     *
+     * @throws ProblemException with 404 if there is no such replay, and with 409 if it has ended
+     */
+    public ReplayJob changeState(UUID id, Job.State to, String operator, @Nullable String reason) {
+        return transactions.execute(status -> {
+            Job job = jobs.findAndLock(steps, id).orElseThrow(() -> ProblemException.notFound("replay"));
+            ProblemType.REPLAY_ENDED.throwIf(job.hasEnded(), "Start a new one.");
+            job.changeState(to, clock.instant());
+            ReplayJob replay = toReplay(job);
+            audit.add(operator, "replay-change", replay.path(), reason, to.text());
+            return replay;
+        });
+    }
+
+    public Optional<ReplayJob> find(UUID id) {
+        return jobs.find(steps, id).map(this::toReplay);
+    }
+
+    /** The latest fifty replays, newest first. */
+    public List<ReplayJob> findLatest() {
+        return jobs.findLatest(steps, LATEST).stream().map(this::toReplay).toList();
+    }
+
+    private ReplayJob toReplay(Job job) {
+        return ReplayJob.from(job, job.selection(steps));
+    }
+}

@@ -1,0 +1,161 @@
+package dev.eventreceipts.replay;
+
+import dev.eventreceipts.cloudevent.Ids;
+import dev.eventreceipts.contract.ConsumerContract;
+import dev.eventreceipts.contract.ContractRegistry;
+import dev.eventreceipts.contract.Contracts;
+import dev.eventreceipts.database.DatabaseClock;
+import dev.eventreceipts.delivery.DeliveryService.Result;
+import dev.eventreceipts.job.Job;
+import dev.eventreceipts.job.JobKind;
+import dev.eventreceipts.job.Step;
+import dev.eventreceipts.ledger.Events;
+import dev.eventreceipts.ledger.RecordedEvent;
+import dev.eventreceipts.ledger.Rejection;
+import dev.eventreceipts.ledger.Rejections;
+import dev.eventreceipts.replay.Selection.EventFilter;
+import dev.eventreceipts.web.Page;
+import dev.eventreceipts.web.Paging;
+import dev.eventreceipts.web.Position;
+import dev.eventreceipts.web.Search;
+import dev.eventreceipts.web.Slice;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+
+/**
+ * The steps of a replay job. It takes the inputs that had arrived at its start, oldest first, so that an old state does
+ * not overwrite a newer one.
+ */
+@Component
+class ReplaySteps implements JobKind<Selection> {
+
+    /** The inputs of a step are in memory several times until it is committed. */
+    private static final int MAX_BYTES = 256 * 1024;
+
+    /** How many recorded events one statement reads at most. */
+    private static final int SLICE = 20_000;
+
+    /** This receiver may read a new contract later than the one that has started the replay. */
+    private static final Duration CONTRACT_DELAY = Duration.ofSeconds(10);
+
+    private static final String NO_SPACE = """
+            The consumer refuses so many events that half of the space for rejections is taken. Change its contract, \
+            select events by type or schemaVersion, or raise event-receipts.rejections.max-size. Then start a new replay.""";
+
+    private final Rejections rejections;
+    private final Events events;
+    private final Replayer replayer;
+    private final EventReplayer eventReplayer;
+    private final ContractRegistry contracts;
+    private final DatabaseClock clock;
+
+    ReplaySteps(
+            Rejections rejections,
+            Events events,
+            Replayer replayer,
+            EventReplayer eventReplayer,
+            ContractRegistry contracts,
+            DatabaseClock clock) {
+        this.rejections = rejections;
+        this.events = events;
+        this.replayer = replayer;
+        this.eventReplayer = eventReplayer;
+        this.contracts = contracts;
+        this.clock = clock;
+    }
+
+    @Override
+    public String name() {
+        return "replay";
+    }
+
+    @Override
+    public Class<Selection> selectionType() {
+        return Selection.class;
+    }
+
+    @Override
+    public Step findNextStep(Job job, Selection selection, Paging paging) {
+        EventFilter filter = selection.events();
+        if (filter == null) {
+            return findRejections(job, selection, paging);
+        }
+        return findEvents(job, filter.before(job.createdAt()), Boolean.TRUE.equals(selection.deliver()), paging);
+    }
+
+    private Step findRejections(Job job, Selection selection, Paging paging) {
+        Search<Rejection> search =
+                rejections.search().where(selection.openRejections()).between(null, job.createdAt());
+        Page<Rejection> page = readWithinMaxBytes(
+                search, paging, rejection -> rejection.delivery().body());
+        return Step.fromPage(page, Rejection::id, inputs -> summaries(replayer.replay(inputs)));
+    }
+
+    private Step findEvents(Job job, EventFilter filter, boolean deliver, Paging paging) {
+        Contracts snapshot = contracts.current();
+        ConsumerContract consumer = snapshot.find(filter.consumer()).orElse(null);
+        if (consumer == null) {
+            return waitForContract(job, paging);
+        }
+        Search<RecordedEvent> search = events.search()
+                .where(filter.conditions(consumer))
+                .inSlices((start, direction) ->
+                        new Slice(null, findEndOfSlice(filter, start.id()).orElse(null)));
+        Page<RecordedEvent> page = readWithinMaxBytes(search, paging, RecordedEvent::data);
+        return Step.fromPage(page, RecordedEvent::id, recorded -> {
+            EventReplayer.Replayed replayed = eventReplayer.replay(recorded, consumer, snapshot, deliver);
+            if (!replayed.isEachRefusalKept()) {
+                job.fail(NO_SPACE, clock.instant());
+            }
+            return summaries(replayed.results());
+        });
+    }
+
+    /** A step that does nothing, and stays where it is. */
+    private Step waitForContract(Job job, Paging paging) {
+        if (job.createdAt().plus(CONTRACT_DELAY).isBefore(clock.instant())) {
+            job.fail("No contract declares the consumer any more.", clock.instant());
+        }
+        String here = Objects.requireNonNullElse(paging.cursor(), Position.BEGINNING.toString());
+        return new Step(List.of(), here, List::of);
+    }
+
+    /** Where the slice of recorded events after this key ends; empty if the selected period ends before. */
+    Optional<Position> findEndOfSlice(EventFilter filter, UUID after) {
+        UUID start = Collections.max(List.of(after, filter.firstKey()));
+        return events.findKeyAfter(start, SLICE)
+                .filter(last -> last.compareTo(filter.lastKey()) < 0)
+                .map(last -> {
+                    Instant end = Ids.timeOf(last).plus(1, ChronoUnit.MICROS);
+                    return new Position(end, Ids.eventKey(end, 0));
+                });
+    }
+
+    /** Ends the page once it has {@link #MAX_BYTES}. The bytes of a row are loaded only when they are asked for. */
+    private static <T> Page<T> readWithinMaxBytes(
+            Search<T> search, Paging paging, Function<T, byte @Nullable []> bytesOf) {
+        Page<T> page = search.oldestFirst().read(paging);
+        List<T> rows = page.items();
+        int count = 0;
+        for (int bytes = 0; count < rows.size() && bytes < MAX_BYTES; count++) {
+            byte[] loaded = bytesOf.apply(rows.get(count));
+            bytes += loaded == null ? 0 : loaded.length;
+        }
+        return count == rows.size()
+                ? page
+                : new Page<>(rows.subList(0, count), search.cursorAfter(rows.get(count - 1)));
+    }
+
+    private static List<String> summaries(List<Result> results) {
+        return results.stream().map(Result::summary).toList();
+    }
+}
