@@ -12,7 +12,8 @@ spring:
   data:
     jpa:
       repositories:
-        bootstrap-mode: lazy # parses queries when they are first used, not at the start
+        # Not "lazy": with Spring Framework 7.1, two threads that first use two repositories can deadlock.
+        bootstrap-mode: deferred
   jpa:
     bootstrap: async # beside the rest of the start
     open-in-view: false
