@@ -274,7 +274,7 @@ class HostTests {
 
     @ParameterizedTest
     @CsvSource({
-        "README.md, main/java/com/acme/Invoices.java",
+        "README.md, main/java/com/acme/Handlers.java",
         "src/docs/library.md, test/java/com/acme/InvoicesTests.java"
     })
     void documentationShowsCodeThatRuns(Path page, String file) throws IOException {
