@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.springframework.stereotype.Component;
 
 /** The SQL with which deliveries write and find receipts and their events. Each statement serves a whole group. */
@@ -57,13 +57,13 @@ class ReceiptTable {
     Set<UUID> claim(
             SqlWriter writer,
             Collection<NewReceipt> receipts,
-            Function<NewReceipt, Long> kind,
+            ToLongFunction<NewReceipt> kind,
             List<NewMessage> newMessages,
             Instant now) {
         Rows<NewReceipt> receiptRows = new Rows<>(RECEIPTS, receipts, "id", NewReceipt::id)
                 .time("recorded_at", now)
                 .column("event", UUID.class, receipt -> receipt.eventRow().key())
-                .column("kind", Long.class, kind::apply)
+                .column("kind", Long.class, kind::applyAsLong)
                 .column(
                         "schema_version",
                         Long.class,

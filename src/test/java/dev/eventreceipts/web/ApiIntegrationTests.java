@@ -24,7 +24,12 @@ import tools.jackson.databind.JsonNode;
 
 /** The description of the API and all links, under a context path and behind a proxy that has another prefix. */
 @OnH2
-@TestPropertySource(properties = {"server.servlet.context-path=/shop", "server.forward-headers-strategy=framework"})
+@TestPropertySource(
+        properties = {
+            "server.servlet.context-path=/shop",
+            "server.request.header.forwarded.strategy=framework",
+            "server.request.header.forwarded.use-prefix=true"
+        })
 class ApiIntegrationTests {
 
     private static final SchemaRegistry SCHEMAS = SchemaRegistry.withDialect(
@@ -65,6 +70,13 @@ class ApiIntegrationTests {
         Class<?> controller = handler.getBeanType();
         return controller.getName().startsWith("dev.eventreceipts.")
                 && controller.isAnnotationPresent(RestController.class);
+    }
+
+    @Test
+    void descriptionHasOneSchemaOfReceipts() {
+        JsonNode schemas = get("/api/openapi.json").body().at("/components/schemas");
+        assertThat(schemas.propertyNames()).noneMatch(name -> name.matches(".*(StoredReceipt|ReceiptView).*"));
+        assertThat(schemas.at("/Receipt/properties").propertyNames()).contains("key", "projection", "applied", "href");
     }
 
     @Test

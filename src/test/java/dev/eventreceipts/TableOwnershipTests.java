@@ -1,0 +1,54 @@
+package dev.eventreceipts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Imports do not show who depends on a table, so this test reads the sources. */
+class TableOwnershipTests {
+
+    private static final Path SOURCES = Path.of("src/main/java/dev/eventreceipts");
+    private static final Pattern TABLE = Pattern.compile("\\bevent_receipts_([a-z_]+)");
+
+    private static final Map<String, List<String>> TABLES_BY_PACKAGE = Map.of(
+            "audit", List.of("audit_entry"),
+            "database", List.of("history", "turn"),
+            "job", List.of("job"),
+            "ledger", List.of("event", "receipt", "rejection", "retention"),
+            "outbox", List.of("outbox"),
+            "traffic", List.of("traffic", "traffic_minute"));
+
+    @Test
+    void onlyItsOwnerNamesATable() throws IOException {
+        List<String> foreignUses = new ArrayList<>();
+        for (Path file : findSources()) {
+            Path name = SOURCES.relativize(file);
+            List<String> ownTables =
+                    TABLES_BY_PACKAGE.getOrDefault(name.getName(0).toString(), List.of());
+            Matcher table = TABLE.matcher(Files.readString(file));
+            while (table.find()) {
+                if (!ownTables.contains(table.group(1))) {
+                    foreignUses.add(name.getFileName() + " uses " + table.group(1));
+                }
+            }
+        }
+
+        // The one exception is a Hibernate formula, which reads the state of a receipt's message.
+        assertThat(foreignUses).containsExactly("StoredReceipt.java uses outbox");
+    }
+
+    private static List<Path> findSources() throws IOException {
+        try (Stream<Path> files = Files.walk(SOURCES)) {
+            return files.filter(Files::isRegularFile).toList();
+        }
+    }
+}
