@@ -14,6 +14,7 @@ public final class JsonColumnMapper extends AbstractJsonFormatMapper {
     private final JsonMapper json = JsonMapper.builderWithJackson2Defaults().build();
 
     @Override
+    @SuppressWarnings("TypeParameterUnusedInFormals") // Hibernate declares it so.
     protected <T> T fromString(CharSequence text, Type type) {
         return json.readValue(text.toString(), json.constructType(type));
     }

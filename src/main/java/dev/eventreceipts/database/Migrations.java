@@ -17,7 +17,7 @@ import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 /** Creates and updates the receiver's tables with Flyway. Their history is kept apart from the application's. */
 final class Migrations {
 
-    private static final String FOLDER = "dev/eventreceipts/ledger/";
+    private static final String FOLDER = "dev/eventreceipts/database/";
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
     private Migrations() {}

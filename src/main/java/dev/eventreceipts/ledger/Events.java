@@ -8,7 +8,7 @@ import org.springframework.data.jpa.repository.JpaSpecificationExecutor;
 import org.springframework.data.jpa.repository.Query;
 import org.springframework.data.repository.Repository;
 
-/** Finds recorded events. In specifications, {@code project("content")} loads the data with them. */
+/** Reads recorded events. Their data are loaded only if a query asks for the attribute {@code content}. */
 public interface Events extends Repository<RecordedEvent, UUID>, JpaSpecificationExecutor<RecordedEvent> {
 
     /** The key of the event so many places after this one; empty if there are fewer. */

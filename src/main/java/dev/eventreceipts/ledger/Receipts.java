@@ -10,7 +10,7 @@ import org.springframework.data.jpa.repository.EntityGraph;
 import org.springframework.data.jpa.repository.JpaSpecificationExecutor;
 import org.springframework.data.repository.Repository;
 
-/** Finds receipts. In specifications, let {@code project("event")} load the events with them. */
+/** The JPA repository of receipts. It only reads; {@link Ledger} writes them. */
 public interface Receipts extends Repository<StoredReceipt, UUID>, JpaSpecificationExecutor<StoredReceipt> {
 
     /** A receipt with its event and that event's data. */
@@ -20,6 +20,7 @@ public interface Receipts extends Repository<StoredReceipt, UUID>, JpaSpecificat
     /** Receipts with their events and the data of those, in any order. */
     @EntityGraph(attributePaths = {"event", "event.content"})
     List<StoredReceipt> findWithDataByIdIn(Collection<UUID> ids);
+
     /** All receipts, by the time of their recording. */
     default Search<StoredReceipt> search() {
         return new Search<>(this, "recordedAt", receipt -> new Position(receipt.recordedAt(), receipt.id()));

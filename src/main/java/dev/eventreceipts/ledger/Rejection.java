@@ -73,7 +73,8 @@ public class Rejection implements Sized {
     private @Nullable String subject;
     private @Nullable String schemaVersion;
     private @Nullable String producer;
-    private long cause, sourceHash;
+    private long cause;
+    private long sourceHash;
     private String resolution;
     private @Nullable Instant closedAt;
     private UUID @Nullable [] receipts;
@@ -121,14 +122,14 @@ public class Rejection implements Sized {
     @SuppressWarnings("NullAway.Init")
     protected Rejection() {}
 
-    /** Stands for texts in an index. Null counts as an empty text, as in filters. */
+    /** A hash that an index holds instead of texts that may be too long for it. Null counts as an empty text. */
     public static long hash(@Nullable String... texts) {
         String all = Stream.of(texts).map(text -> Objects.toString(text, "")).collect(Collectors.joining("\n"));
         return ByteBuffer.wrap(DigestUtils.md5Digest(all.getBytes(StandardCharsets.UTF_8)))
                 .getLong();
     }
 
-    /** Uses the indexes, which have only a hash of the source. Null matches all. */
+    /** Matches the rejections of a source by its hash, which is indexed. Null matches all. */
     public static Specification<Rejection> hasSource(@Nullable String source) {
         return Conditions.equal("sourceHash", source == null ? null : hash(source));
     }

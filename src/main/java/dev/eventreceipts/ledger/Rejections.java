@@ -11,7 +11,7 @@ import org.springframework.data.jpa.repository.JpaSpecificationExecutor;
 import org.springframework.data.jpa.repository.Query;
 import org.springframework.data.repository.Repository;
 
-/** Finds rejections. In specifications, {@code project("input")} loads the stored inputs with them. */
+/** Reads rejections. Their stored inputs are loaded only if a query asks for the attribute {@code input}. */
 public interface Rejections extends Repository<Rejection, UUID>, JpaSpecificationExecutor<Rejection> {
 
     /** A rejection with its input. */

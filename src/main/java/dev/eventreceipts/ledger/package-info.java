@@ -30,6 +30,9 @@
  * {@link dev.eventreceipts.ledger.Rejections} answer queries. Their entities never write: JPA cannot tell which rows an
  * insert has won.
  *
+ * <p>{@link dev.eventreceipts.ledger.ReceiptQueries} and {@link dev.eventreceipts.ledger.RejectionQueries} have the SQL
+ * of searches and counts that must follow an index. {@code ReceiptLookup} finds receipts for the application.
+ *
  * <h2>Later changes</h2>
  *
  * <p>A replay records stored inputs through {@link dev.eventreceipts.ledger.Ledger#replay}.

@@ -15,7 +15,8 @@ import org.springframework.stereotype.Component;
 @Component
 public class MessageRetention {
 
-    static final String IS_FINISHED = "(state in ('confirmed', 'dismissed'))";
+    static final String IS_FINISHED =
+            "(state in ('" + String.join("', '", MessageState.toTexts(MessageState.FINISHED)) + "'))";
 
     private final JdbcTemplate jdbc;
 

@@ -18,7 +18,7 @@ import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
-/** Tells what producers have sent. Counts of other receivers are a few seconds old; kinds are always complete. */
+/** Tells what producers have sent. The counts of other receivers are a few seconds old, but no kind is ever missing. */
 @Component
 public class Traffic {
 
@@ -33,7 +33,7 @@ public class Traffic {
     }
 
     /**
-     * Which receipts. What is null matches all.
+     * Selects receipts. A component that is null matches all.
      *
      * @param from recorded at this time or later
      * @param to recorded before this time
@@ -47,7 +47,11 @@ public class Traffic {
             @Nullable Instant from,
             @Nullable Instant to) {}
 
-    /** @param events how many receipts were recorded, also if retention has removed some since */
+    /**
+     * A kind with its counts.
+     *
+     * @param events how many receipts were recorded, including those that retention has removed since
+     */
     public record Row(long id, Kind kind, long events, Instant first, Instant last) {}
 
     /** Like {@link #find}, but first writes the counts of this receiver to the table. In a transaction, it does not. */
@@ -132,7 +136,7 @@ public class Traffic {
         }
     }
 
-    /** The results in parts of so many minutes each; parts without any are left out. */
+    /** Sums up the deliveries from a time on, in parts of so many minutes each. Parts without any are left out. */
     public List<Bar> bars(Instant start, int minutes, int parts) {
         counter.flush();
         return jdbc.sql("""
