@@ -32,7 +32,9 @@ public record Position(Instant time, UUID id) {
 
     /** The order of a listing that is read in this direction. */
     static Comparator<Position> order(Direction direction) {
-        Comparator<Position> ascending = Comparator.comparing(Position::time).thenComparing(Position::id);
+        // Databases sort ids like their texts. UUID.compareTo does not, because it compares signed numbers.
+        Comparator<Position> ascending =
+                Comparator.comparing(Position::time).thenComparing(position -> position.id.toString());
         return direction.isAscending() ? ascending : ascending.reversed();
     }
 
