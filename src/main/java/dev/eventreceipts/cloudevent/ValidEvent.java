@@ -36,6 +36,20 @@ public record ValidEvent(
     /** The extension in which the event of a provider's webhook has the provider's API version. */
     public static final String SCHEMA_VERSION = "schemaversion";
 
+    /** An attribute or extension as text; null if the event has none of this name. */
+    public @Nullable String attribute(String name) {
+        return switch (name) {
+            case "id" -> id;
+            case "source" -> source;
+            case "type" -> type;
+            case "subject" -> subject;
+            case "time" -> time;
+            case "dataschema" -> dataschema;
+            case "datacontenttype" -> datacontenttype;
+            default -> extensions.containsKey(name) ? String.valueOf(extensions.get(name)) : null;
+        };
+    }
+
     public EventSummary summary() {
         return new EventSummary(source, id, type, subject);
     }

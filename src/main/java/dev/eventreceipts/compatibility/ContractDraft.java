@@ -239,13 +239,7 @@ public class ContractDraft {
         accepts.add(new AcceptedVersion(
                 old.version(), old.name(), old.dataschema(), old.schema(), old.avro(), old.avroId(), adapters));
         accepts.sort(Comparator.comparing(AcceptedVersion::version));
-        return new ConsumerContract(
-                contract.id(),
-                contract.types(),
-                contract.resultVersion(),
-                accepts,
-                contract.reads(),
-                contract.deliverTo());
+        return contract.withAccepts(accepts);
     }
 
     private static AcceptedVersion newVersion(ConsumerContract contract, ValidEvent event) {

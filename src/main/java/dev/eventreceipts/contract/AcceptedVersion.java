@@ -1,14 +1,17 @@
 package dev.eventreceipts.contract;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.eventreceipts.cloudevent.AttributeSyntax;
 import dev.eventreceipts.cloudevent.AvroData;
 import dev.eventreceipts.cloudevent.ValidEvent;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.PatternMatchUtils;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.annotation.JsonSerialize;
@@ -18,7 +21,8 @@ import tools.jackson.databind.ser.std.ToStringSerializer;
  * A schema version that a consumer accepts.
  *
  * @param version the integer that receipts store, and that the data name unless producers name it by text
- * @param name the text by which producers name this version, such as {@code 2026-05-01}; null if they do not
+ * @param name the text by which producers name this version, such as {@code 2026-05-01}; null if they do not. With a
+ *     {@code *}, it is a pattern for names and numbers, such as {@code *.clover}
  * @param dataschema the only {@code dataschema} that an event of this version may have; null for any
  * @param schema the JSON Schema that the data must satisfy
  * @param avro the schema that Avro data are written with; null if the data must be JSON
@@ -102,10 +106,44 @@ public record AcceptedVersion(
     }
 
     /**
+     * The versions for a list of numbers, names and patterns. Names and patterns get the integers that no number in the
+     * list has, from 1 on.
+     */
+    public static List<AcceptedVersion> fromNames(List<String> names) {
+        List<AcceptedVersion> versions = new ArrayList<>();
+        long free = 0;
+        for (String name : names) {
+            if (name.matches("0|[1-9]\\d{0,17}")) {
+                versions.add(new AcceptedVersion(Long.parseLong(name), null, null, null, null, null, List.of()));
+            } else {
+                do {
+                    free++;
+                } while (names.contains(Long.toString(free)));
+                versions.add(new AcceptedVersion(free, name, null, null, null, null, List.of()));
+            }
+        }
+        return versions;
+    }
+
+    /** Whether the name is a pattern. */
+    @JsonIgnore
+    public boolean isPattern() {
+        return name != null && name.contains("*");
+    }
+
+    /** Whether the name is a pattern that the version of an event matches. */
+    boolean matches(JsonNode schemaVersion) {
+        return isPattern() && !schemaVersion.isNull() && PatternMatchUtils.simpleMatch(name, schemaVersion.asString());
+    }
+
+    /**
      * Whether data name this version so: by its integer, its name, or as {@link ValidEvent#schemaVersion} names Avro
      * schemas.
      */
     public boolean isNamed(JsonNode schemaVersion) {
+        if (isPattern()) {
+            return false;
+        }
         return schemaVersion.isString()
                 ? schemaVersion.stringValue().equals(name)
                         || schemaVersion.stringValue().equals(AvroData.label(avroId))
@@ -133,6 +171,6 @@ public record AcceptedVersion(
 
     /** For people: {@code 2 (2026-05-01)}. */
     String label() {
-        return name == null ? Long.toString(version) : version + " (" + name + ")";
+        return name == null ? Long.toString(version) : isPattern() ? name : version + " (" + name + ")";
     }
 }

@@ -1,6 +1,7 @@
 package dev.eventreceipts.contract;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.eventreceipts.cloudevent.AvroData;
 import dev.eventreceipts.cloudevent.Reason;
@@ -9,6 +10,7 @@ import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.contract.AcceptedVersion.Adapter;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -18,25 +20,36 @@ import tools.jackson.databind.node.JsonNodeFactory;
  * What one consumer declares. One type from the YAML file to the verdict.
  *
  * @param id the consumer's id, part of every receipt's key
+ * @param from the producers whose events it takes; empty for all
  * @param types the event types that it takes; one that ends in {@code *} is a prefix
+ * @param when what an event must meet to be read and delivered; the others are filtered
  * @param resultVersion the version of the projection, at least 1
  * @param accepts the schema versions that it accepts, at least one
  * @param reads the fields that it reads, in the order of the projection; nothing else is compared or recorded
  * @param deliverTo the name of the target that gets each recorded event; null if there is none
+ * @param binding builds the record of a listener; null for other consumers
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ConsumerContract(
         String id,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> from,
         List<String> types,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Condition> when,
         int resultVersion,
         List<AcceptedVersion> accepts,
         List<Field> reads,
-        @Nullable String deliverTo) {
+        @Nullable String deliverTo,
+        @JsonIgnore @Nullable Binding binding) {
+
+    /** In the receipt of a filtered event whose version has a name that the contract does not know. */
+    private static final long UNKNOWN_VERSION = 0;
 
     /** @throws InvalidContractException if the contract contradicts itself */
     public ConsumerContract {
         Checks.name("/id", id);
+        from = Checks.copyOf("/from", from);
         types = Checks.copyOf("/types", types);
+        when = Checks.copyOf("/when", when);
         accepts = Checks.copyOf("/accepts", accepts);
         reads = Checks.copyOf("/reads", reads);
         Checks.require(!types.isEmpty(), "/types", "must list at least one event type; \"*\" is any");
@@ -61,23 +74,40 @@ public record ConsumerContract(
         }
     }
 
-    /** A file may leave out {@code result-version} and {@code accepts}. Both are then version 1. */
+    /**
+     * A file may leave out {@code result-version} and {@code accepts}. Both are then version 1.
+     *
+     * @param versions a short form of {@code accepts}, as a listener writes it
+     */
     @JsonCreator
     static ConsumerContract withDefaults(
             String id,
+            List<String> from,
             List<String> types,
+            List<Condition> when,
             @Nullable Integer resultVersion,
             @Nullable List<AcceptedVersion> accepts,
+            @Nullable List<String> versions,
             List<Field> reads,
             @Nullable String deliverTo) {
-        var firstVersion = new AcceptedVersion(1, null, null, null, null, null, List.of());
+        Checks.require(
+                accepts == null || versions == null, "/versions", "is a short form of accepts. Write only one of them");
+        List<String> names = versions == null ? List.of("1") : Checks.copyOf("/versions", versions);
         return new ConsumerContract(
                 id,
+                from,
                 types,
+                when,
                 Objects.requireNonNullElse(resultVersion, 1),
-                Objects.requireNonNullElse(accepts, List.of(firstVersion)),
+                accepts == null ? AcceptedVersion.fromNames(names) : accepts,
                 reads,
-                deliverTo);
+                deliverTo,
+                null);
+    }
+
+    /** This contract with other accepted versions. */
+    public ConsumerContract withAccepts(List<AcceptedVersion> versions) {
+        return new ConsumerContract(id, from, types, when, resultVersion, versions, reads, deliverTo, binding);
     }
 
     private static void checkAdapter(String place, AcceptedVersion version, Adapter adapter, List<Field> reads) {
@@ -90,13 +120,22 @@ public record ConsumerContract(
         for (int i = 0; i < adapter.values().size(); i++) {
             JsonNode to = adapter.values().get(i).to();
             Checks.require(
-                    field.allows(to, version.version()),
+                    field.allows(to, version.version()) && JsonValues.isStorable(to),
                     place + "/values/" + i + "/to",
                     "must be %s, not %s".formatted(field.expectation(version.version()), to));
         }
     }
 
-    /** Whether this consumer takes events of the type. */
+    /**
+     * Whether this consumer takes events of the type from the producer.
+     *
+     * @param producer null where no producers are configured
+     */
+    public boolean takes(String type, @Nullable String producer) {
+        return takes(type) && (from.isEmpty() || (producer != null && from.contains(producer)));
+    }
+
+    /** Whether this consumer takes events of the type from any producer. */
     public boolean takes(String type) {
         for (String taken : types) {
             if (taken.endsWith("*") ? type.regionMatches(0, taken, 0, taken.length() - 1) : taken.equals(type)) {
@@ -108,19 +147,29 @@ public record ConsumerContract(
 
     /** Whether a verdict depends on the data. */
     boolean readsData() {
-        return !reads.isEmpty() || accepts.stream().anyMatch(version -> version.schema() != null);
+        return !reads.isEmpty()
+                || when.stream().anyMatch(Condition::readsData)
+                || accepts.stream().anyMatch(version -> version.schema() != null);
     }
 
     /**
      * The verdict on an event of a type that this consumer takes. Pure.
      *
-     * <p>An event of a version that is not accepted is judged no further. Otherwise every violation is listed:
-     * {@code dataschema}, then the fields in the order of the contract, then those of the JSON Schema.
+     * <p>A filtered event, or one of a version that is not accepted, is judged no further. Otherwise every violation is
+     * listed: {@code dataschema}, then the fields in the order of the contract, then those of the JSON Schema.
      */
     public Verdict verdict(ValidEvent event) {
         AcceptedVersion accepted = findVersion(event);
         boolean isAvro = AvroData.isAvro(event.datacontenttype());
         if (accepted == null || (isAvro && accepted.avro() == null && readsData())) {
+            // In an unknown version, an absent value may have moved. Only a value that is there can filter the event.
+            Optional<Condition> unmet = when.stream()
+                    .filter(condition -> condition.findValue(event, event.json()) != null)
+                    .filter(condition -> !condition.holds(event, event.json()))
+                    .findFirst();
+            if (unmet.isPresent()) {
+                return filtered(numberOf(event, UNKNOWN_VERSION), unmet.get());
+            }
             String labels = accepts.stream().map(AcceptedVersion::label).collect(Collectors.joining(", "));
             String detail =
                     "%s accepts only schema version%s %s.".formatted(id, accepts.size() == 1 ? "" : "s", labels);
@@ -131,11 +180,28 @@ public record ConsumerContract(
             String detail = "The data do not match the Avro schema of version " + accepted.label() + ".";
             return new Verdict.Refused(id, List.of(new Violation(Reason.MALFORMED_EVENT, detail)));
         }
-        return new ProjectionBuilder(id, accepted, data).build(this, event.dataschema());
+        long version = accepted.isPattern() ? numberOf(event, accepted.version()) : accepted.version();
+        for (Condition condition : when) {
+            if (!condition.holds(event, data)) {
+                return filtered(version, condition);
+            }
+        }
+        return new ProjectionBuilder(this, accepted, version, data).build(event.dataschema());
+    }
+
+    private Verdict filtered(long version, Condition unmet) {
+        return new Verdict.Accepted(id, version, resultVersion, "{}", null, null, unmet.toString(), null);
+    }
+
+    /** The version of an event if it is a number. */
+    private static long numberOf(ValidEvent event, long otherwise) {
+        JsonNode named = event.schemaVersion();
+        return named != null && named.isNumber() && named.canConvertToLong() ? named.longValue() : otherwise;
     }
 
     /**
-     * Which of the accepted versions an event has. Verdicts, drafts of contracts and the console all ask here.
+     * Which of the accepted versions an event has. Verdicts, drafts of contracts and the console all ask here. Its own
+     * name or number comes before any pattern.
      *
      * @return null if the contract does not accept the event's version
      */
@@ -153,12 +219,12 @@ public record ConsumerContract(
                     ? JsonNodeFactory.instance.stringNode(avroId)
                     : JsonNodeFactory.instance.numberNode(event.defaultVersion());
         }
-        for (AcceptedVersion version : accepts) {
-            if (version.isNamed(named)) {
-                return version;
-            }
-        }
-        return null;
+        JsonNode version = named;
+        return accepts.stream()
+                .filter(each -> each.isNamed(version))
+                .findFirst()
+                .or(() -> accepts.stream().filter(each -> each.matches(version)).findFirst())
+                .orElse(null);
     }
 
     /** The only version that declares this dataschema; null if none does, or several do. */

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,8 +26,11 @@ public class ContractRegistry implements MeterBinder {
 
     private static final Logger log = LoggerFactory.getLogger(ContractRegistry.class);
 
-    /** @param declarations by the id of their consumer */
-    private record InForce(Contracts snapshot, Map<String, Declaration> declarations) {}
+    /**
+     * @param declarations by the id of their consumer
+     * @param origin the sources that declare any
+     */
+    private record InForce(Contracts snapshot, Map<String, Declaration> declarations, String origin) {}
 
     private final List<ContractSource> sources;
 
@@ -69,7 +71,7 @@ public class ContractRegistry implements MeterBinder {
 
     /** Where the contracts come from, for people. */
     public String origin() {
-        return sources.stream().map(ContractSource::origin).collect(Collectors.joining(" and "));
+        return inForce.origin();
     }
 
     /** Whether the program still has its sample contract, because it has not got any other. */
@@ -109,7 +111,7 @@ public class ContractRegistry implements MeterBinder {
     private void reload() {
         try {
             InForce next = read(sources);
-            log.info("Contracts reloaded from {}: {}", origin(), describeChanges(current(), next.snapshot()));
+            log.info("Contracts reloaded from {}: {}", next.origin(), describeChanges(current(), next.snapshot()));
             inForce = next;
             problem = null;
         } catch (InvalidContractException e) {
@@ -120,8 +122,13 @@ public class ContractRegistry implements MeterBinder {
 
     private static InForce read(List<ContractSource> sources) {
         Map<String, Declaration> declarations = new LinkedHashMap<>();
+        StringJoiner origin = new StringJoiner(" and ").setEmptyValue("no listener and no file");
         for (ContractSource source : sources) {
-            for (Declaration declaration : source.declarations()) {
+            List<Declaration> declared = source.declarations();
+            if (!declared.isEmpty()) {
+                origin.add(source.origin());
+            }
+            for (Declaration declaration : declared) {
                 String id = declaration.contract().id();
                 Declaration other = declarations.put(id, declaration);
                 if (other != null) {
@@ -132,7 +139,7 @@ public class ContractRegistry implements MeterBinder {
         }
         List<ConsumerContract> all =
                 declarations.values().stream().map(Declaration::contract).toList();
-        return new InForce(new Contracts(all), Collections.unmodifiableMap(declarations));
+        return new InForce(new Contracts(all), Collections.unmodifiableMap(declarations), origin.toString());
     }
 
     private static String describeChanges(Contracts before, Contracts after) {

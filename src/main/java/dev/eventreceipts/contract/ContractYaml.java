@@ -47,11 +47,12 @@ final class ContractYaml {
      * misspelt key has already been reported as missing.
      */
     static final Map<String, List<String>> KEYS = Map.of(
-            "", List.of("id", "types", "result-version", "accepts", "reads", "deliver-to"),
+            "", List.of("id", "from", "types", "when", "result-version", "accepts", "versions", "reads", "deliver-to"),
             "/accepts", List.of("version", "name", "dataschema", "schema", "avro", "avro-id", "adapt"),
             "/accepts/adapt", List.of("field", "pointer", "values"),
             "/accepts/adapt/values", List.of("from", "to"),
-            "/reads", List.of("field", "type", "pointer", "values", "default", "since", "description"));
+            "/reads",
+                    List.of("field", "type", "pointer", "other-pointers", "values", "default", "since", "description"));
 
     private static final int MAX_VALUES = 20_000;
     private static final int MAX_POINTER = 500;

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One snapshot of all consumer contracts. A delivery, or a page of a replay, uses one snapshot throughout. */
 public record Contracts(List<ConsumerContract> all) implements KnownVersions {
@@ -27,11 +28,15 @@ public record Contracts(List<ConsumerContract> all) implements KnownVersions {
         return new Contracts(Stream.concat(others, Stream.of(contract)).toList());
     }
 
-    /** The verdict of each consumer that takes the event's type; empty where none does. */
-    public List<Verdict> verdicts(ValidEvent event) {
+    /**
+     * The verdict of each consumer that takes the event; empty where none does.
+     *
+     * @param producer who sent it; null where no producers are configured
+     */
+    public List<Verdict> verdicts(ValidEvent event, @Nullable String producer) {
         List<Verdict> verdicts = new ArrayList<>(1);
         for (ConsumerContract contract : all) {
-            if (contract.takes(event.type())) {
+            if (contract.takes(event.type(), producer)) {
                 verdicts.add(contract.verdict(event));
             }
         }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
@@ -16,6 +17,7 @@ import tools.jackson.databind.ser.std.ToStringSerializer;
  * @param name its name in the projection
  * @param type what it must be
  * @param pointer where it stands in the data; {@code /<field>} if left out
+ * @param otherPointers where to look, in this order, if the pointer finds nothing or null
  * @param values the values that are allowed; empty for any of the type
  * @param defaultValue stands in for an absent field, and may be a JSON null; null if the field must be present
  * @param since the first schema version that must have the field, so that the default is for older ones only
@@ -26,6 +28,10 @@ public record Field(
         @JsonProperty("field") String name,
         Type type,
         @JsonSerialize(using = ToStringSerializer.class) JsonPointer pointer,
+
+        @JsonSerialize(contentUsing = ToStringSerializer.class) @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        List<JsonPointer> otherPointers,
+
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<JsonNode> values,
         @JsonProperty("default") @Nullable JsonNode defaultValue,
         @Nullable Long since,
@@ -38,7 +44,8 @@ public record Field(
         NUMBER,
         BOOLEAN,
         OBJECT,
-        ARRAY;
+        ARRAY,
+        ANY;
 
         /** Nothing is coerced: {@code "1"} is no number, and null is of no type. */
         public boolean includes(JsonNode value) {
@@ -49,6 +56,7 @@ public record Field(
                 case BOOLEAN -> value.isBoolean();
                 case OBJECT -> value.isObject();
                 case ARRAY -> value.isArray();
+                case ANY -> !value.isNull();
             };
         }
 
@@ -63,6 +71,7 @@ public record Field(
         Checks.name("/field", name);
         Checks.require(type != null, "/type", "must be one of " + List.of(Type.values()));
         pointer = pointer == null ? pointerTo(name) : pointer;
+        otherPointers = Checks.copyOf("/other-pointers", otherPointers);
         values = Checks.copyOf("/values", values);
         for (int i = 0; i < values.size(); i++) {
             checkValue("/values/" + i, type, values.get(i));
@@ -89,6 +98,22 @@ public record Field(
         return JsonPointer.empty().appendProperty(member);
     }
 
+    /** Where the field stands in these data. */
+    public JsonPointer placeIn(JsonNode data) {
+        return choosePlace(
+                Stream.concat(Stream.of(pointer), otherPointers.stream()).toList(), data);
+    }
+
+    /** The first of these places that has a value; or else the first that has null; or else the very first. */
+    public static JsonPointer choosePlace(List<JsonPointer> places, JsonNode data) {
+        List<JsonPointer> present =
+                places.stream().filter(place -> !data.at(place).isMissingNode()).toList();
+        return present.stream()
+                .filter(place -> !data.at(place).isNull())
+                .findFirst()
+                .orElse(present.isEmpty() ? places.get(0) : present.get(0));
+    }
+
     /** The default for a schema version; null if that version must have the field. */
     public @Nullable JsonNode defaultFor(long version) {
         return since == null || version < since ? defaultValue : null;
@@ -96,9 +121,7 @@ public record Field(
 
     /** Whether the field may have this value. Null is allowed only if it is the default of the schema version. */
     boolean allows(JsonNode value, long version) {
-        return value.isNull()
-                ? allowsNull(version)
-                : type.includes(value) && isListed(values, value) && JsonValues.isStorable(value);
+        return value.isNull() ? allowsNull(version) : type.includes(value) && isListed(values, value);
     }
 
     private boolean allowsNull(long version) {
@@ -118,6 +141,10 @@ public record Field(
     }
 
     private static String withArticle(Type type) {
-        return (type == Type.INTEGER || type == Type.OBJECT || type == Type.ARRAY ? "an " : "a ") + type;
+        return switch (type) {
+            case ANY -> "a value";
+            case INTEGER, OBJECT, ARRAY -> "an " + type;
+            default -> "a " + type;
+        };
     }
 }

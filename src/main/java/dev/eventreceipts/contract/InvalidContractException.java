@@ -15,4 +15,9 @@ public class InvalidContractException extends RuntimeException {
         this.place = place;
         this.problem = problem;
     }
+
+    /** What is wrong and what is allowed, without the place. */
+    public String problem() {
+        return problem;
+    }
 }

@@ -137,7 +137,7 @@ public final class JsonValues {
      * Whether every text in the value, names of members included, can be stored: PostgreSQL takes neither NUL nor a
      * lone surrogate.
      */
-    static boolean isStorable(JsonNode value) {
+    public static boolean isStorable(JsonNode value) {
         if (value.isContainer()) {
             return value.propertyNames().stream().allMatch(JsonValues::isStorable)
                     && value.valueStream().allMatch(JsonValues::isStorable);

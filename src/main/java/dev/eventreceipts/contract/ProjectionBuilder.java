@@ -3,8 +3,11 @@ package dev.eventreceipts.contract;
 import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.contract.AcceptedVersion.Adapter;
+import dev.eventreceipts.contract.Binding.Found;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
@@ -17,21 +20,25 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class ProjectionBuilder {
 
-    private final String consumer;
+    private final ConsumerContract contract;
     private final AcceptedVersion accepted;
+    private final long version;
     private final JsonNode data;
-    private final ObjectNode projection = JsonNodeFactory.instance.objectNode();
+    private final Map<String, Found> fields = new LinkedHashMap<>();
     private final List<Violation> violations = new ArrayList<>(0);
     private final ArrayNode adapters = JsonNodeFactory.instance.arrayNode();
     private final ArrayNode defaults = JsonNodeFactory.instance.arrayNode();
 
-    ProjectionBuilder(String consumer, AcceptedVersion accepted, JsonNode data) {
-        this.consumer = consumer;
+    /** @param version the integer of the event's schema version */
+    ProjectionBuilder(ConsumerContract contract, AcceptedVersion accepted, long version, JsonNode data) {
+        this.contract = contract;
         this.accepted = accepted;
+        this.version = version;
         this.data = data;
     }
 
-    Verdict build(ConsumerContract contract, @Nullable String dataschema) {
+    Verdict build(@Nullable String dataschema) {
+        String consumer = contract.id();
         if (dataschema != null && accepted.dataschema() != null && !dataschema.equals(accepted.dataschema())) {
             String detail = "For schema version %s, %s accepts only the dataschema %s."
                     .formatted(accepted.label(), consumer, accepted.dataschema());
@@ -44,28 +51,48 @@ final class ProjectionBuilder {
         if (!violations.isEmpty()) {
             return new Verdict.Refused(consumer, violations);
         }
-        String values = projection.toString();
+        Binding.Result result =
+                contract.binding() == null ? project() : contract.binding().bind(fields, data);
+        if (!result.violations().isEmpty()) {
+            return new Verdict.Refused(consumer, result.violations());
+        }
         return new Verdict.Accepted(
-                consumer, accepted.version(), contract.resultVersion(), values, adaptations(), contract.deliverTo());
+                consumer,
+                version,
+                contract.resultVersion(),
+                result.projection().toString(),
+                adaptations(),
+                contract.deliverTo(),
+                null,
+                result.value());
+    }
+
+    private Binding.Result project() {
+        ObjectNode projection = JsonNodeFactory.instance.objectNode();
+        fields.forEach((name, found) -> projection.set(name, found.value()));
+        return new Binding.Result(null, projection, List.of());
     }
 
     private void read(Field field) {
         Adapter adapter = accepted.adapter(field.name()).orElse(null);
-        JsonPointer pointer = adapter == null || adapter.pointer() == null ? field.pointer() : adapter.pointer();
+        JsonPointer pointer = adapter == null || adapter.pointer() == null ? field.placeIn(data) : adapter.pointer();
         JsonNode given = data.at(pointer);
         if (given.isMissingNode()) {
             readDefault(field, pointer);
             return;
         }
         Adapter mapping = adapter == null || adapter.values().isEmpty() ? null : adapter;
-        JsonNode value = mapping != null ? mapping.map(given) : field.allows(given, accepted.version()) ? given : null;
+        // A binding stores only the parts that its record reads, and checks these itself.
+        boolean isStorable = contract.binding() != null || JsonValues.isStorable(given);
+        JsonNode value =
+                mapping != null ? mapping.map(given) : isStorable && field.allows(given, version) ? given : null;
         if (value == null) {
-            String expectation = mapping != null ? mapping.expectation() : field.expectation(accepted.version());
-            String hint = JsonValues.isStorable(given) ? "" : ", without NUL and lone surrogates";
+            String expectation = mapping != null ? mapping.expectation() : field.expectation(version);
+            String hint = isStorable ? "" : ", without NUL and lone surrogates";
             refuse(Reason.INVALID_DATA_FIELD, field, pointer, "must be " + expectation + hint);
             return;
         }
-        projection.set(field.name(), value);
+        fields.put(field.name(), new Found(value, pointer));
         if (adapter != null) {
             ObjectNode entry = adapters.addObject();
             entry.put("field", field.name()).put("pointer", pointer.toString());
@@ -76,11 +103,11 @@ final class ProjectionBuilder {
     }
 
     private void readDefault(Field field, JsonPointer pointer) {
-        JsonNode value = field.defaultFor(accepted.version());
+        JsonNode value = field.defaultFor(version);
         if (value == null) {
             refuse(Reason.MISSING_DATA_FIELD, field, pointer, "is absent and has no default");
         } else {
-            projection.set(field.name(), value);
+            fields.put(field.name(), new Found(value, pointer));
             defaults.add(field.name());
         }
     }
@@ -88,7 +115,7 @@ final class ProjectionBuilder {
     private void refuse(Reason reason, Field field, JsonPointer pointer, String problem) {
         String place = pointer.matches() ? "the whole data" : pointer.toString();
         violations.add(
-                new Violation(reason, field.name(), "%s reads %s, which %s.".formatted(consumer, place, problem)));
+                new Violation(reason, field.name(), "%s reads %s, which %s.".formatted(contract.id(), place, problem)));
     }
 
     /** See {@link Verdict.Accepted#adaptations}. */

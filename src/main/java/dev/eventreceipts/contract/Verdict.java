@@ -19,6 +19,9 @@ public sealed interface Verdict {
      * @param adaptations which defaults and adapters the projection contains, as the text of a JSON object; null where
      *     there are none
      * @param deliverTo the target that gets the recorded event; null if there is none
+     * @param filteredBy the condition of the contract's {@code when} that the event does not meet; null if it meets
+     *     all. A filtered event gets a receipt with an empty projection, and no message
+     * @param value the listener's record; null if the consumer has none
      */
     record Accepted(
             String consumer,
@@ -26,7 +29,9 @@ public sealed interface Verdict {
             int resultVersion,
             String projection,
             @Nullable String adaptations,
-            @Nullable String deliverTo)
+            @Nullable String deliverTo,
+            @Nullable String filteredBy,
+            @Nullable Object value)
             implements Verdict {}
 
     /**

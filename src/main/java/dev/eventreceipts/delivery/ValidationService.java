@@ -47,7 +47,8 @@ public class ValidationService {
         }
         List<Candidate> candidates = new ArrayList<>();
         for (ReadResult.Item item : read.events()) {
-            candidates.add(new Candidate.Valid(item.event(), item.delivery(), snapshot.verdicts(item.event())));
+            candidates.add(new Candidate.Valid(
+                    item.event(), item.delivery(), snapshot.verdicts(item.event(), delivery.producer())));
         }
         return candidates;
     }

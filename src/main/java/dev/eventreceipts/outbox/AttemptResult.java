@@ -32,6 +32,8 @@ enum AttemptResult {
 
     // For handlers. Their outcome is always known: a transaction that has not confirmed its message is rolled back.
     HANDLED("handled", Outcome.CONFIRMED, Availability.AVAILABLE),
+    HANDLER_REFUSED("the handler refused the event", Outcome.REFUSED, Availability.AVAILABLE),
+    NO_LONGER_FITS("the event no longer fits the listener", Outcome.REFUSED, Availability.AVAILABLE),
     HANDLER_FAILED("the handler failed", Outcome.NOT_PROCESSED, Availability.AVAILABLE),
     HANDLER_TIMED_OUT("No answer within %s", Outcome.NOT_PROCESSED, Availability.UNAVAILABLE),
     HANDLER_LOST("handler called, no result: the receiver was stopped", Outcome.NOT_PROCESSED, Availability.AVAILABLE);

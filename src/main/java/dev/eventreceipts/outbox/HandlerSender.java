@@ -1,19 +1,18 @@
 package dev.eventreceipts.outbox;
 
-import dev.eventreceipts.EventHandler;
+import dev.eventreceipts.EventRefusedException;
 import dev.eventreceipts.Receipt;
-import dev.eventreceipts.cloudevent.CloudEventWriter;
+import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.JsonValues;
-import dev.eventreceipts.host.Host;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.outbox.HandlerTransactions.Transaction;
 import dev.eventreceipts.outbox.TargetProperties.Target;
-import io.cloudevents.CloudEvent;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -23,11 +22,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.util.ClassUtils;
 
 /**
- * Calls an {@link EventHandler} in the transaction that marks its message as confirmed.
+ * Calls a {@link Handler} in the transaction that marks its message as confirmed.
  *
  * <p>The handler runs on a thread of its own, so that its transaction can be rolled back if it hangs. That thread is
  * never interrupted, because H2 would close its file. Until it returns, it counts towards the target's concurrency, and
@@ -44,7 +41,8 @@ final class HandlerSender implements Sender {
     private static final Logger log = LoggerFactory.getLogger(HandlerSender.class);
 
     private final Target target;
-    private final EventHandler handler;
+    private final Handler handler;
+    private final ContractRegistry contracts;
     private final HandlerTransactions transactions;
     private final OutboxStore store;
     private final ExecutorService threads;
@@ -53,20 +51,19 @@ final class HandlerSender implements Sender {
     private final Map<UUID, Future<?>> hanging = new ConcurrentHashMap<>();
 
     HandlerSender(
-            Target target, Host host, HandlerTransactions transactions, OutboxStore store, ExecutorService threads) {
-        String bean = String.valueOf(target.handler());
+            Target target,
+            Handler handler,
+            ContractRegistry contracts,
+            HandlerTransactions transactions,
+            OutboxStore store,
+            ExecutorService threads) {
         this.target = target;
-        this.handler = host.context().getBean(bean, EventHandler.class);
+        this.handler = handler;
+        this.contracts = contracts;
         this.transactions = transactions;
         this.store = store;
         this.threads = threads;
-        requireSameTransaction(bean, handler, transactions);
-    }
-
-    static void requireSameTransaction(String bean, EventHandler handler, HandlerTransactions transactions) {
-        Class<?> type = AopProxyUtils.ultimateTargetClass(handler);
-        transactions.requireSameTransaction(
-                bean, type, ClassUtils.getMethod(type, "handle", Receipt.class, CloudEvent.class));
+        transactions.requireSameTransaction(handler);
     }
 
     @Override
@@ -87,10 +84,34 @@ final class HandlerSender implements Sender {
                     .toAttempt(target.timeout())
                     .withAnswer("An earlier call has still not returned.");
         }
+        StoredReceipt stored = message.receipt();
+        try {
+            return run(handler.prepare(toReceipt(stored), stored.event().toCloudEvent(), contracts.current()), message);
+        } catch (EventRefusedException e) {
+            return refuse(AttemptResult.NO_LONGER_FITS, message, e);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof EventRefusedException refusal) {
+                return refuse(AttemptResult.HANDLER_REFUSED, message, refusal);
+            }
+            throw e;
+        }
+    }
+
+    private Attempt refuse(AttemptResult result, OutboxMessage message, EventRefusedException refusal) {
+        Attempt attempt = result.toAttempt().withAnswer(Objects.toString(refusal.getMessage(), ""));
+        log.warn(
+                "{} refuses {}, which waits until you retry or dismiss it: {}",
+                target,
+                message.describeEvent(),
+                attempt.answer().replaceAll("\\p{Cntrl}", " "));
+        return attempt;
+    }
+
+    private Attempt run(Handler.Call prepared, OutboxMessage message) throws InterruptedException, ExecutionException {
         Transaction transaction = transactions.newTransaction(target.timeout());
         Instant start = Instant.now();
         Future<?> call = threads.submit(
-                () -> transaction.run(() -> handle(message.receipt()), () -> store.confirm(target, message, start)));
+                () -> transaction.run(() -> runUnchecked(prepared), () -> store.confirm(target, message, start)));
         try {
             call.get(target.timeout().plus(ABORT_DELAY).toMillis(), TimeUnit.MILLISECONDS);
             return AttemptResult.HANDLED.toAttempt();
@@ -124,9 +145,9 @@ final class HandlerSender implements Sender {
         return AttemptResult.HANDLER_LOST;
     }
 
-    private void handle(StoredReceipt stored) {
+    private static Receipt toReceipt(StoredReceipt stored) {
         RecordedEvent event = stored.event();
-        Receipt receipt = new Receipt(
+        return new Receipt(
                 stored.id(),
                 stored.consumer(),
                 event.source(),
@@ -136,8 +157,11 @@ final class HandlerSender implements Sender {
                 stored.resultVersion(),
                 JsonValues.parse(stored.projection()),
                 stored.recordedAt());
+    }
+
+    private static void runUnchecked(Handler.Call call) {
         try {
-            handler.handle(receipt, CloudEventWriter.toSdkEvent(event.toCloudEvent()));
+            call.run();
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) { // A checked exception must roll the transaction back too.

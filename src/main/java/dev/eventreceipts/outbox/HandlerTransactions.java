@@ -38,6 +38,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
@@ -127,24 +128,26 @@ final class HandlerTransactions {
     /**
      * Checks that a handler's method runs in the transaction of its caller.
      *
-     * @param type the class of the bean behind its proxies
      * @throws InvalidSetupException if an annotation of the method or its class makes it leave that transaction
      */
-    void requireSameTransaction(String bean, Class<?> type, Method method) {
+    void requireSameTransaction(Handler handler) {
+        Class<?> type = handler.beanClass();
+        Method method = handler.method();
+        String where = ClassUtils.getQualifiedMethodName(method, type);
         if (AnnotatedElementUtils.hasAnnotation(method, Async.class)
                 || AnnotatedElementUtils.hasAnnotation(type, Async.class)) {
             throw new InvalidSetupException(
-                    "The handler %s is @Async. Its events would be confirmed even if it fails.".formatted(bean),
-                    "Remove @Async from %s. Handlers already run in the background.".formatted(type.getName()));
+                    "The handler %s is @Async. Its events would be confirmed even if it fails."
+                            .formatted(handler.name()),
+                    "Remove @Async from %s. Handlers already run in the background.".formatted(where));
         }
         var declared = new AnnotationTransactionAttributeSource(false).getTransactionAttribute(method, type);
         if (declared != null && !joinsTransaction(declared)) {
             throw new InvalidSetupException(
                     ("The @Transactional of the handler %s leaves the transaction that confirms its events. Its changes"
                                     + " could happen twice.")
-                            .formatted(bean),
-                    "Remove the propagation and the transaction manager from @Transactional in %s."
-                            .formatted(type.getName()));
+                            .formatted(handler.name()),
+                    "Remove the propagation and the transaction manager from @Transactional in %s.".formatted(where));
         }
     }
 

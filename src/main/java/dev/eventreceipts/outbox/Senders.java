@@ -1,7 +1,8 @@
 package dev.eventreceipts.outbox;
 
-import dev.eventreceipts.EventHandler;
+import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.host.Host;
+import dev.eventreceipts.host.InvalidSetupException;
 import dev.eventreceipts.outbox.TargetProperties.Target;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -28,15 +30,31 @@ class Senders implements AutoCloseable {
     private final Map<Target, Sender> byTarget = new LinkedHashMap<>();
     private final ExecutorService threads = newThreads();
 
-    /** Each {@link EventHandler} of the application is a target, also without settings. */
+    /** Each handler of the application is a target, also without settings. */
     @Bean
     @Primary
-    static TargetProperties allTargets(TargetProperties configured, Host host) {
-        return configured.withHandlers(host.context().getBeanNamesForType(EventHandler.class));
+    static TargetProperties allTargets(TargetProperties configured, List<Handler.Source> sources) {
+        return configured.withHandlers(findHandlers(sources).keySet());
+    }
+
+    private static Map<String, Handler> findHandlers(List<Handler.Source> sources) {
+        Map<String, Handler> byName = new LinkedHashMap<>();
+        for (Handler.Source source : sources) {
+            for (Handler handler : source.handlers()) {
+                if (byName.put(handler.name(), handler) != null) {
+                    throw new InvalidSetupException(
+                            "The listener " + handler.name() + " has the name of an EventHandler bean as its id.",
+                            "Rename the newer one.");
+                }
+            }
+        }
+        return byName;
     }
 
     Senders(
             TargetProperties properties,
+            List<Handler.Source> sources,
+            ContractRegistry contracts,
             Host host,
             DataSource dataSource,
             OutboxStore store,
@@ -55,8 +73,10 @@ class Senders implements AutoCloseable {
         }
         if (!handlers.isEmpty()) {
             HandlerTransactions transactions = new HandlerTransactions(host, dataSource);
+            Map<String, Handler> byName = findHandlers(sources);
             for (Target target : handlers) {
-                byTarget.put(target, new HandlerSender(target, host, transactions, store, threads));
+                Handler handler = Objects.requireNonNull(byName.get(target.handler()));
+                byTarget.put(target, new HandlerSender(target, handler, contracts, transactions, store, threads));
             }
             transactions.warnAboutLimits(handlers);
         }

@@ -39,17 +39,26 @@ public record TargetProperties(@DefaultValue Map<String, Target> targets) implem
     }
 
     /** Adds a target for each handler that has none configured. */
-    TargetProperties withHandlers(String... beans) {
+    TargetProperties withHandlers(Set<String> handlers) {
+        for (Target target : targets.values()) {
+            if (target.handler != null && !handlers.contains(target.handler)) {
+                throw new InvalidSetupException(
+                        "The target %s has no url or topic, and there is no listener or EventHandler bean %s."
+                                .formatted(target.name, target.handler),
+                        "Set its url or topic, or set its handler to one of " + handlers + ".");
+            }
+        }
         Map<String, Target> all = new LinkedHashMap<>(targets);
-        for (String bean : beans) {
-            if (targets.values().stream().noneMatch(target -> bean.equals(target.handler))) {
-                if (targets.containsKey(bean)) {
+        for (String name : handlers) {
+            if (targets.values().stream().noneMatch(target -> name.equals(target.handler))) {
+                if (targets.containsKey(name)) {
                     throw new InvalidSetupException(
-                            "The target " + bean + " has the name of an EventHandler bean.", "Rename one of them.");
+                            "The target " + name + " has the name of a listener or an EventHandler bean.",
+                            "Rename one of them.");
                 }
                 all.put(
-                        bean,
-                        new Target(bean, null, null, bean, null, null, null, Duration.ofSeconds(10), 0, Body.EVENT));
+                        name,
+                        new Target(name, null, null, name, null, null, null, Duration.ofSeconds(10), 0, Body.EVENT));
             }
         }
         return new TargetProperties(all);
@@ -67,7 +76,7 @@ public record TargetProperties(@DefaultValue Map<String, Target> targets) implem
      * @param name its key in the map
      * @param url takes each event as a POST request; either this, {@code topic} or {@code handler}
      * @param topic the name of a Kafka topic; needs {@code spring.kafka.bootstrap-servers}
-     * @param handler the name of an {@link EventHandler} bean
+     * @param handler the id of a listener, or the name of an {@link EventHandler} bean; by default the target's name
      * @param idempotent whether the URL may get a message again after an unknown outcome; required with {@code url}
      * @param signingKey a secret, {@code whsec_…}; requests are then signed as Standard Webhooks 1.0.0 says
      * @param sslBundle the name of a bundle in {@code spring.ssl.bundle}, instead of the certificates of the JVM
@@ -92,7 +101,10 @@ public record TargetProperties(@DefaultValue Map<String, Target> targets) implem
             Dependency.HTTP_CLIENT.requireIf(url != null, "url");
             Dependency.KAFKA.requireIf(topic != null, "topic");
             var destinations = Stream.of(url, topic, handler).filter(Objects::nonNull);
-            Assert.isTrue(destinations.count() == 1, "url, topic or handler is missing: a target needs one of them");
+            Assert.isTrue(destinations.count() <= 1, "url, topic and handler exclude each other: set only one of them");
+            if (url == null && topic == null && handler == null) {
+                handler = name;
+            }
             if (url != null) {
                 Assert.isTrue(isHttpUrl(url), "url must be a valid http:// or https:// URL without user or password");
             }

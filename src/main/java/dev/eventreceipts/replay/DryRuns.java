@@ -124,7 +124,7 @@ public class DryRuns {
 
     /** If the rejection's consumer is gone, the new consumers of the type are its successors. */
     private static List<Verdict> verdictsInReplay(Rejection rejection, ValidEvent event, Contracts snapshot) {
-        List<Verdict> all = snapshot.verdicts(event);
+        List<Verdict> all = snapshot.verdicts(event, rejection.producer());
         List<String> consumers = all.stream().map(Verdict::consumer).toList();
         // without a record of them, every consumer beside the own one may have had its turn
         List<String> hadTheirTurn =
@@ -140,10 +140,10 @@ public class DryRuns {
     private static List<Verdict> ownVerdicts(Rejection rejection, ValidEvent event, Contracts snapshot) {
         String consumer = rejection.consumer();
         if (consumer == null) {
-            return snapshot.verdicts(event);
+            return snapshot.verdicts(event, rejection.producer());
         }
         return List.of(snapshot.find(consumer)
-                .filter(contract -> contract.takes(event.type()))
+                .filter(contract -> contract.takes(event.type(), rejection.producer()))
                 .map(contract -> contract.verdict(event))
                 .orElseGet(() -> noLongerTaken(consumer)));
     }

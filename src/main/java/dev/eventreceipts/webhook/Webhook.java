@@ -43,6 +43,7 @@ import tools.jackson.databind.node.StringNode;
  * @param otherSignature a second scheme that is accepted too
  * @param events a JSON Pointer to the event or a list of events, or {@code /} if the body is one
  * @param time RFC 3339, or seconds or milliseconds since 1970
+ * @param payload how listeners find the fields of their records
  * @param verification how the provider checks the address
  */
 public record Webhook(
@@ -55,6 +56,7 @@ public record Webhook(
         @Nullable String time,
         @Nullable String subject,
         @Nullable String schemaVersion,
+        @DefaultValue PayloadStyle payload,
         @Nullable Verification verification) {
 
     /** Matches the names of headers that probably hold an id or a type, and probably no secret. */

@@ -239,6 +239,7 @@ github:
   time: "{/comment/updated_at|/review/submitted_at|/pull_request/updated_at|/issue/updated_at|/workflow_run/updated_at}"
   subject: "{/comment/id|/review/id|/number|/issue/number|/alert/number|/ref|/sha|/release/id|/check_run/id|/check_suite/id|\
     /deployment/id|/discussion/id|/workflow_job/name|/workflow/name}"
+  payload: { names: snake_case, times: seconds }
 
 gitlab:
   signature: *standard
@@ -673,6 +674,7 @@ stripe:
   time: "{/created}"
   subject: "{/data/object/id|/related_object/id}"
   schema-version: "{/api_version}"
+  payload: { object: /data/object, names: snake_case, times: seconds }
 
 supabase:
   # Database webhooks have no id: a change that equals an earlier one is a duplicate, so the table needs a column such as updated_at.

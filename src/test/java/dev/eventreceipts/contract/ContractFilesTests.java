@@ -139,7 +139,7 @@ class ContractFilesTests {
         reload(contracts, 5);
 
         String message = directory.resolve("orders.yaml")
-                + ", line 5, column 1: unknown key read; allowed are id, types, result-version, accepts, reads, deliver-to";
+                + ", line 5, column 1: unknown key read; allowed are id, from, types, when, result-version, accepts, versions, reads, deliver-to";
         assertThat(contracts.current()).isSameAs(before);
         assertThat(contracts.problem()).contains(message);
         assertThat(output).containsOnlyOnce(message);

@@ -65,7 +65,7 @@ class ContractYamlTests {
             types: [com.example.order.status.changed] | types: []    | line 2, column 8: types must list at least one event type; "*" is any
             types: [com.example.order.status.changed] | types: [a, b, a] | line 2, column 15: types a is used twice
             types: [com.example.order.status.changed] | types: [a, null] | line 2, column 12: types must not be empty
-            types: [com.example.order.status.changed] | type: [a]    | line 2, column 1: unknown key type; allowed are id, types, result-version, accepts, reads, deliver-to
+            types: [com.example.order.status.changed] | type: [a]    | line 2, column 1: unknown key type; allowed are id, from, types, when, result-version, accepts, versions, reads, deliver-to
             types:                  | id:                     | line 2, column 1: the key id appears twice
             result-version: 1       | result-version: 0       | line 3, column 17: result-version must be a whole number from 1
             result-version: 1       | result-version: 2147483648 | line 3, column 17: result-version is a number out of range
@@ -77,8 +77,8 @@ class ContractYamlTests {
             { version: 1 }          | v1                      | line 5, column 5: accepts must have the keys version, name, dataschema, schema, avro, avro-id, adapt
             { version: 1 }          | { version: 1, dataschema: /a } | line 5, column 31: dataschema must be an absolute URI, such as https://example.com/a
             { version: 1 }          | { version: 1, dataschema: "urn:\u00fc" } | line 5, column 31: dataschema must be an absolute URI, such as https://example.com/a
-            field: status, type: string | field: status, type: decimal | line 12, column 28: type must be one of [string, integer, number, boolean, object, array], not decimal
-            field: status, type: string | field: status               | line 12, column 5: type must be one of [string, integer, number, boolean, object, array]
+            field: status, type: string | field: status, type: decimal | line 12, column 28: type must be one of [string, integer, number, boolean, object, array, any], not decimal
+            field: status, type: string | field: status               | line 12, column 5: type must be one of [string, integer, number, boolean, object, array, any]
             field: status, type: string | type: string                | line 12, column 5: field is missing
             field: status, type: string | field: count, type: string  | line 13, column 14: field count is used twice
             field: status, type: string | field: status, type: string, pointer: status | line 12, column 45: pointer must be a JSON Pointer, such as /order/id

@@ -153,7 +153,7 @@ class VerdictTests {
         ConsumerContract all = reading("{ field: f, type: string }");
         Contracts contracts = new Contracts(List.of(ORDERS, all));
 
-        assertThat(contracts.verdicts(event("1", null, "{\"status\":\"paid\"}")))
+        assertThat(contracts.verdicts(event("1", null, "{\"status\":\"paid\"}"), null))
                 .extracting(Verdict::consumer, Object::getClass)
                 .containsExactly(tuple("orders@1", Verdict.Accepted.class), tuple("all@1", Verdict.Refused.class));
         assertThat(ORDERS.takes("Paid")).isFalse();
@@ -170,6 +170,67 @@ class VerdictTests {
         assertThat(contracts.knowsDataschema("paid", "urn:orders:1")).isTrue();
         assertThat(contracts.knowsDataschema("paid", "urn:orders:3")).isFalse();
         assertThat(contracts.knowsDataschema("other", "urn:orders:1")).isFalse();
+    }
+
+    @Test
+    void consumerTakesOnlyTheEventsOfItsProducers() {
+        var contracts = new Contracts(List.of(ContractYamlTests.read("{ id: a, from: [stripe], types: [paid] }")));
+        ValidEvent event = event("1", null, "{}");
+
+        assertThat(contracts.verdicts(event, "stripe")).hasSize(1);
+        assertThat(contracts.verdicts(event, "shop")).isEmpty();
+        assertThat(contracts.verdicts(event, null)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            ["*.clover"]         | "2025-09-30.clover" | 1
+            ["*.clover"]         | "2025-03-31.basil"  |
+            ["*.clover"]         | 1                   |
+            ["*"]                | "2025-03-31.basil"  | 1
+            ["*"]                | 7                   | 7
+            ["*", "2025-10"]     | "2025-10"           | 2
+            ["*.basil", 1, 3]    | "2025-03-31.basil"  | 2
+            ["*.basil", 1, 3]    | 3                   | 3
+            ["*.basil", 1, 3]    | 2                   |
+            """)
+    void versionIsAcceptedByItsNameOrAPattern(String versions, String version, @Nullable Long expected) {
+        ConsumerContract contract =
+                ContractYamlTests.read("{ id: a, types: [paid], versions: %s }".formatted(versions));
+
+        Verdict verdict = contract.verdict(event(version, null, "{}"));
+
+        assertThat(verdict instanceof Verdict.Accepted accepted ? accepted.schemaVersion() : null)
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            /live=true             | 1 | {"live":true,"a":"x"}  | delivered
+            /live=true             | 1 | {"live":false}         | filtered
+            /live=true             | 1 | {}                     | filtered
+            /live=true             | 1 | {"live":true}          | refused
+            /live=true             | 2 | {"live":false}         | filtered
+            /live=true             | 2 | {"a":"x"}              | refused
+            /test != true          | 1 | {"a":"x"}              | delivered
+            /test!=true            | 1 | {"test":true}          | filtered
+            /a=refs/tags/*         | 1 | {"a":"refs/tags/v1"}   | delivered
+            source=urn:checkout:*  | 1 | {"a":"x"}              | delivered
+            subject=*              | 1 | {"a":"x"}              | filtered
+            """)
+    void eventThatDoesNotMeetAConditionIsFiltered(String condition, String version, String data, String expected) {
+        ConsumerContract contract = ContractYamlTests.read("""
+                { id: a, types: [paid], when: ["%s"], reads: [{ field: a, type: string }], deliver-to: b }
+                """.formatted(condition));
+
+        Verdict verdict = contract.verdict(event(version, null, data));
+
+        if (verdict instanceof Verdict.Accepted accepted) {
+            assertThat(accepted.filteredBy() == null ? "delivered" : "filtered").isEqualTo(expected);
+            assertThat(accepted.deliverTo()).isEqualTo(accepted.filteredBy() == null ? "b" : null);
+        } else {
+            assertThat(expected).isEqualTo("refused");
+        }
     }
 
     private static ConsumerContract reading(String field) {

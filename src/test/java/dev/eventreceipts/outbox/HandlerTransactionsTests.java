@@ -114,7 +114,8 @@ class HandlerTransactionsTests {
 
     private void check(Class<?> type) {
         Object proxy = new ProxyFactory(BeanUtils.instantiateClass(type)).getProxy();
-        HandlerSender.requireSameTransaction("invoices", (EventHandler) proxy, start(new DriverManagerDataSource()));
+        start(new DriverManagerDataSource())
+                .requireSameTransaction(new EventHandlers.Bean("invoices", (EventHandler) proxy));
     }
 
     private HandlerTransactions start(DataSource database) {
