@@ -64,7 +64,8 @@ server:
     max-connections: 1000 # each may need 70 KB for its headers: 5,000 that send one byte would fill 512 MB
     max-http-form-post-size: 256KB # as for all other bodies of operators
     max-keep-alive-requests: -1
-    use-relative-redirects: true # a proxy may know another scheme and host
+    servlet:
+      use-relative-redirects: true # a proxy may know another scheme and host
     max-swallow-size: 96MB # so that the sender of a body that is too large gets to read the response
     accesslog:
       pattern: '%h %l %u %t "%m %U %H" %s %b' # "common" without the query, which may have a token

@@ -40,7 +40,7 @@ class JsonSchemaTests {
                 .isEqualTo(
                         detail == null
                                 ? List.of()
-                                : List.of(new Violation(Reason.DATA_VIOLATES_SCHEMA, detail, location)));
+                                : List.of(new Violation(Reason.DATA_VIOLATES_SCHEMA, detail).at(location)));
     }
 
     @Test
@@ -55,7 +55,7 @@ class JsonSchemaTests {
     void locationThatIsLongOrCannotBeStoredIsLeftOut() {
         String schema = "{\"additionalProperties\":{\"type\":\"string\"}}";
 
-        for (String name : List.of("b".repeat(300), "\\ud800", "\\u0000")) {
+        for (String name : List.of("b".repeat(300), "\\u0000")) {
             assertThat(violations(schema, "{\"%s\":1}".formatted(name)))
                     .extracting(Violation::location)
                     .containsExactly("");

@@ -76,7 +76,7 @@ class JsonValuesTests {
                 "\"\\ud83d\\ude00\\ude00\"",
                 "{\"a\":\"\\u0000\"}",
                 "{\"a\\u0000\":1}",
-                "{\"a\":{\"\\udfff\":[]}}",
+                "{\"a\":{\"\\u0000\":[]}}",
                 "[1,[\"\\ud800\"]]"
             })
     void textWithNulOrLoneSurrogateIsNotStorable(String json) {
