@@ -50,7 +50,6 @@ final class StartupLog {
         this.environment = host.context().getEnvironment();
         this.security = beans.getBean(SecurityProperties.class);
         this.isOpen = beans.getBean(LocalAccess.class).isOpen();
-        // Later, a search by type can deadlock with a worker thread that creates a lazy repository.
         this.hasConsole = beans.getBeanNamesForType(ReceiverConfiguration.Console.class).length > 0;
         this.database = beans.getBean(HostDatabase.class);
         this.boundary = beans.getBean(CloudEventReader.class).boundary();

@@ -87,7 +87,9 @@ class ConsoleModel implements WebMvcConfigurer, HandlerInterceptor {
 
     @Override
     public void addResourceHandlers(ResourceHandlerRegistry registry) {
-        String anyVersion = "classpath*:META-INF/resources/webjars/htmx.org/*/dist/htmx.min.js"; // the host decides
+        String anyVersion =
+                "classpath*:META-INF/resources/webjars/htmx.org/*/dist/htmx.min.js"; // The host application chooses the
+        // version.
         var htmx = ThrowingSupplier.of(() -> beans.getResources(anyVersion)[0].createRelative("./"));
         registry.addResourceHandler("/console/assets/**")
                 .addResourceLocations("classpath:/dev/eventreceipts/console/assets/")
@@ -106,7 +108,7 @@ class ConsoleModel implements WebMvcConfigurer, HandlerInterceptor {
                 .addAttribute("contractProblem", contracts.problem().orElse(null));
     }
 
-    /** Fields that nobody has filled in are no filters. Nothing is trimmed: ids and types may end in a space. */
+    /** Reads empty fields as null, so that they do not filter. Nothing is trimmed: ids and types may end in a space. */
     @InitBinder
     void readForms(WebDataBinder binder) {
         binder.registerCustomEditor(String.class, new PropertyEditorSupport() {

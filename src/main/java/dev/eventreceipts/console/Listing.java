@@ -23,7 +23,10 @@ import tools.jackson.databind.json.JsonMapper;
  */
 record Listing<T>(String columns, Function<Paging, Page<T>> pages) {
 
-    /** Where a spreadsheet would see a formula. Some begin a new cell after a semicolon, even within quotes. */
+    /**
+     * Finds the places where a spreadsheet would see a formula. Some spreadsheets begin a new cell after a semicolon,
+     * even within quotes.
+     */
     private static final Pattern FORMULA = Pattern.compile("(^|[;\t\r\n])(?=[ \"]*+[-=+@－＝＋＠])");
 
     /** The rows of one page. Adds the links to the next page and to the exports. */
@@ -39,7 +42,7 @@ record Listing<T>(String columns, Function<Paging, Page<T>> pages) {
     void export(String name, boolean isCsv, JsonMapper json, HttpServletResponse response) throws IOException {
         response.setContentType(isCsv ? "text/csv;charset=UTF-8" : "application/jsonl");
         response.setHeader("Content-Disposition", "attachment; filename=" + name + (isCsv ? ".csv" : ".jsonl"));
-        // the response's own writer hides errors
+        // The response's own writer would hide that the client has gone.
         Writer out = new OutputStreamWriter(response.getOutputStream(), StandardCharsets.UTF_8);
         out.write(isCsv ? columns + "\n" : "");
         String cursor = null;
@@ -51,9 +54,11 @@ record Listing<T>(String columns, Function<Paging, Page<T>> pages) {
                 lineEnd = isCsv ? "" : "\n";
             }
             cursor = page.next();
-            // Only writing tells a search without results that its client has gone. JSON ignores spaces.
-            out.append(page.items().isEmpty() && cursor != null ? isCsv ? "\n" : " " : "")
-                    .flush();
+            if (page.items().isEmpty() && cursor != null) {
+                // Only a failed write shows that the client has gone, so an empty page writes what readers ignore.
+                out.write(isCsv ? "\n" : " ");
+            }
+            out.flush();
         } while (cursor != null);
         out.append(lineEnd).flush();
     }

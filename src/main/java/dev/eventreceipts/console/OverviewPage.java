@@ -31,7 +31,7 @@ class OverviewPage {
     private static final int BARS = 60;
     private static final Paging LATEST = Paging.first(10);
 
-    /** Messages that wait no longer than this are as usual. */
+    /** A target is shown as late once a message has waited this long. */
     private static final Duration LATE = Duration.ofMinutes(1);
 
     private final Incidents incidents;

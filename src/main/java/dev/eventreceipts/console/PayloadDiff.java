@@ -11,9 +11,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.StringNode;
 
 /**
- * Two payloads side by side. Values differ in each event, so lines are equal if they have the same place and type.
+ * Two payloads side by side. Values differ from event to event, so two lines count as equal if they have the same place
+ * and JSON type.
  *
- * @param version where the schema version stands, the one value that counts
+ * @param version where the schema version stands. It is the only value that is compared
  */
 record PayloadDiff(JsonPointer version) {
 

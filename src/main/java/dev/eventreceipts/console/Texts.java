@@ -37,10 +37,10 @@ class Texts {
     /** By default, Tomcat and nginx take 8 KB for the address and the headers. */
     private static final int MAX_QUERY_LENGTH = 4_000;
 
-    /** Characters of a payload on a page. */
+    /** A page shows at most this many characters of a payload. */
     private static final int MAX_PAYLOAD = 100_000;
 
-    /** Bytes of a delivery in a command. Linux takes no argument of more than 128 KB. */
+    /** A delivery with more bytes gets no curl command, because Linux takes no argument of more than 128 KB. */
     private static final int MAX_COMMAND = 32_000;
 
     private static final DefaultPrettyPrinter LINES = new DefaultPrettyPrinter(
@@ -72,7 +72,7 @@ class Texts {
         return UriUtils.encode(all, StandardCharsets.UTF_8).length() <= MAX_QUERY_LENGTH;
     }
 
-    /** Of a URL only the host and the last segment. */
+    /** Shortens a URL to its host and its last segment. */
     public String shorten(String source) {
         return source.replaceFirst("^https?://([^/]+)(/.*)?(/[^/]+)$", "$1/…$3");
     }

@@ -21,7 +21,7 @@ import org.springframework.stereotype.Service;
 @Service
 public class EventHistories {
 
-    /** A producer can have thousands of contents refused under one id. */
+    /** A history is cut after one page, because a producer can send thousands of different events with one id. */
     private static final Paging MOST = Paging.first(Paging.MAX_LIMIT);
 
     private final Receipts receipts;
@@ -36,7 +36,7 @@ public class EventHistories {
      * What is known of an event, each list oldest first.
      *
      * @param events the recorded contents; more than one only if consumers have recorded different ones
-     * @param rejections the latest
+     * @param rejections only the latest 200
      */
     public record History(
             EventSummary event, List<RecordedEvent> events, List<StoredReceipt> receipts, List<Rejection> rejections) {}

@@ -39,7 +39,7 @@ import org.springframework.util.StringUtils;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 
-/** What producers send, as far as it was accepted. Reads the traffic, and one event of each shape. */
+/** The catalogue of accepted event types and their fields. It reads the traffic, and one event of each shape. */
 @Service
 public class EventTypes {
 
@@ -47,11 +47,12 @@ public class EventTypes {
     private static final int MAX_FIELDS = 500;
 
     /**
-     * Characters of a field's pointer. Each repeats the names above it, so a small event can have megabytes of them.
+     * The longest pointer of a field that is listed. A pointer repeats all names above its field, so the pointers of a
+     * small event can take megabytes.
      */
     private static final int MAX_PATH = 500;
 
-    /** Events that are read of those whose shapes share a row. */
+    /** How many events are read of a kind that counts many shapes together. */
     private static final int MIXED_SAMPLE = 20;
 
     private final Traffic traffic;
@@ -137,7 +138,7 @@ public class EventTypes {
         long examined = 0;
         boolean hasAllFields = true;
         for (List<Row> shape : shapes.subList(0, Math.min(shapes.size(), maxShapes))) {
-            Row row = Collections.max(shape, Comparator.comparing(Row::last)); // retention takes its data last
+            Row row = Collections.max(shape, Comparator.comparing(Row::last)); // Its data is kept longest.
             List<UUID> sample = row.kind().shape() == 0
                     ? traffic.sample(row).stream().limit(MIXED_SAMPLE).toList()
                     : queries.findNewestOfKind(row.id(), null, Position.END, 1).stream()
@@ -228,7 +229,7 @@ public class EventTypes {
                 .toList();
     }
 
-    /** As the producer names it: each consumer may have another integer for a name. */
+    /** The schema version as the producer names it. Consumers may each have another integer for the same name. */
     private String version(Row row) {
         return contracts.current().find(row.kind().consumer()).stream()
                 .flatMap(contract -> contract.accepts().stream())
@@ -246,7 +247,10 @@ public class EventTypes {
         return Arrays.asList(row.kind().producer(), row.kind().source(), version(row));
     }
 
-    /** Each consumer counts the same events, perhaps in another month after a replay. So the largest count is taken. */
+    /**
+     * Each consumer counts the same events, after a replay even in another month. So only the consumer with the largest
+     * sum counts.
+     */
     private long count(List<Row> rows) {
         return group(rows, row -> List.of(sender(row), row.kind().shape())).stream()
                 .map(same -> same.stream()

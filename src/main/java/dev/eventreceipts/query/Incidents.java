@@ -105,7 +105,10 @@ public class Incidents {
         }
     }
 
-    /** Who can fix a refusal. The attributes of a provider's webhook come from its description. */
+    /**
+     * Who can fix a rejection. The attributes of a provider's webhook come from our description of that provider, so
+     * mistakes in them are fixed in the configuration.
+     */
     public String fixedBy(String reason, @Nullable String producer) {
         return switch (Reason.fromCode(reason)) {
             case SCHEMA_VERSION_NOT_ACCEPTED, TYPE_NOT_IN_CONTRACT, DATASCHEMA_MISMATCH -> "contract";

@@ -99,7 +99,8 @@ public class DryRuns {
         ReadResult whole = validation.validate(rejection, snapshot);
         List<Delivery> batch =
                 whole instanceof ReadResult.Invalid ? reader.splitBatch(rejection.delivery()) : List.of();
-        // one at a time: the violations of thousands of tiny events take far more memory than their batch
+        // Events are validated one at a time: the violations of thousands of tiny events take far more memory than
+        // their batch.
         Iterator<ReadResult> parts = batch.isEmpty()
                 ? List.of(whole).iterator()
                 : batch.stream()
@@ -126,7 +127,7 @@ public class DryRuns {
     private static List<Verdict> verdictsInReplay(Rejection rejection, ValidEvent event, Contracts snapshot) {
         List<Verdict> all = snapshot.verdicts(event, rejection.producer());
         List<String> consumers = all.stream().map(Verdict::consumer).toList();
-        // without a record of them, every consumer beside the own one may have had its turn
+        // Version 1.0.0 did not note who was offered the event, so every consumer may have had its turn.
         List<String> hadTheirTurn =
                 rejection.offeredTo().orElse(consumers.contains(rejection.consumer()) ? consumers : List.of());
         List<Verdict> due = all.stream()

@@ -24,7 +24,7 @@ import org.springframework.transaction.TransactionException;
 @Component
 public class RejectionResolver {
 
-    /** Reading on costs time, and most rejections stay open until somebody acts. */
+    /** A run ends after so many pages without a candidate, because most rejections stay open until somebody acts. */
     private static final int MAX_PAGES_WITHOUT_WORK = 4;
 
     private static final Duration MAX_RUN = Duration.ofSeconds(1);

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -127,11 +128,12 @@ public final class Search<T> {
 
     /** Reads all pages, each when it is needed. No transaction stays open between them. */
     public Stream<T> stream() {
+        Function<@Nullable String, Page<T>> readAt = cursor -> read(new Paging(Paging.MAX_LIMIT, cursor));
         return Stream.iterate(
-                        read(Paging.first(Paging.MAX_LIMIT)),
-                        Objects::nonNull,
-                        page -> page.next() == null ? null : read(new Paging(Paging.MAX_LIMIT, page.next())))
-                .flatMap(page -> page.items().stream());
+                        Optional.of(readAt.apply(null)),
+                        Optional::isPresent,
+                        page -> page.map(Page::next).map(readAt))
+                .flatMap(page -> page.orElseThrow().items().stream());
     }
 
     /** The cursor of a page that begins after this row. */

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /** A row whose size a producer decides. A page of large rows ends early. */
 public interface Sized {
 
-    /** About how many characters and bytes of it are in memory. Loads nothing. */
+    /** About how many characters and bytes of the row are in memory. It must not load anything. */
     long length();
 
     /** The characters of all texts together. */

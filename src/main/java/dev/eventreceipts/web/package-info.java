@@ -1,4 +1,4 @@
-/** What all endpoints share: problem types, the error advice, strict parameters, cursors, links. */
+/** What all endpoints share: problem types, the error advice, strict parameters, paging, counts, links. */
 @NullMarked
 @ApplicationModule(allowedDependencies = "host")
 package dev.eventreceipts.web;

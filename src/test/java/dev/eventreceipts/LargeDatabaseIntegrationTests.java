@@ -1,0 +1,453 @@
+package dev.eventreceipts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.eventreceipts.LargeDatabase.Form;
+import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.retention.ManualRetention;
+import dev.eventreceipts.web.CappedCount;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestInstance.Lifecycle;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+import tools.jackson.databind.JsonNode;
+
+/** No request and no job scans a table that grows, and the answers are still right. */
+@Tag("slow")
+class LargeDatabaseIntegrationTests {
+
+    /** A receiver on a database of its own, which its tests share. */
+    @TestInstance(Lifecycle.PER_CLASS)
+    abstract static class OnOneDatabase {
+
+        final String url = PostgresServer.newDatabase();
+        final JdbcClient jdbc = JdbcClient.create(new DriverManagerDataSource(url, "postgres", "postgres"));
+        RunningReceiver running;
+        Receiver receiver;
+        private RowsRead before;
+
+        void start(String... settings) {
+            running = RunningReceiver.start(url, settings);
+            receiver = running.client();
+        }
+
+        @AfterAll
+        void stop() {
+            running.close();
+        }
+
+        /** What was read until now does not count. */
+        void beginCounting() {
+            before = RowsRead.soFar(jdbc, running);
+        }
+
+        RowsRead rowsRead() {
+            return RowsRead.soFar(jdbc, running).minus(before);
+        }
+
+        Response send(String request) {
+            return LargeDatabase.send(receiver, request);
+        }
+
+        void runScheduledTasks() {
+            running.bean(ScheduledAnnotationBeanPostProcessor.class)
+                    .getScheduledTasks()
+                    .forEach(scheduled -> scheduled.getTask().getRunnable().run());
+        }
+
+        /** Follows the cursors until it has found so many items, or the listing ends. */
+        List<String> findEventIds(String listing, int wanted) {
+            List<String> ids = new ArrayList<>();
+            String cursor = "";
+            do {
+                Response page = receiver.get(listing + (cursor.isEmpty() ? "" : "&cursor=" + cursor));
+                page.body()
+                        .path("items")
+                        .forEach(item -> ids.add(item.at("/event/id").asString()));
+                cursor = page.at("/next");
+            } while (ids.size() < wanted && !cursor.isEmpty());
+            return ids.subList(0, Math.min(wanted, ids.size()));
+        }
+    }
+
+    /** See {@link LargeDatabase#fill}. Tests that use up what the others need come last. */
+    @Nested
+    @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+    class LongHistory extends OnOneDatabase {
+
+        private static final int EVENTS = 200_000;
+
+        /** The oldest events come from a partner, and as many others have a number as their currency. */
+        private static final int RARE_EVENTS = 40;
+
+        private static final String PARTNER = "urn:checkout:partner";
+        private static final int AFTER_THE_OTHERS = Order.DEFAULT + 1;
+
+        private static final String LARGEST_INCIDENT =
+                "?reason=schema-version-not-accepted&consumer=orders-projection@1&producer=shop&schemaVersion=3&type="
+                        + Receiver.TYPE;
+
+        private final AtomicInteger mails = new AtomicInteger();
+        private WebServer mail;
+
+        @BeforeAll
+        void fill() throws IOException {
+            mail = new WebServer(exchange -> {
+                WebServer.answer(204).handle(exchange);
+                mails.incrementAndGet();
+            });
+            RunningReceiver.start(url).close(); // creates the tables
+            LargeDatabase.fill(jdbc, EVENTS);
+            start("--event-receipts.targets.mail.url=" + mail.url(), "--event-receipts.targets.mail.idempotent=true");
+        }
+
+        @AfterAll
+        void stopTarget() {
+            mail.close();
+        }
+
+        @BeforeEach
+        void count() {
+            beginCounting();
+        }
+
+        @AfterEach
+        void nothingWasScanned() {
+            assertThat(rowsRead().byScanning())
+                    .as("rows read by scanning a table")
+                    .isZero();
+        }
+
+        @Test
+        void allRequestsTogetherReadLessThanTheHistory() {
+            LargeDatabase.requests(receiver).forEach(this::send);
+
+            assertThat(rowsRead().ofHistory()).isLessThan(EVENTS);
+        }
+
+        @Test
+        void deliveriesAndScheduledTasksReadLittleOfTheHistory() {
+            assertThat(receiver.binary("new", Receiver.data(1, "paid")).status())
+                    .isEqualTo(201);
+            assertThat(receiver.binary("new", Receiver.data(1, "paid")).status())
+                    .isEqualTo(200);
+            assertThat(receiver.binary("new", Receiver.data(9, "paid")).status())
+                    .isEqualTo(422);
+            runScheduledTasks();
+
+            assertThat(rowsRead().ofHistory()).isLessThan(EVENTS / 10);
+        }
+
+        @Test
+        void oldEventsAreOnTheFirstPageOfTheirSearch() {
+            assertThat(receiver.get("/receipts?subject=old-order-77").at("/items/0/event/id"))
+                    .isEqualTo("old-77");
+            assertThat(receiver.get("/receipts?id=old-7").at("/items/0/event/source"))
+                    .isEqualTo(PARTNER);
+            assertThat(receiver.get("/receipts?source=" + PARTNER).body().path("items"))
+                    .hasSize(RARE_EVENTS);
+            assertThat(receiver.get("/rejections?subject=order-77").at("/items/0/event/id"))
+                    .isEqualTo("refused-77");
+            assertThat(receiver.get("/outbox?id=old-181000").at("/items/0/event/id"))
+                    .isEqualTo("old-181000");
+            assertThat(receiver.get("/events.jsonl?source=" + PARTNER).text()).hasLineCount(RARE_EVENTS);
+
+            assertThat(rowsRead().ofHistory()).isLessThan(EVENTS / 100);
+        }
+
+        @Test
+        void checkOfAContractFindsRareShapesInItsSample() {
+            JsonNode report = send(LargeDatabase.CHECK).body();
+
+            assertThat(report.at("/newlyRefused/reasons/invalid-data-currency").intValue())
+                    .isEqualTo(RARE_EVENTS);
+            assertThat(report.at("/newlyRefused/reasons/missing-data-currency").intValue())
+                    .isPositive();
+            assertThat(report.path("known").intValue()).isGreaterThanOrEqualTo(EVENTS);
+            assertThat(report.path("tried").intValue()).isLessThanOrEqualTo(5_000);
+        }
+
+        @Test
+        void checkThatCannotReadItsSamplesIsAnswered503() {
+            Form form = Form.of(receiver);
+            jdbc.sql("alter table event_receipts_event rename column data to hidden")
+                    .update();
+            try {
+                String action = "/console/incident/check" + LARGEST_INCIDENT;
+                assertThat(form.send(receiver, action, LargeDatabase.CONTRACT_FIELD)
+                                .status())
+                        .isEqualTo(503);
+            } finally {
+                jdbc.sql("alter table event_receipts_event rename column hidden to data")
+                        .update();
+            }
+        }
+
+        @Test
+        void catalogueCountsTheEventsThatHaveAField() {
+            int ofVersion1 = EVENTS / 2;
+            int withoutCurrency = EVENTS / 300;
+
+            JsonNode versions =
+                    receiver.get("/types/versions?type=" + Receiver.TYPE).body();
+
+            assertThat(versions.at("/items/0/fields/~1currency/events").intValue())
+                    .isEqualTo(ofVersion1 - withoutCurrency);
+        }
+
+        @Test
+        @Order(AFTER_THE_OTHERS)
+        void replayOfAPeriodReadsOnlyThatPeriod() {
+            Instant end = Instant.now().minus(Duration.ofDays(150));
+            String selection = """
+                    {"events":{"consumer":"orders-projection@1","source":"%s","to":"%s"}}""".formatted(PARTNER, end);
+
+            String replay = send("POST /replays " + selection).at("/href");
+
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> receiver.get(replay).at("/state").equals("finished"));
+            assertThat(receiver.get(replay).body().path("done").intValue()).isEqualTo(RARE_EVENTS);
+            assertThat(rowsRead().ofHistory()).isLessThan(EVENTS);
+        }
+
+        /** Some are due, and as many were claimed by a receiver that was killed. */
+        @Test
+        void dueMessagesAreFoundAmongThoseThatWait() {
+            int ofEach = 200;
+            String change = """
+                    update event_receipts_outbox set %s where receipt in (select receipt from event_receipts_outbox
+                        where target = 'mail' and state = 'pending' and due_at > now() limit ?)""";
+            jdbc.sql(change.formatted("due_at = now()")).param(ofEach).update();
+            jdbc.sql(change.formatted("due_at = now(), state = 'sending', retry = false"))
+                    .param(ofEach)
+                    .update();
+            beginCounting();
+
+            await().atMost(Duration.ofMinutes(1)).until(() -> mails.get() >= 2 * ofEach);
+
+            assertThat(rowsRead().ofHistory()).isLessThan(EVENTS / 10);
+            assertThat(receiver.get("/actuator/health/readiness").status()).isEqualTo(200);
+        }
+
+        @Test
+        @Order(AFTER_THE_OTHERS)
+        void largeDecisionsOfTheConsoleFinishInTheBackground() {
+            String decision = "target=billing&all=undecided&decision=DISMISS&reason=old&seenAt=" + Instant.now();
+
+            assertThat(submit("/console/outbox", decision))
+                    .contains("applied to 1,000 events at once", "follow in the background");
+            submit("/console/incident/dismiss" + LARGEST_INCIDENT, "why=old");
+
+            awaitEmpty("/outbox?target=billing&state=refused");
+            awaitEmpty("/rejections" + LARGEST_INCIDENT + "&resolution=open");
+        }
+
+        /** The second receiver also has the limits that the last test needs. */
+        @Test
+        @Order(AFTER_THE_OTHERS + 1)
+        void anotherReceiverFinishesADecisionThatTheFirstHasBegun() {
+            int pending = jdbc.sql(
+                            "select count(*) from event_receipts_outbox where target = 'billing' and state = 'pending'")
+                    .query(Integer.class)
+                    .single();
+            beginCounting();
+
+            Response decided = send("POST /outbox/dismiss?target=billing&state=pending {\"reason\":\"given up\"}");
+            running.close();
+            assertThat(decided.status()).isEqualTo(202);
+            assertThat(jdbc.sql("select state from event_receipts_job where reason = 'given up'")
+                            .query(String.class)
+                            .single())
+                    .isEqualTo("RUNNING");
+
+            start(
+                    "--event-receipts.retention.data=200d",
+                    "--event-receipts.retention.receipts=200d",
+                    "--event-receipts.rejections.max-size=10MB");
+
+            awaitEmpty("/outbox?target=billing&state=pending");
+            assertThat(countDismissed("given up")).isEqualTo(pending);
+        }
+
+        @Test
+        @Order(AFTER_THE_OTHERS + 2)
+        void oldEventsAndClosedRejectionsAreRemovedInBatches() {
+            long rejectionsThatFit = 10L * 1024 * 1024 / 2_120;
+
+            await().untilAsserted(() -> {
+                ManualRetention.removeBatch(running, Instant.now().plus(Duration.ofDays(100)));
+                assertThat(receiver.get("/receipts?id=old-77").body().path("items"))
+                        .isEmpty();
+            });
+
+            assertThat(rowsRead().ofHistory()).isLessThan(EVENTS / 2);
+            await().untilAsserted(() -> assertThat(jdbc.sql("select count(*) from event_receipts_rejection")
+                            .query(Long.class)
+                            .single())
+                    .isBetween(rejectionsThatFit * 3 / 4, rejectionsThatFit));
+        }
+
+        /** Adds up what the audit log says about the steps of a decision. */
+        private int countDismissed(String reason) {
+            return receiver.get("/audit?action=outbox-dismiss&limit=200")
+                    .body()
+                    .path("items")
+                    .valueStream()
+                    .filter(entry -> entry.path("reason").asString().equals(reason))
+                    .mapToInt(entry ->
+                            Integer.parseInt(entry.path("outcome").asString().split(" ")[0]))
+                    .sum();
+        }
+
+        /** Sends a form of the console, and returns the page that follows. */
+        private String submit(String action, String fields) {
+            return receiver.get(send("POST " + action + " " + fields).headers().get("location"))
+                    .text();
+        }
+
+        private void awaitEmpty(String listing) {
+            await().atMost(Duration.ofMinutes(2))
+                    .pollInterval(Duration.ofMillis(250))
+                    .untilAsserted(
+                            () -> assertThat(receiver.get(listing + "&limit=1").text())
+                                    .isEqualTo("{\"items\":[],\"next\":null}"));
+        }
+    }
+
+    /** Each test begins with empty tables, and adds many messages, rejections or audit entries. */
+    @Nested
+    class Backlogs extends OnOneDatabase {
+
+        @BeforeAll
+        void startReceiver() {
+            start();
+        }
+
+        @BeforeEach
+        void empty() {
+            jdbc.sql("truncate event_receipts_outbox, event_receipts_rejection, event_receipts_audit_entry")
+                    .update();
+        }
+
+        @Test
+        void longOutageIsCountedUpToTheLimitAndHidesNoOtherCause() {
+            addMessages(2 * CappedCount.LIMIT, """
+                    'billing', null, case when n <= 3 then 'uncertain' else 'pending' end,
+                    case when n = 4 then 'status 500' when n in (5, 6) then 'status 504' else 'status 503' end, now()""");
+
+            JsonNode outage = receiver.get("/outages").body().at("/items/0");
+            runScheduledTasks();
+
+            assertThat(outage.path("causes"))
+                    .map(cause -> cause.path("result").asString() + ": " + cause.path("events") + ", "
+                            + cause.path("uncertain"))
+                    .containsExactly("status 503: 100000, 3", "status 504: 2, 0", "status 500: 1, 0");
+            assertThat(outage.path("trend")).map(JsonNode::intValue).containsOnly(0, CappedCount.LIMIT);
+            assertThat(receiver.get("/console/outage?target=billing").text())
+                    .contains("100,000+ events wait", "3 events may have arrived");
+            assertThat(receiver.get("/actuator/prometheus").text())
+                    .contains("event_receipts_outbox_messages{state=\"pending\",target=\"billing\"} 100000.0");
+            assertThat(rowsRead().byScanning()).isZero();
+        }
+
+        @Test
+        void smallBacklogOfAConsumerWithoutATargetIsFoundBesideALargeOne() {
+            addMessages(
+                    100_000, "'billing', case when n <= 2 then 'small@1' else 'large@1' end, 'pending', null, null");
+
+            assertThat(receiver.get("/outages").body().at("/items/0/causes"))
+                    .map(cause -> cause.path("result").asString() + ": " + cause.path("events"))
+                    .containsExactly(
+                            "the consumer large@1 has no target: 99998", "the consumer small@1 has no target: 2");
+            assertThat(rowsRead().byScanning()).isZero();
+        }
+
+        @Test
+        void manyUncertainMessagesAreNotOfferedAsSafeToSendAgain() {
+            addMessages(11_000, "'mail', null, 'uncertain', 'status 504', now()");
+            assertThat(receiver.get("/console/outage?target=mail").text())
+                    .contains("11,000 events may have arrived")
+                    .doesNotContain("Once mail is repaired");
+
+            jdbc.sql(
+                            "update event_receipts_outbox set state = 'refused' where cast(receipt as varchar) like '%-000000000001'")
+                    .update();
+
+            assertThat(receiver.get("/console/outage?target=mail").text()).contains("Send 1 event again");
+        }
+
+        @Test
+        void eventsOfManySmallIncidentsAreComparedUpToTheLimit() {
+            addRejections(1, CappedCount.LIMIT - 1);
+            assertThat(receiver.get("/console").text()).contains("99,999 events are");
+
+            addRejections(CappedCount.LIMIT, CappedCount.LIMIT);
+            assertThat(receiver.get("/console").text()).contains("At least", "1,000 events are");
+        }
+
+        @Test
+        void searchOfRejectionsGoesOnUntilItFindsOldOnes() {
+            addRejections(1, 56_000);
+            jdbc.sql("update event_receipts_rejection set type = 'old' where event_id = '1' or event_id::int > 50000")
+                    .update();
+
+            assertThat(findEventIds("/rejections?type=old&limit=4", 4)).containsExactly("1", "50001", "50002", "50003");
+            assertThat(findEventIds("/rejections?type=old&consumer=c1&limit=2", 4))
+                    .containsExactly("1", "50001", "50101", "50201");
+            assertThat(receiver.get("/rejections?type=unknown").at("/next")).isEmpty();
+        }
+
+        /** Each filter matches half of the entries, and both together only the oldest one. */
+        @Test
+        void oldEntryOfTheAuditLogIsOnTheFirstPageOfItsSearch() {
+            jdbc.sql("""
+                    insert into event_receipts_audit_entry (id, at, operator, action, target, outcome)
+                    select md5(n::text)::uuid, now() - n * interval '1 second', case n % 2 when 0 then 'ada' else 'bob' end,
+                        case when n % 2 = 0 and n < 20000 then 'dismiss' else 'replay' end, '/rejections/' || n, 'done'
+                    from generate_series(1, 20000) n""").update();
+
+            Response page = receiver.get("/audit?operator=ada&action=replay");
+
+            assertThat(page.body().findValuesAsString("target")).containsExactly("/rejections/20000");
+            assertThat(page.at("/next")).isEmpty();
+        }
+
+        /** @param values the target, consumer, state, result and time of failure of message number {@code n} */
+        private void addMessages(int count, String values) {
+            jdbc.sql("""
+                    insert into event_receipts_outbox (receipt, target, consumer, state, result, failed_at)
+                    select cast(lpad(to_hex(n), 32, '0') as uuid), %s from generate_series(1, ?) n""".formatted(values)).param(count).update();
+            jdbc.sql("vacuum analyze event_receipts_outbox").update();
+            beginCounting();
+        }
+
+        /** Their event ids are a range of numbers, the lowest one newest. They make 100 incidents. */
+        private void addRejections(int first, int last) {
+            jdbc.sql("""
+                    insert into event_receipts_rejection
+                        (id, first_seen_at, event_id, size, cause, source_hash, state, reason, consumer, violations, headers, body)
+                    select md5(n::text)::uuid, now() - n * interval '1 second', n, 1, n % 100, 0, 'rejected', 'identity-conflict',
+                        'c' || n % 100, '[]', '[]', ''
+                    from generate_series(?, ?) n""").params(first, last).update();
+            jdbc.sql("vacuum analyze event_receipts_rejection").update();
+        }
+    }
+}
