@@ -12,6 +12,7 @@ import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.RejectionQueries;
 import dev.eventreceipts.ledger.Rejections;
+import dev.eventreceipts.ledger.Resolution;
 import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.traffic.Kind;
 import dev.eventreceipts.traffic.Traffic;
@@ -172,7 +173,7 @@ public class CompatibilityCheck {
     private static Specification<Rejection> solvableBy(@Nullable ConsumerContract current) {
         Specification<Rejection> ofNone = Conditions.equal("consumer", "");
         return Specification.allOf(
-                Conditions.equal("resolution", "open"),
+                Conditions.equal("resolution", Resolution.OPEN),
                 (rejection, query, criteria) ->
                         criteria.notEqual(rejection.get("reason"), Reason.IDENTITY_CONFLICT.code()),
                 current == null ? Specification.unrestricted() : ofNone.or(Conditions.equal("consumer", current.id())));

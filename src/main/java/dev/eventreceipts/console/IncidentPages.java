@@ -19,6 +19,7 @@ import dev.eventreceipts.contract.Field;
 import dev.eventreceipts.job.Job;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
+import dev.eventreceipts.ledger.Resolution;
 import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.query.EventTypes;
 import dev.eventreceipts.query.Incidents;
@@ -216,8 +217,8 @@ class IncidentPages {
     }
 
     private String show(Cause cause, Map<String, String> parameters, @Nullable String yaml, Model model) {
-        Optional<Incident> open = find(cause, "open");
-        Incident incident = open.or(() -> find(cause, "resolved", "dismissed"))
+        Optional<Incident> open = find(cause, Resolution.OPEN);
+        Incident incident = open.or(() -> find(cause, Resolution.RESOLVED, Resolution.DISMISSED))
                 .orElseThrow(() ->
                         new ProblemException(ProblemType.NOT_FOUND, "There is no such incident, or it is long over."));
         model.addAttribute("cause", cause)
@@ -252,7 +253,7 @@ class IncidentPages {
         return rejections.search().where(cause.filter().openRejections()).fetching("input");
     }
 
-    private Optional<Incident> find(Cause cause, String... resolutions) {
+    private Optional<Incident> find(Cause cause, Resolution... resolutions) {
         long hash = Rejection.hash(cause.reason, cause.consumer, cause.producer, cause.schemaVersion, cause.type);
         return incidents.find(List.of(resolutions), hash, Limit.of(1)).stream().findFirst();
     }

@@ -18,6 +18,8 @@ import dev.eventreceipts.web.Links;
 import dev.eventreceipts.web.Sized;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
+import jakarta.persistence.EnumType;
+import jakarta.persistence.Enumerated;
 import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
@@ -75,7 +77,10 @@ public class Rejection implements Sized {
     private @Nullable String producer;
     private long cause;
     private long sourceHash;
-    private String resolution;
+
+    @Enumerated(EnumType.STRING)
+    private Resolution resolution;
+
     private @Nullable Instant closedAt;
     private UUID @Nullable [] receipts;
     private String @Nullable [] offeredTo;
@@ -188,7 +193,7 @@ public class Rejection implements Sized {
     }
 
     /** {@code open}, {@code resolved} or {@code dismissed}. */
-    public String resolution() {
+    public Resolution resolution() {
         return resolution;
     }
 

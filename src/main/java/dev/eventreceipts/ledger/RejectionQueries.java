@@ -119,10 +119,10 @@ public class RejectionQueries {
     /**
      * Groups rejections by their cause, the largest group first. Reads one row for each group.
      *
-     * @param resolutions which rejections count, such as {@code open}
+     * @param resolutions which rejections count
      * @param cause the {@link Rejection#hash} of the only cause to count; null for all
      */
-    public List<CauseCount> countByCause(List<String> resolutions, @Nullable Long cause, Limit limit) {
+    public List<CauseCount> countByCause(List<Resolution> resolutions, @Nullable Long cause, Limit limit) {
         String select = """
                 select r.consumer, r.reason, r.type, r.schema_version, r.producer, c.*, array[%s] as trend
                 from (select cause, count(*) as inputs, min(first_seen_at) as first_at, max(last_seen_at) as last_at
@@ -131,8 +131,11 @@ public class RejectionQueries {
                 left join event_receipts_rejection r on r.id = (select s.id from event_receipts_rejection s
                     where s.resolution in (:resolutions) and s.cause = c.cause and s.first_seen_at = c.first_at limit 1)
                 order by inputs desc, last_at desc""".formatted(TREND_COUNTS, cause == null ? "" : "and cause = :cause", limit.max());
-        JdbcClient.StatementSpec query =
-                jdbc.sql(select).param("resolutions", resolutions).param("cause", cause);
+        JdbcClient.StatementSpec query = jdbc.sql(select)
+                .param(
+                        "resolutions",
+                        resolutions.stream().map(Resolution::toString).toList())
+                .param("cause", cause);
         long seconds = TREND_INTERVAL.toSeconds();
         long firstInterval = Instant.now().getEpochSecond() / seconds - TREND_LENGTH + 1;
         for (int interval = 0; interval <= TREND_LENGTH; interval++) {

@@ -20,7 +20,7 @@ public interface Rejections extends Repository<Rejection, UUID>, JpaSpecificatio
 
     /** How many open rejections a producer has for a reason that no consumer gives. Reads one range of an index. */
     @Query(
-            "select count(*) from Rejection r where r.resolution = 'open' and r.reason = ?1 and r.consumer is null and r.producer = ?2")
+            "select count(*) from Rejection r where r.resolution = OPEN and r.reason = ?1 and r.consumer is null and r.producer = ?2")
     long countOpen(String reason, String producer);
 
     /** Rejections with their inputs, in the order of their ids. */

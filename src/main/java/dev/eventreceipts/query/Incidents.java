@@ -3,6 +3,7 @@ package dev.eventreceipts.query;
 import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.ledger.RejectionQueries;
 import dev.eventreceipts.ledger.RejectionQueries.CauseCount;
+import dev.eventreceipts.ledger.Resolution;
 import dev.eventreceipts.security.ProducerAuthentication;
 import dev.eventreceipts.security.SecurityProperties;
 import dev.eventreceipts.web.CappedCount;
@@ -154,14 +155,14 @@ public class Incidents {
 
     /** The open incidents, the largest first. */
     public List<Incident> findOpen(Limit limit) {
-        return find(List.of("open"), null, limit);
+        return find(List.of(Resolution.OPEN), null, limit);
     }
 
     /**
-     * @param resolutions which rejections count, such as {@code open}
+     * @param resolutions which rejections count
      * @param cause the hash of the only cause to find; null for all
      */
-    public List<Incident> find(List<String> resolutions, @Nullable Long cause, Limit limit) {
+    public List<Incident> find(List<Resolution> resolutions, @Nullable Long cause, Limit limit) {
         return rejections.countByCause(resolutions, cause, limit).stream()
                 .map(group -> Incident.fromRejections(group, fixedBy(group.reason(), group.producer())))
                 .toList();

@@ -3,6 +3,7 @@ package dev.eventreceipts.query;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
+import dev.eventreceipts.ledger.Resolution;
 import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.ProblemType;
 import java.time.Instant;
@@ -56,7 +57,7 @@ public record RejectionFilter(
     public Specification<Rejection> openRejections() {
         return conditionsWithoutTimes()
                 .and(Conditions.between("firstSeenAt", from, to))
-                .and(Conditions.equal("resolution", "open"));
+                .and(Conditions.equal("resolution", Resolution.OPEN));
     }
 
     boolean hasOnlyTimes() {
@@ -68,14 +69,15 @@ public record RejectionFilter(
         ProblemType.INVALID_PARAMETER.throwIf(
                 state != null && !state.matches("rejected|contract-update-required"),
                 "state must be rejected or contract-update-required. For open rejections, use resolution.");
+        Resolution wanted =
+                resolution == null ? null : Resolution.fromText(resolution).orElse(null);
         ProblemType.INVALID_PARAMETER.throwIf(
-                resolution != null && !resolution.matches("open|resolved|dismissed"),
-                "resolution must be open, resolved or dismissed.");
+                resolution != null && wanted == null, "resolution must be open, resolved or dismissed.");
         return Specification.allOf(
                 source != null && id != null ? RecordedEvent.isAbout("", source, id) : Conditions.equal("eventId", id),
                 Rejection.hasSource(source),
                 Conditions.equal("state", state),
-                Conditions.equal("resolution", resolution),
+                Conditions.equal("resolution", wanted),
                 subject == null ? Specification.unrestricted() : hasSubject(subject),
                 cause());
     }
