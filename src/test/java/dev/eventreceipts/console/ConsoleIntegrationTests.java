@@ -654,13 +654,13 @@ class ConsoleIntegrationTests {
             try (RunningReceiver other = RunningReceiver.start(
                             database,
                             "--spring.config.additional-location=classpath:secured.yaml",
-                            "--event-receipts.producers.acme.tokens=88cc4600551e64b7cb97dd7f63ebad405255e5d17bdd71ee9fe1ed5cc20d0b3b",
+                            "--event-receipts.producers.acme.tokens=28daa606f54b368209e11244fd3d5612b41212e822258df22e55afe06a7bdae1",
                             "--event-receipts.producers.acme.webhook.type=" + Receiver.TYPE,
                             "--event-receipts.producers.acme.webhook.id={" + header + "}");
                     WebClient browser = browser()) {
                 boolean isWrong = header.equals("X-Wrong");
                 other.client()
-                        .as(isWrong ? "Bearer shop-token" : "Bearer guess")
+                        .as(isWrong ? "Bearer acme-token" : "Bearer guess")
                         .post("/webhooks/acme", Map.of("X-Delivery", "hook-1"), Receiver.data(1, "paid"));
                 String console = "http://127.0.0.1:" + other.port() + "/console";
                 HtmlPage overview = signIn(browser.getPage(console), "ada", "ada-password");
