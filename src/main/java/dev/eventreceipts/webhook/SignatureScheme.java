@@ -2,6 +2,7 @@ package dev.eventreceipts.webhook;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.security.PrivateKey;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.KeyFactory;
@@ -36,12 +37,14 @@ import org.springframework.util.Assert;
  *
  * @param header the name of the header with the signature
  * @param from a template for a signature that is in no header
- * @param value the signature's form: text around {@code {hex}} or {@code {base64}}; for the secret itself,
+ * @param value the signature's form: text around {@code {hex}}, {@code {base64}} or {@code {base64url}}; for the secret itself,
  *     {@code {secret}} or, in Base64, {@code {basic}}
  * @param content a template for what is signed
  * @param freeText the one placeholder of {@code content} whose value may contain the text between the placeholders
  * @param outsideEvents whether a signature in the body stands beside the {@code events}, and not in each of them
  * @param timestamp a template for the time of signing
+ * @param timestampFormat how that time is written when this scheme signs
+ * @param separator what this scheme writes between the time and the signature, if one header has both
  * @param tolerance how old a signature may be
  * @param algorithm Java's name for it, such as {@code HmacSHA1}, {@code Ed25519} or {@code SHA256withECDSA}
  * @param key the form of a secret: {@code {text}}, {@code {hex}} or {@code {base64}}, perhaps after a prefix
@@ -54,6 +57,8 @@ public record SignatureScheme(
         @DefaultValue("{body}") String freeText,
         boolean outsideEvents,
         @Nullable String timestamp,
+        @DefaultValue("seconds") TimestampFormat timestampFormat,
+        @DefaultValue(",") String separator,
         @DefaultValue("5m") Duration tolerance,
         @DefaultValue("HmacSHA256") String algorithm,
         @DefaultValue("") String key) {
@@ -104,24 +109,30 @@ public record SignatureScheme(
         }
         Assert.isTrue(from.contains("{"), "header is missing: name the header that has the signature");
         Assert.isTrue(
-                value.matches("[^{}]*\\{(hex|base64|secret|basic)}[^{}]*"),
-                "value must have exactly one of {hex}, {base64}, {secret} and {basic}");
+                value.matches("[^{}]*\\{(hex|base64|base64url|secret|basic)}[^{}]*"),
+                "value must have exactly one of {hex}, {base64}, {base64url}, {secret} and {basic}");
         Assert.isTrue(content.contains("{"), "content must have a placeholder, such as {body}");
         Assert.isTrue(key.matches("[^{}]*\\{(text|hex|base64)}"), "key must end with {text}, {hex} or {base64}");
         Assert.isTrue(
                 algorithm.matches("HmacSHA(1|256|384|512)") || PUBLIC_KEY_TYPES.containsKey(algorithm),
                 "algorithm must be one such as HmacSHA256, HmacSHA1, Ed25519, SHA256withECDSA or SHA256withRSA");
         Assert.isTrue(
-                algorithm.startsWith("Hmac") || value.matches(".*\\{(hex|base64)}.*"),
+                algorithm.startsWith("Hmac") || !value.matches(".*\\{(secret|basic)}.*"),
                 "value must have {hex} or {base64} with this algorithm: a public key is no secret");
         Assert.isTrue(
                 freeText.equals("{body}") || content.contains(freeText), "free-text must be a placeholder of content");
+        Assert.isTrue(separator.matches("[,; ]+"), "separator must consist of commas, semicolons and spaces");
         Assert.isTrue(tolerance.toSeconds() > 0, "tolerance must be at least 1s");
     }
 
     /** Whether it verifies with the provider's public key, which everybody knows. */
     boolean usesPublicKey() {
         return PUBLIC_KEY_TYPES.containsKey(algorithm);
+    }
+
+    /** Java's name for the type of its keys, if it {@link #usesPublicKey}. */
+    String publicKeyType() {
+        return Objects.requireNonNull(PUBLIC_KEY_TYPES.get(algorithm));
     }
 
     /** Whether requests have the secret itself, and nothing is signed. */
@@ -153,12 +164,51 @@ public record SignatureScheme(
                 return new SecretKeySpec(bytes, algorithm);
             }
             HexFormat hex = HexFormat.of();
-            return KeyFactory.getInstance(PUBLIC_KEY_TYPES.get(algorithm))
+            return KeyFactory.getInstance(publicKeyType())
                     .generatePublic(new X509EncodedKeySpec(
                             bytes.length == 32 ? hex.parseHex(X509_PREFIX + hex.formatHex(bytes)) : bytes));
         } catch (IllegalArgumentException | GeneralSecurityException e) {
             return null;
         }
+    }
+
+    /** The bytes of a random secret or a public key, in the form that {@link #parseKey} takes. */
+    String formatKey(byte[] bytes) {
+        String user = value.contains("{basic}") ? "user:" : "";
+        return encode(key.replace("{text}", user + "{hex}"), bytes);
+    }
+
+    /**
+     * The proof for a request, in the form {@link #value}.
+     *
+     * @param signingKey a shared secret or a private key
+     */
+    String sign(Key signingKey, byte[] signed) {
+        if (sendsSecret()) {
+            return formatSecret(signingKey);
+        }
+        if (!(signingKey instanceof PrivateKey privateKey)) {
+            return encode(value, hmac(signingKey, signed));
+        }
+        try {
+            Signature signer = Signature.getInstance(algorithm);
+            signer.initSign(privateKey);
+            signer.update(signed);
+            return encode(value, signer.sign());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e); // Every JDK has these algorithms.
+        }
+    }
+
+    private String formatSecret(Key secret) {
+        return value.replace("{basic}", Base64.getEncoder().encodeToString(secret.getEncoded()))
+                .replace("{secret}", new String(secret.getEncoded(), UTF_8));
+    }
+
+    private static String encode(String form, byte[] bytes) {
+        return form.replace("{hex}", HexFormat.of().formatHex(bytes))
+                .replace("{base64}", Base64.getEncoder().encodeToString(bytes))
+                .replace("{base64url}", Base64.getUrlEncoder().withoutPadding().encodeToString(bytes));
     }
 
     private static byte[] decode(String form, String text) {
@@ -212,10 +262,8 @@ public record SignatureScheme(
     }
 
     private boolean isSecret(Key secret, String given) {
-        String expected = value.replace("{basic}", Base64.getEncoder().encodeToString(secret.getEncoded()))
-                .replace("{secret}", new String(secret.getEncoded(), UTF_8));
         return MessageDigest.isEqual(
-                normalize(given).getBytes(UTF_8), normalize(expected).getBytes(UTF_8));
+                normalize(given).getBytes(UTF_8), normalize(formatSecret(secret)).getBytes(UTF_8));
     }
 
     /** An authentication scheme may be in any case, and several spaces may follow it (RFC 9110 section 11). */

@@ -2,6 +2,7 @@ package dev.eventreceipts.webhook;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.Optional;
 import dev.eventreceipts.cloudevent.AttributeSyntax;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.ValidEvent;
@@ -36,7 +37,7 @@ import tools.jackson.databind.node.StringNode;
 
 /**
  * Describes a provider's webhooks: how they are signed, and where the attributes of their events are. The attributes
- * are templates such as <code>{/id}</code>, which a {@link WebhookRequest} fills.
+ * are templates such as <code>{/id}</code>, which a {@link WebhookRequest} fills. With the same description, an {@link OutgoingWebhook} signs.
  *
  * @param source the source of the events; by default it is made from the producer's name
  * @param signature null if the producer has tokens instead
@@ -188,12 +189,46 @@ public record Webhook(
         return Failure.closest(failures);
     }
 
+    /** The key that signs what this secret verifies; empty if the secret is a public key, or fits no scheme. */
+    public Optional<SigningKey> findSigningKey(String secret) {
+        return schemes()
+                .filter(scheme -> !scheme.usesPublicKey())
+                .flatMap(scheme ->
+                        Stream.ofNullable(parseKey(scheme, secret)).map(key -> new SigningKey(scheme, key, secret)))
+                .findFirst();
+    }
+
+    /** A random secret or pair of keys, as the provider would make it; empty if the provider does not sign. */
+    public Optional<SigningKey> generateSigningKey() {
+        return Optional.ofNullable(signature).map(SigningKey::generate);
+    }
+
+    /** The header that the type of an event comes from; empty if it comes from the body alone. */
+    public Optional<String> typeHeader() {
+        return WebhookRequest.headerNames(type).findFirst();
+    }
+
+    /** The header that the schema version of an event comes from; empty if there is none. */
+    public Optional<String> versionHeader() {
+        return WebhookRequest.headerNames(Objects.toString(schemaVersion, "")).findFirst();
+    }
+
+    /** The events within a body; empty if the body is not split. */
+    List<JsonNode> findEvents(JsonNode body) {
+        JsonNode found = eventsIn(body);
+        return found.isObject() ? List.of(found) : found.valueStream().toList();
+    }
+
     private static boolean isEmptyList(JsonNode node) {
         return node.isArray() && node.isEmpty();
     }
 
     private JsonNode eventsIn(WebhookRequest request) {
-        return events == null ? MissingNode.getInstance() : request.json().at(events.equals("/") ? "" : events);
+        return events == null ? MissingNode.getInstance() : eventsIn(request.json());
+    }
+
+    private JsonNode eventsIn(JsonNode body) {
+        return events == null ? MissingNode.getInstance() : body.at(events.equals("/") ? "" : events);
     }
 
     /** How many deliveries {@link #toDeliveries} makes of a request. */

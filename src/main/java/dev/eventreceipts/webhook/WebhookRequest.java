@@ -131,13 +131,17 @@ public final class WebhookRequest {
     JsonNode json() {
         if (json == null) {
             JsonNode parsed = StrictJson.parse(body);
-            if (parsed == null && FORM.matcher(new String(body, ISO_8859_1)).lookingAt()) {
+            if (parsed == null && isForm(body)) {
                 data = formAsJson();
                 parsed = StrictJson.parse(data);
             }
             json = parsed == null ? MissingNode.getInstance() : parsed;
         }
         return json;
+    }
+
+    static boolean isForm(byte[] body) {
+        return FORM.matcher(new String(body, ISO_8859_1)).lookingAt();
     }
 
     /** Slack and GitHub put their JSON into the only field of a form. */

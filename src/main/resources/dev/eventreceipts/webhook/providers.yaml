@@ -1,5 +1,6 @@
 # The known providers, in the form that users write below "webhook:". src/docs/webhooks.md explains it.
 # To add one, describe it here, add a request to src/test/resources/webhooks.jsonl, and a row to src/docs/webhooks.md.
+# A payload has an object only if all events of the provider have it there, and times only if all have the same unit.
 # A tolerance covers the provider's retries, unless we know that it signs each of them anew.
 
 standard:
@@ -31,6 +32,7 @@ adyen:
   type: "{/NotificationRequestItem/eventCode}"
   time: "{/NotificationRequestItem/eventDate}"
   subject: "{/NotificationRequestItem/originalReference|/NotificationRequestItem/pspReference}"
+  payload: { object: /NotificationRequestItem }
 
 anthropic:
   signature: *standard
@@ -38,11 +40,13 @@ anthropic:
   type: "{/data/type}"
   time: "{/created_at}"
   subject: "{/data/id|/data/session_id}"
+  payload: { object: /data, names: snake_case }
 
 assemblyai:
   signature: { header: Authorization, value: "{secret}" }
   type: "{/status}"
   subject: "{/transcript_id}"
+  payload: { names: snake_case }
 
 attio:
   signature: { header: Attio-Signature }
@@ -50,6 +54,7 @@ attio:
   id: "{Idempotency-Key}-{hash}"
   type: "{/event_type}"
   subject: "{/id/record_id|/id/entry_id|/id/note_id|/id/task_id}"
+  payload: { names: snake_case }
 
 auth0:
   # Event streams, and log streams with the content format JSON Array.
@@ -60,37 +65,43 @@ auth0:
   type: "{/type|/data/type}"
   time: "{/time|/data/date}"
   subject: "{/data/user_id|/data/object/user_id|/data/object/id}"
+  payload: { names: snake_case }
 
 autumn:
   signature: *standard
   id: "{webhook-id|svix-id}"
   type: "{/type}"
+  payload: { object: /data, names: snake_case }
 
 bigcommerce:
   signature: { <<: *standard, key: "{text}" }
   type: "{/scope}"
   time: "{/created_at}"
   subject: "{/data/id}"
+  payload: { object: /data, names: snake_case, times: seconds }
 
 bitbucket:
   signature: { header: X-Hub-Signature, value: "sha256={hex}" }
   id: "{X-Request-UUID|hash}"
   type: "{X-Event-Key}"
   subject: "{/repository/full_name}"
+  payload: { names: snake_case }
 
 box:
-  signature: { header: Box-Signature-Primary, value: "{base64}", content: "{body}{Box-Delivery-Timestamp}", timestamp: "{Box-Delivery-Timestamp}" }
-  other-signature: { header: Box-Signature-Secondary, value: "{base64}", content: "{body}{Box-Delivery-Timestamp}", timestamp: "{Box-Delivery-Timestamp}" }
+  signature: { header: Box-Signature-Primary, value: "{base64}", content: "{body}{Box-Delivery-Timestamp}", timestamp: "{Box-Delivery-Timestamp}", timestamp-format: rfc-3339 }
+  other-signature: { header: Box-Signature-Secondary, value: "{base64}", content: "{body}{Box-Delivery-Timestamp}", timestamp: "{Box-Delivery-Timestamp}", timestamp-format: rfc-3339 }
   id: "{/id}"
   type: "{/trigger}"
   time: "{/created_at}"
   subject: "{/source/id}"
+  payload: { object: /source, names: snake_case }
 
 brex:
   signature: *standard
   id: "{webhook-id|svix-id}"
   type: "{/event_type}"
   subject: "{/transfer_id|/expense_id}"
+  payload: { names: snake_case }
 
 cal-com:
   signature: { header: X-Cal-Signature-256 }
@@ -102,13 +113,15 @@ calendly:
   type: "{/event}"
   time: "{/created_at}"
   subject: "{/payload/uri}"
+  payload: { object: /payload, names: snake_case }
 
 cashfree:
-  signature: { header: x-webhook-signature, value: "{base64}", content: "{x-webhook-timestamp}{body}", timestamp: "{x-webhook-timestamp}", tolerance: 4d }
+  signature: { header: x-webhook-signature, value: "{base64}", content: "{x-webhook-timestamp}{body}", timestamp: "{x-webhook-timestamp}", timestamp-format: milliseconds, tolerance: 4d }
   type: "{/type|/event_type}"
   time: "{/event_time}"
   subject: "{/data/order/order_id}"
   schema-version: "{x-webhook-version}"
+  payload: { object: /data, names: snake_case }
 
 chargebee:
   signature: { header: Authorization, value: "Basic {basic}" }
@@ -116,6 +129,7 @@ chargebee:
   type: "{/event_type}"
   time: "{/occurred_at}"
   schema-version: "{/api_version}"
+  payload: { object: /content, names: snake_case, times: seconds }
 
 checkout-com:
   signature: { header: Cko-Signature }
@@ -123,6 +137,7 @@ checkout-com:
   type: "{/type}"
   time: "{/created_on}"
   subject: "{/data/id}"
+  payload: { object: /data, names: snake_case }
 
 circleci:
   signature: { header: circleci-signature, value: "v1={hex}" }
@@ -130,6 +145,7 @@ circleci:
   type: "{/type}"
   time: "{/happened_at}"
   subject: "{/job/id|/workflow/id}"
+  payload: { names: snake_case }
 
 clerk:
   signature: *standard
@@ -137,17 +153,20 @@ clerk:
   type: "{/type}"
   time: "{/timestamp}"
   subject: "{/data/id}"
+  payload: { object: /data, names: snake_case, times: milliseconds }
 
 close:
   signature: { header: Close-Sig-Hash, content: "{Close-Sig-Timestamp}{body}", timestamp: "{Close-Sig-Timestamp}", tolerance: 4d, key: "{hex}" }
   id: "{/event/id}[-{/event/date_updated}]"
   type: "{/event/object_type}.{/event/action}"
   subject: "{/event/object_id}"
+  payload: { object: /event, names: snake_case }
 
 cloudconvert:
   signature: { header: CloudConvert-Signature }
   type: "{/event}"
   subject: "{/job/id}"
+  payload: { object: /job, names: snake_case }
 
 coinbase-commerce:
   signature: { header: X-CC-Webhook-Signature }
@@ -156,6 +175,7 @@ coinbase-commerce:
   time: "{/event/created_at}"
   subject: "{/event/data/id}"
   schema-version: "{/event/api_version}"
+  payload: { object: /event/data, names: snake_case }
 
 commercelayer:
   signature: { header: X-CommerceLayer-Signature, value: "{base64}" }
@@ -163,6 +183,7 @@ commercelayer:
   type: "{X-CommerceLayer-Topic}"
   time: "{/data/attributes/updated_at}"
   subject: "{/data/id}"
+  payload: { object: /data, names: snake_case }
 
 composio:
   signature: { <<: *standard, key: "{text}" }
@@ -170,6 +191,7 @@ composio:
   type: "{/type|/trigger_name}"
   time: "{/timestamp}"
   subject: "{/metadata/trigger_id}"
+  payload: { names: snake_case }
 
 customerio:
   signature: { header: X-CIO-Signature, content: "v0:{X-CIO-Timestamp}:{body}", timestamp: "{X-CIO-Timestamp}", tolerance: 8d }
@@ -177,12 +199,14 @@ customerio:
   type: "{/object_type}.{/metric}"
   time: "{/timestamp}"
   subject: "{/data/customer_id}"
+  payload: { object: /data, names: snake_case, times: seconds }
 
 deepgram:
   signature: { header: Authorization, value: "Basic {basic}" }
   type: "callback"
   time: "{/metadata/created}"
   subject: "{/metadata/request_id|/request_id}"
+  payload: { names: snake_case }
 
 discord:
   # For webhook events, not for interactions.
@@ -190,6 +214,7 @@ discord:
   type: "{/event/type}"
   schema-version: "{/version}"
   verification: { when: "{/type=0}", answer: "", status: 204 }
+  payload: { object: /event/data, names: snake_case }
 
 docusign:
   # For Connect's JSON format, with the first or second key of the account.
@@ -200,12 +225,14 @@ docusign:
   time: "{/generatedDateTime}"
   subject: "{/data/envelopeId}"
   schema-version: "{/apiVersion}"
+  payload: { object: /data }
 
 dodo:
   signature: *standard
   id: "{webhook-id|svix-id}"
   type: "{/type}"
   time: "{/timestamp}"
+  payload: { object: /data, names: snake_case }
 
 easypost:
   signature: { header: X-Hmac-Signature, value: "hmac-sha256-hex={hex}" }
@@ -213,18 +240,21 @@ easypost:
   type: "{/description}"
   time: "{/created_at}"
   subject: "{/result/id}"
+  payload: { object: /result, names: snake_case }
 
 elevenlabs:
   signature: { header: ElevenLabs-Signature, value: "v0={hex}", content: "{ElevenLabs-Signature:t}.{body}", timestamp: "{ElevenLabs-Signature:t}", tolerance: 30m }
   type: "{/type}"
   time: "{/event_timestamp}"
   subject: "{/data/conversation_id}"
+  payload: { object: /data, names: snake_case, times: seconds }
 
 fingerprint:
   signature: { header: FPJS-Event-Signature, value: "v1={hex}" }
   type: "identification"
   time: "{/timestamp}"
   subject: "{/visitorId|/identification/visitor_id}"
+  payload: { times: milliseconds }
 
 firecrawl:
   signature: { header: X-Firecrawl-Signature, value: "sha256={hex}" }
@@ -247,6 +277,7 @@ gitlab:
   id: "{webhook-id|svix-id|Idempotency-Key|hash}"
   type: "{X-Gitlab-Event}"
   subject: "{/project/path_with_namespace}"
+  payload: { names: snake_case }
 
 gocardless:
   signature: { header: Webhook-Signature }
@@ -254,6 +285,7 @@ gocardless:
   id: "{/id}"
   type: "{/resource_type}.{/action}"
   time: "{/created_at}"
+  payload: { names: snake_case }
 
 gr4vy:
   signature: { header: X-Gr4vy-Webhook-Signatures, content: "{X-Gr4vy-Webhook-Timestamp}.{body}", timestamp: "{X-Gr4vy-Webhook-Timestamp}" }
@@ -261,6 +293,7 @@ gr4vy:
   type: "{/name}"
   time: "{/created_at}"
   subject: "{/target/id}"
+  payload: { object: /target, names: snake_case }
 
 granola:
   signature: *standard
@@ -268,6 +301,7 @@ granola:
   type: "{/event_type}"
   time: "{/occurred_at}"
   subject: "{/note_id}"
+  payload: { names: snake_case }
 
 hookdeck:
   signature: { header: X-Hookdeck-Signature, value: "{base64}" }
@@ -276,12 +310,13 @@ hookdeck:
   type: "{/type|X-Hookdeck-Source-Name|'event'}"
 
 hubspot:
-  signature: { header: X-HubSpot-Signature-v3, value: "{base64}", content: "POST{url}{body}{X-HubSpot-Request-Timestamp}", timestamp: "{X-HubSpot-Request-Timestamp}" }
+  signature: { header: X-HubSpot-Signature-v3, value: "{base64}", content: "POST{url}{body}{X-HubSpot-Request-Timestamp}", timestamp: "{X-HubSpot-Request-Timestamp}", timestamp-format: milliseconds }
   id: "[{/portalId}-][{/subscriptionId}-]{/eventId}-{/occurredAt}[-{/objectId}][-{/fromObjectId}-{/toObjectId}]" # eventId alone is not unique
   events: /
   type: "{/subscriptionType|/eventType}"
   time: "{/occurredAt}"
   subject: "{/objectId|/fromObjectId}"
+  payload: { times: milliseconds }
 
 imagekit:
   signature: { <<: *standard, key: "{text}" }
@@ -296,13 +331,15 @@ increase:
   type: "{/category}"
   time: "{/created_at}"
   subject: "{/associated_object_id}"
+  payload: { names: snake_case }
 
 infisical:
   # Project webhooks of the type General. They have no id, and their timestamp is that of sending: a retry may be a new event.
-  signature: { header: x-infisical-signature, timestamp: "{/timestamp}" }
+  signature: { header: x-infisical-signature, timestamp: "{/timestamp}", timestamp-format: milliseconds }
   type: "{/event}"
   time: "{/timestamp}"
   subject: "{/project/projectId|/project/workspaceId}"
+  payload: { times: milliseconds }
 
 intercom:
   signature: { header: X-Hub-Signature, value: "sha1={hex}", algorithm: HmacSHA1 }
@@ -310,6 +347,7 @@ intercom:
   type: "{/topic}"
   time: "{/created_at}"
   subject: "{/data/item/id}"
+  payload: { object: /data/item, names: snake_case, times: seconds }
 
 jira:
   # Webhooks that an administrator registers; those of apps are not signed in this way.
@@ -318,6 +356,7 @@ jira:
   type: "{/webhookEvent}"
   time: "{/timestamp}"
   subject: "{/issue/key}"
+  payload: { times: milliseconds }
 
 klarna:
   # The Notifications API only: the older push addresses are not signed.
@@ -326,6 +365,7 @@ klarna:
   type: "{/metadata/event_type}"
   time: "{/metadata/occurred_at}"
   schema-version: "{/metadata/event_version}"
+  payload: { object: /payload, names: snake_case }
 
 kontent-ai:
   # Sends no id: the same action on an object with the same last_modified is a duplicate.
@@ -333,6 +373,7 @@ kontent-ai:
   events: /notifications
   type: "{/message/object_type}.{/message/action}"
   subject: "{/data/system/id}"
+  payload: { object: /data, names: snake_case }
 
 langfuse:
   signature: { header: x-langfuse-signature, value: "v1={hex}", content: "{x-langfuse-signature:t}.{body}", timestamp: "{x-langfuse-signature:t}" }
@@ -347,6 +388,7 @@ lemonsqueezy:
   type: "{/meta/event_name}"
   time: "{/data/attributes/updated_at}"
   subject: "{/data/id}"
+  payload: { object: /data, names: snake_case }
 
 lettermint:
   signature: { header: X-Lettermint-Signature, value: "v1={hex}", content: "{X-Lettermint-Signature:t}.{body}", timestamp: "{X-Lettermint-Signature:t}" }
@@ -354,6 +396,7 @@ lettermint:
   type: "{/event}"
   time: "{/timestamp}"
   subject: "{/data/message_id}"
+  payload: { object: /data, names: snake_case }
 
 line:
   signature: { header: X-Line-Signature, value: "{base64}" }
@@ -362,13 +405,15 @@ line:
   type: "{/type}"
   time: "{/timestamp}"
   subject: "{/source/groupId|/source/roomId|/source/userId}"
+  payload: { times: milliseconds }
 
 linear:
-  signature: { header: Linear-Signature, timestamp: "{/webhookTimestamp}" }
+  signature: { header: Linear-Signature, timestamp: "{/webhookTimestamp}", timestamp-format: milliseconds }
   id: "{Linear-Delivery}"
   type: "{/type|Linear-Event}[.{/action}]"
   time: "{/createdAt}"
   subject: "{/data/id}"
+  payload: { times: milliseconds }
 
 linq:
   signature: *standard
@@ -376,18 +421,21 @@ linq:
   type: "{/event_type}"
   time: "{/created_at}"
   schema-version: "{/webhook_version}"
+  payload: { object: /data, names: snake_case }
 
 lithic:
   signature: *standard
   id: "{webhook-id|svix-id}"
   type: "{/event_type}"
   subject: "{/token|/card_token}"
+  payload: { names: snake_case }
 
 liveblocks:
   signature: *standard
   id: "{webhook-id|svix-id}"
   type: "{/type}"
   subject: "{/data/roomId}"
+  payload: { object: /data }
 
 loops:
   signature: *standard
@@ -396,12 +444,14 @@ loops:
   time: "{/eventTime}"
   subject: "{/contactIdentity/id}"
   schema-version: "{/webhookSchemaVersion}"
+  payload: { times: seconds }
 
 mailersend:
   signature: { header: Signature }
   type: "{/type}"
   subject: "{/data/email_id}"
   verification: { when: "{/type=webhook.test}", signed: false, answer: ok }
+  payload: { object: /data, names: snake_case }
 
 mailgun:
   # Mailgun signs a token, not the event: whoever reads the signature in one request can send others. The receiver does not store it.
@@ -410,6 +460,7 @@ mailgun:
   id: "{/id}"
   type: "{/event}"
   subject: "{/message/headers/message-id}"
+  payload: { names: kebab-case, times: seconds }
 
 mailtrap:
   # For the format JSON, not JSON Lines.
@@ -419,6 +470,7 @@ mailtrap:
   type: "{/event}"
   time: "{/timestamp}"
   subject: "{/message_id}"
+  payload: { names: snake_case, times: seconds }
 
 meta:
   signature: { header: X-Hub-Signature-256, value: "sha256={hex}" }
@@ -427,19 +479,22 @@ meta:
   time: "{/time}"
   subject: "{/id}"
   verification: { method: GET, secret: "{?hub.verify_token}", answer: "{?hub.challenge}" }
+  payload: { names: snake_case }
 
 metronome:
-  signature: { header: Metronome-Webhook-Signature, content: "{X-Metronome-Date|Date}\n{body}", timestamp: "{X-Metronome-Date|Date}" }
+  signature: { header: Metronome-Webhook-Signature, content: "{X-Metronome-Date|Date}\n{body}", timestamp: "{X-Metronome-Date|Date}", timestamp-format: http-date }
   id: "{/id}"
   type: "{/type}"
   time: "{/timestamp|/properties/timestamp}"
   subject: "{/customer_id|/properties/customer_id}"
+  payload: { names: snake_case }
 
 modern-treasury:
   signature: { header: X-Signature }
   id: "{X-Webhook-ID}"
   type: "{X-Topic}.{/event}"
   subject: "{/data/id}"
+  payload: { object: /data, names: snake_case }
 
 mollie:
   # Next-gen webhooks only: calls to a payment's webhookUrl are not signed.
@@ -455,6 +510,7 @@ mux:
   type: "{/type}"
   time: "{/created_at}"
   subject: "{/object/id}"
+  payload: { object: /data, names: snake_case }
 
 notion:
   # Notion sends the secret once, as verification_token in its first request: read it in a proxy or tunnel.
@@ -465,6 +521,7 @@ notion:
   subject: "{/entity/id}"
   schema-version: "{/api_version}"
   verification: { when: "{/verification_token}", signed: false, answer: ok }
+  payload: { names: snake_case }
 
 okta:
   signature: { header: Authorization, value: "{secret}" }
@@ -481,6 +538,7 @@ onfido:
   type: "{/payload/action}"
   time: "{/payload/object/completed_at_iso8601}"
   subject: "{/payload/object/id}"
+  payload: { object: /payload/object, names: snake_case }
 
 openai:
   signature: *standard
@@ -488,19 +546,22 @@ openai:
   type: "{/type}"
   time: "{/created_at}"
   subject: "{/data/id}"
+  payload: { object: /data, names: snake_case, times: seconds }
 
 orb:
-  signature: { header: X-Orb-Signature, value: "v1={hex}", content: "v1:{X-Orb-Timestamp}:{body}", timestamp: "{X-Orb-Timestamp}" }
+  signature: { header: X-Orb-Signature, value: "v1={hex}", content: "v1:{X-Orb-Timestamp}:{body}", timestamp: "{X-Orb-Timestamp}", timestamp-format: without-zone }
   id: "{/id}"
   type: "{/type}"
   time: "{/created_at}"
+  payload: { names: snake_case }
 
 paddle:
-  signature: { header: Paddle-Signature, value: "h1={hex}", content: "{Paddle-Signature:ts}:{body}", timestamp: "{Paddle-Signature:ts}" }
+  signature: { header: Paddle-Signature, value: "h1={hex}", content: "{Paddle-Signature:ts}:{body}", timestamp: "{Paddle-Signature:ts}", separator: ";" }
   id: "{/event_id}"
   type: "{/event_type}"
   time: "{/occurred_at}"
   subject: "{/data/id}"
+  payload: { object: /data, names: snake_case }
 
 pagerduty:
   signature: { header: X-PagerDuty-Signature, value: "v1={hex}" }
@@ -508,11 +569,13 @@ pagerduty:
   type: "{/event/event_type}"
   time: "{/event/occurred_at}"
   subject: "{/event/data/id}"
+  payload: { object: /event/data, names: snake_case }
 
 paystack:
   signature: { header: x-paystack-signature, algorithm: HmacSHA512 }
   type: "{/event}"
   subject: "{/data/reference}"
+  payload: { object: /data, names: snake_case }
 
 pipedrive:
   # For webhooks of version 2.
@@ -522,20 +585,23 @@ pipedrive:
   time: "{/meta/timestamp}"
   subject: "{/meta/entity_id}"
   schema-version: "{/meta/version}"
+  payload: { names: snake_case }
 
 plain:
-  signature: { header: Plain-Request-Signature, timestamp: "{/webhookMetadata/webhookDeliveryAttemptTimestamp}" }
+  signature: { header: Plain-Request-Signature, timestamp: "{/webhookMetadata/webhookDeliveryAttemptTimestamp}", timestamp-format: rfc-3339 }
   id: "{/id}"
   type: "{/type}"
   time: "{/timestamp}"
   subject: "{/payload/thread/id|/payload/customer/id}"
   schema-version: "{/webhookMetadata/webhookTargetVersion}"
+  payload: { object: /payload }
 
 planetscale:
   signature: { header: X-PlanetScale-Signature }
   type: "{/event}"
   time: "{/timestamp}"
   subject: "{/resource/id}"
+  payload: { object: /resource, names: snake_case, times: seconds }
 
 polar:
   signature: { <<: *standard, key: "{text}" }
@@ -545,6 +611,7 @@ polar:
   time: "{/timestamp}"
   subject: "{/data/id}"
   schema-version: "{/api_version}"
+  payload: { object: /data, names: snake_case }
 
 portone:
   signature: *standard
@@ -552,12 +619,14 @@ portone:
   type: "{/type}"
   time: "{/timestamp}"
   subject: "{/data/paymentId}"
+  payload: { object: /data }
 
 postmark:
   signature: { header: Authorization, value: "Basic {basic}" }
   type: "{/RecordType|'Inbound'}"
   time: "{/DeliveredAt|/BouncedAt|/ReceivedAt|/ChangedAt}"
   subject: "{/MessageID}"
+  payload: { names: pascal-case }
 
 pusher:
   # A batch stays one event, because its items have neither id nor time.
@@ -565,12 +634,14 @@ pusher:
   type: "{/events/0/name}"
   time: "{/time_ms}"
   subject: "{/events/0/channel}"
+  payload: { names: snake_case, times: milliseconds }
 
 razorpay:
   signature: { header: X-Razorpay-Signature }
   id: "{x-razorpay-event-id|hash}"
   type: "{/event}"
   time: "{/created_at}"
+  payload: { object: /payload, names: snake_case, times: seconds }
 
 recall-ai:
   signature: *standard
@@ -578,13 +649,15 @@ recall-ai:
   type: "{/event}"
   time: "{/data/data/updated_at}"
   subject: "{/data/bot/id}"
+  payload: { object: /data, names: snake_case }
 
 recurly:
   # Choose JSON: XML is not signed.
-  signature: { header: recurly-signature, content: "{recurly-signature:0}.{body}", timestamp: "{recurly-signature:0}" }
+  signature: { header: recurly-signature, content: "{recurly-signature:0}.{body}", timestamp: "{recurly-signature:0}", timestamp-format: milliseconds }
   id: "{recurly-notification-id|hash}"
   type: "{/object_type}.{/event_type}"
   time: "{/event_time}"
+  payload: { names: snake_case }
 
 replicate:
   signature: *standard
@@ -592,6 +665,7 @@ replicate:
   type: "{/status}"
   time: "{/completed_at}"
   subject: "{/id}"
+  payload: { names: snake_case }
 
 resend:
   signature: *standard
@@ -599,21 +673,24 @@ resend:
   type: "{/type}"
   time: "{/created_at}"
   subject: "{/data/email_id|/data/id}"
+  payload: { object: /data, names: snake_case }
 
 retell:
-  signature: { header: X-Retell-Signature, value: "d={hex}", content: "{body}{X-Retell-Signature:v}", timestamp: "{X-Retell-Signature:v}" }
+  signature: { header: X-Retell-Signature, value: "d={hex}", content: "{body}{X-Retell-Signature:v}", timestamp: "{X-Retell-Signature:v}", timestamp-format: milliseconds }
   type: "{/event}"
   subject: "{/call/call_id|/chat/chat_id}"
+  payload: { names: snake_case, times: milliseconds }
 
 revolut:
   # The Merchant API sends neither id nor time: an order's second event of the same type counts as a duplicate.
-  signature: { header: Revolut-Signature, value: "v1={hex}", content: "v1.{Revolut-Request-Timestamp}.{body}", timestamp: "{Revolut-Request-Timestamp}" }
+  signature: { header: Revolut-Signature, value: "v1={hex}", content: "v1.{Revolut-Request-Timestamp}.{body}", timestamp: "{Revolut-Request-Timestamp}", timestamp-format: milliseconds }
   type: "{/event}"
   time: "{/timestamp}"
   subject: "{/data/id|/order_id}"
+  payload: { names: snake_case }
 
 sanity:
-  signature: { header: sanity-webhook-signature, value: "v1={base64}", content: "{sanity-webhook-signature:t}.{body}", timestamp: "{sanity-webhook-signature:t}", tolerance: 35m }
+  signature: { header: sanity-webhook-signature, value: "v1={base64url}", content: "{sanity-webhook-signature:t}.{body}", timestamp: "{sanity-webhook-signature:t}", timestamp-format: milliseconds, tolerance: 35m }
   id: "{idempotency-key}"
   type: "{sanity-operation}"
   time: "{sanity-transaction-time}"
@@ -626,6 +703,7 @@ sendgrid:
   type: "{/event}"
   time: "{/timestamp}"
   subject: "{/sg_message_id}"
+  payload: { names: snake_case, times: seconds }
 
 sentry:
   # The id is that of the request: a retry may have another.
@@ -642,6 +720,7 @@ shopify:
   time: "{X-Shopify-Triggered-At}"
   subject: "{/id}"
   schema-version: "{X-Shopify-API-Version}"
+  payload: { names: snake_case }
 
 slack:
   # Commands and dialogs are recorded, but Slack cannot display the response.
@@ -650,6 +729,7 @@ slack:
   type: "{/event/type|/type|/command}"
   time: "{/event_time}"
   verification: { when: "{/type=url_verification}", answer: "{/challenge}" }
+  payload: { names: snake_case, times: seconds }
 
 square:
   signature: { header: x-square-hmacsha256-signature, value: "{base64}", content: "{url}{body}" }
@@ -658,6 +738,7 @@ square:
   time: "{/created_at}"
   subject: "{/data/id}"
   schema-version: "{square-version}"
+  payload: { object: /data, names: snake_case }
 
 stream:
   # Switch the compression of webhooks off in Stream's dashboard.
@@ -666,6 +747,7 @@ stream:
   type: "{/type}"
   time: "{/created_at}"
   subject: "{/cid|/call_cid}"
+  payload: { names: snake_case }
 
 stripe:
   signature: { header: Stripe-Signature, value: "v1={hex}", content: "{Stripe-Signature:t}.{body}", timestamp: "{Stripe-Signature:t}" }
@@ -681,6 +763,7 @@ supabase:
   signature: { header: Authorization, value: "Bearer {secret}" }
   type: "{/type}"
   subject: "{/schema}.{/table}"
+  payload: { names: snake_case }
 
 surge:
   signature: *standard
@@ -688,6 +771,7 @@ surge:
   type: "{/type}"
   time: "{/timestamp}"
   subject: "{/data/id}"
+  payload: { object: /data, names: snake_case }
 
 svix:
   # Each sender that uses Svix chooses its own body.
@@ -709,6 +793,7 @@ telegram:
   id: "{/update_id}"
   type: update
   subject: "{/message/chat/id}"
+  payload: { names: snake_case, times: seconds }
 
 telnyx:
   signature: { header: Telnyx-Signature-Ed25519, value: "{base64}", content: "{Telnyx-Timestamp}|{body}", timestamp: "{Telnyx-Timestamp}", algorithm: Ed25519, key: "{base64}" }
@@ -716,6 +801,7 @@ telnyx:
   type: "{/data/event_type}"
   time: "{/data/occurred_at}"
   subject: "{/data/payload/id|/data/payload/call_session_id}"
+  payload: { object: /data/payload, names: snake_case }
 
 twilio:
   # For forms. The answer is not TwiML: use it for status callbacks, not to control calls.
@@ -723,15 +809,17 @@ twilio:
   id: "{I-Twilio-Idempotency-Token|hash}"
   type: "{/EventType|/MessageStatus|/SmsStatus|/CallStatus|'callback'}"
   subject: "{/MessageSid|/CallSid}"
+  payload: { names: pascal-case }
 
 twitch:
-  signature: { header: Twitch-Eventsub-Message-Signature, value: "sha256={hex}", content: "{Twitch-Eventsub-Message-Id}{Twitch-Eventsub-Message-Timestamp}{body}", timestamp: "{Twitch-Eventsub-Message-Timestamp}", tolerance: 10m }
+  signature: { header: Twitch-Eventsub-Message-Signature, value: "sha256={hex}", content: "{Twitch-Eventsub-Message-Id}{Twitch-Eventsub-Message-Timestamp}{body}", timestamp: "{Twitch-Eventsub-Message-Timestamp}", timestamp-format: rfc-3339, tolerance: 10m }
   id: "{Twitch-Eventsub-Message-Id}"
   type: "{/subscription/type}"
   time: "{Twitch-Eventsub-Message-Timestamp}"
   subject: "{/event/broadcaster_user_id}"
   schema-version: "{/subscription/version}"
   verification: { when: "{/challenge}", answer: "{/challenge}" }
+  payload: { names: snake_case }
 
 typeform:
   signature: { header: Typeform-Signature, value: "sha256={base64}" }
@@ -739,6 +827,7 @@ typeform:
   type: "{/event_type}"
   time: "{/form_response/submitted_at}"
   subject: "{/form_response/form_id}"
+  payload: { object: /form_response, names: snake_case }
 
 vapi:
   # Not for messages that need an answer, such as tool-calls and assistant-request.
@@ -747,6 +836,7 @@ vapi:
   type: "{/message/type}"
   time: "{/message/timestamp}"
   subject: "{/message/call/id}"
+  payload: { object: /message, times: milliseconds }
 
 vercel:
   signature: { header: x-vercel-signature, algorithm: HmacSHA1 }
@@ -754,17 +844,20 @@ vercel:
   type: "{/type}"
   time: "{/createdAt}"
   subject: "{/payload/deployment/id|/payload/project/id}"
+  payload: { object: /payload, times: milliseconds }
 
 viber:
   signature: { header: X-Viber-Content-Signature }
   type: "{/event}"
   time: "{/timestamp}"
   subject: "{/sender/id|/user/id|/user_id}"
+  payload: { names: snake_case, times: milliseconds }
 
 webflow:
-  signature: { header: X-Webflow-Signature, content: "{X-Webflow-Timestamp}:{body}", timestamp: "{X-Webflow-Timestamp}" }
+  signature: { header: X-Webflow-Signature, content: "{X-Webflow-Timestamp}:{body}", timestamp: "{X-Webflow-Timestamp}", timestamp-format: milliseconds }
   type: "{/triggerType}"
   subject: "{/payload/id}"
+  payload: { object: /payload }
 
 whatsapp:
   signature: { header: X-Hub-Signature-256, value: "sha256={hex}" }
@@ -773,6 +866,7 @@ whatsapp:
   time: "{/time}"
   subject: "{/id}"
   verification: { method: GET, secret: "{?hub.verify_token}", answer: "{?hub.challenge}" }
+  payload: { names: snake_case, times: seconds }
 
 whop:
   # Webhooks of API version v1; the older v2 and v5 are signed differently.
@@ -782,6 +876,7 @@ whop:
   time: "{/timestamp}"
   subject: "{/data/id}"
   schema-version: "{/api_version}"
+  payload: { object: /data, names: snake_case }
 
 wise:
   # Wise signs for all its customers with one key: check that subscription_id is yours.
@@ -790,6 +885,7 @@ wise:
   time: "{/data/occurred_at}"
   subject: "{/data/resource/id}"
   schema-version: "{/schema_version}"
+  payload: { object: /data, names: snake_case }
 
 woocommerce:
   # WooCommerce does not retry. A webhook's deliveries within one second share their delivery id.
@@ -798,13 +894,15 @@ woocommerce:
   id: "{X-WC-Webhook-Delivery-ID}:{hash}"
   type: "{X-WC-Webhook-Topic}"
   subject: "{/id}"
+  payload: { names: snake_case }
 
 workos:
-  signature: { header: WorkOS-Signature, value: "v1={hex}", content: "{WorkOS-Signature:t}.{body}", timestamp: "{WorkOS-Signature:t}" }
+  signature: { header: WorkOS-Signature, value: "v1={hex}", content: "{WorkOS-Signature:t}.{body}", timestamp: "{WorkOS-Signature:t}", timestamp-format: milliseconds, separator: ", " }
   id: "{/id}"
   type: "{/event}"
   time: "{/created_at}"
   subject: "{/data/id}"
+  payload: { object: /data, names: snake_case }
 
 worldline:
   signature: { header: X-GCS-Signature, value: "{base64}" }
@@ -815,12 +913,13 @@ worldline:
   schema-version: "{/apiVersion}"
 
 zendesk:
-  signature: { header: X-Zendesk-Webhook-Signature, value: "{base64}", content: "{X-Zendesk-Webhook-Signature-Timestamp}{body}", timestamp: "{X-Zendesk-Webhook-Signature-Timestamp}" }
+  signature: { header: X-Zendesk-Webhook-Signature, value: "{base64}", content: "{X-Zendesk-Webhook-Signature-Timestamp}{body}", timestamp: "{X-Zendesk-Webhook-Signature-Timestamp}", timestamp-format: rfc-3339 }
   id: "{X-Zendesk-Webhook-Invocation-Id|hash}"
   type: "{/type|'trigger'}"
   time: "{/time}"
   subject: "{/subject}"
   schema-version: "{/zendesk_event_version}"
+  payload: { names: snake_case }
 
 zoom:
   signature: { header: x-zm-signature, value: "v0={hex}", content: "v0:{x-zm-request-timestamp}:{body}", timestamp: "{x-zm-request-timestamp}" }
@@ -828,3 +927,4 @@ zoom:
   time: "{/event_ts}"
   subject: "{/payload/object/id}"
   verification: { when: "{/event=endpoint.url_validation}", content: "{/payload/plainToken}", answer: '{"plainToken":"{/payload/plainToken}","encryptedToken":"{hex}"}' }
+  payload: { object: /payload, names: snake_case }

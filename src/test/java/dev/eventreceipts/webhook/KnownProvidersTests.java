@@ -131,6 +131,67 @@ class KnownProvidersTests {
     }
 
     @ParameterizedTest
+    @MethodSource("events")
+    void requestThatADescriptionSignsWithARandomKeyIsAuthentic(Sample sample) {
+        Webhook webhook = Webhook.valueOf(sample.provider);
+        SigningKey key = webhook.generateSigningKey().orElseThrow();
+        Map<String, String> headers = new HashMap<>();
+        webhook.typeHeader().ifPresent(name -> headers.put(name, "made-up"));
+        var request = new OutgoingWebhook(webhook, sample.url, headers, sample.body.getBytes(UTF_8));
+        Instant now = Instant.now();
+
+        request.sign(key, now);
+
+        webhook.checkSettings(List.of(key.secret()), sample.url);
+        assertThat(webhook.check(request.read(), List.of(key.secret()), now)).isNull();
+        assertThat(webhook.toDeliveries("producer", request.read(), request.headers().keySet()))
+                .hasSameSizeAs(sample.events)
+                .allSatisfy(event ->
+                        assertThat(webhook.attributes("urn:test:a", event)).containsKeys("id", "type"));
+        String other = webhook.generateSigningKey().orElseThrow().secret();
+        assertThat(webhook.check(request.read(), List.of(other), now).reason()).isEqualTo("wrong-signature");
+    }
+
+    /** The samples whose signature follows from their secret and their time in seconds. */
+    static Stream<Sample> repeatable() throws IOException {
+        List<String> withOtherTimes = List.of("box", "plain", "revolut"); // with an offset or milliseconds
+        List<String> withOtherScheme = List.of("auth0", "okta", "polar");
+        return events().filter(sample -> !withOtherTimes.contains(sample.provider)
+                && !withOtherScheme.contains(sample.provider)
+                && Webhook.valueOf(sample.provider)
+                        .findSigningKey(sample.secret)
+                        .filter(key -> sample.request(sample.body).text(key.scheme().from()) != null)
+                        .isPresent());
+    }
+
+    @ParameterizedTest
+    @MethodSource("repeatable")
+    void descriptionMakesTheSignatureThatTheProviderHasMade(Sample sample) {
+        Webhook webhook = Webhook.valueOf(sample.provider);
+        SigningKey key = webhook.findSigningKey(sample.secret).orElseThrow();
+        var request = new OutgoingWebhook(webhook, sample.url, sample.headers, sample.body.getBytes(UTF_8));
+
+        request.sign(key, Instant.ofEpochSecond(sample.now));
+
+        String from = key.scheme().from();
+        // PagerDuty's header begins with a second signature, and Infisical's with a time that is not signed.
+        assertThat(sample.request(sample.body).text(from)).endsWith(request.read().text(from));
+        assertThat(request.read().json()).isEqualTo(sample.request(sample.body).json());
+    }
+
+    @ParameterizedTest
+    @MethodSource("events")
+    void eachEventHasTheObjectOfItsPayload(Sample sample) {
+        Webhook webhook = Webhook.valueOf(sample.provider);
+        boolean isThinEventOfStripe = sample.body.contains("v2.core.event");
+
+        for (Delivery event : webhook.toDeliveries("producer", sample.request(sample.body), List.of())) {
+            assertThat(JSON.readTree(event.body()).at(webhook.payload().object()).isObject())
+                    .isEqualTo(!isThinEventOfStripe);
+        }
+    }
+
+    @ParameterizedTest
     @MethodSource("verifications")
     void verificationRequestIsAnswered(Sample sample) {
         assertThat(answer(sample)).asString(UTF_8).isEqualTo(sample.answer);
