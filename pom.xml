@@ -284,6 +284,36 @@
       <optional>true</optional>
     </dependency>
 
+    <!-- the next three are for dev.eventreceipts.test; a host has them only in its tests -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-test</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.cloudevents</groupId>
+      <artifactId>cloudevents-spring</artifactId>
+      <version>${cloudevents.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+
     <dependency>
       <!-- only for its axe.min.js -->
       <groupId>com.deque.html.axe-core</groupId>
@@ -320,12 +350,6 @@
     <dependency>
       <groupId>org.springframework.kafka</groupId>
       <artifactId>spring-kafka-test</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.cloudevents</groupId>
-      <artifactId>cloudevents-spring</artifactId>
-      <version>${cloudevents.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -464,6 +488,9 @@
             <configuration>
               <classifier>exec</classifier>
               <forceCreation>true</forceCreation>
+              <excludes>
+                <exclude>dev/eventreceipts/test/**</exclude>
+              </excludes>
             </configuration>
           </execution>
         </executions>
@@ -616,6 +643,21 @@
         <configuration>
           <classifier>exec</classifier>
           <includeOptional>true</includeOptional>
+          <!-- Spring Boot would add the provided dependencies, which only tests need -->
+          <excludes>
+            <exclude>
+              <groupId>org.springframework</groupId>
+              <artifactId>spring-test</artifactId>
+            </exclude>
+            <exclude>
+              <groupId>org.assertj</groupId>
+              <artifactId>assertj-core</artifactId>
+            </exclude>
+            <exclude>
+              <groupId>io.cloudevents</groupId>
+              <artifactId>cloudevents-spring</artifactId>
+            </exclude>
+          </excludes>
           <image>
             <env>
               <!-- the default would be java.version, 17, which has no virtual threads -->
@@ -751,9 +793,10 @@
                 </goals>
                 <configuration>
                   <doclint>all,-missing</doclint>
-                  <!-- the API is the root package -->
+                  <!-- the API is the root package and the tester -->
                   <sourceFileIncludes>
                     <include>dev/eventreceipts/*.java</include>
+                    <include>dev/eventreceipts/test/*.java</include>
                   </sourceFileIncludes>
                   <notimestamp>true</notimestamp>
                   <quiet>true</quiet>
@@ -764,6 +807,9 @@
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
+            <configuration>
+              <includeProvidedScope>false</includeProvidedScope>
+            </configuration>
           </plugin>
         </plugins>
       </build>

@@ -36,8 +36,8 @@ import org.springframework.web.context.WebApplicationContext;
 public final class EventReceiptsAutoConfiguration {
 
     @Bean
-    Settings eventReceiptsSettings(Environment environment) {
-        return new Settings(environment);
+    Settings eventReceiptsSettings(Environment environment, ObjectProvider<SettingOverrides> overrides) {
+        return new Settings(environment, overrides.getIfAvailable(() -> SettingOverrides.NONE));
     }
 
     /** Starts after the host's migrations, and stops before the handlers and their transaction managers. */

@@ -26,7 +26,7 @@ import org.springframework.scheduling.support.TaskUtils;
         excludeFilters =
                 @ComponentScan.Filter(
                         type = FilterType.REGEX,
-                        pattern = {".*\\.(autoconfigure|console|standalone)\\..*", ".*Tests\\$.*"}))
+                        pattern = {".*\\.(autoconfigure|console|standalone|test)\\..*", ".*Tests\\$.*"}))
 @EnableScheduling
 class ReceiverConfiguration {
 

@@ -137,7 +137,7 @@ public final class ReceiverContext implements SmartLifecycle, BeanNameAware, Aut
     }
 
     /** What the receiver's addresses begin with, after the application's context path. */
-    String path() {
+    public String path() {
         return path;
     }
 

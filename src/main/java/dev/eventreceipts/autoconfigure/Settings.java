@@ -59,6 +59,10 @@ public final class Settings {
 
     /** @throws InvalidSetupException if a key is unknown or a value is invalid */
     public Settings(Environment environment) {
+        this(environment, SettingOverrides.NONE);
+    }
+
+    Settings(Environment environment, SettingOverrides overrides) {
         sources = new SettingSources(environment);
         EntryNames entries = new EntryNames(sources);
         List<ConfigurationPropertySource> withNames = new ArrayList<>(sources.all());
@@ -68,7 +72,7 @@ public final class Settings {
         RECORDS.forEach(type -> binder.bind(prefix(type), Bindable.of(type), knownKeys));
         knownKeys.requireNoOthers(binder, sources);
 
-        ValueChecks checks = new ValueChecks(sources, entries);
+        ValueChecks checks = new ValueChecks(sources, entries, overrides);
         try {
             RECORDS.forEach(type -> values.put(type, binder.bindOrCreate(prefix(type), Bindable.of(type), checks)));
         } catch (BindException e) {

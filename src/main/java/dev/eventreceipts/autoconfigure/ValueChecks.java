@@ -45,10 +45,12 @@ final class ValueChecks implements BindHandler {
 
     private final SettingSources sources;
     private final EntryNames entries;
+    private final SettingOverrides overrides;
 
-    ValueChecks(SettingSources sources, EntryNames entries) {
+    ValueChecks(SettingSources sources, EntryNames entries, SettingOverrides overrides) {
         this.sources = sources;
         this.entries = entries;
+        this.overrides = overrides;
     }
 
     @Override
@@ -63,6 +65,11 @@ final class ValueChecks implements BindHandler {
             }
         }
         return target;
+    }
+
+    @Override
+    public Object onSuccess(ConfigurationPropertyName key, Bindable<?> target, BindContext context, Object value) {
+        return overrides.override(key, value, context.getBinder());
     }
 
     private void check(ConfigurationPropertyName key, Class<?> type, Object value) {

@@ -1,8 +1,11 @@
 package dev.eventreceipts.outbox;
 
 import dev.eventreceipts.outbox.OutboxMessage.PastAttempt;
+import dev.eventreceipts.outbox.TargetProperties.Target;
+import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,15 +13,28 @@ import org.jspecify.annotations.Nullable;
  *
  * @param message as it was claimed
  * @param duration null if the attempt was lost
+ * @param failure what the sender has thrown
  */
 record FinishedAttempt(
         OutboxMessage message,
         Attempt attempt,
         Instant startedAt,
-        @Nullable Duration duration) {
+        @Nullable Duration duration,
+        @Nullable Throwable failure) {
 
-    static FinishedAttempt endingNow(OutboxMessage message, Attempt attempt, Instant startedAt) {
-        return new FinishedAttempt(message, attempt, startedAt, Duration.between(startedAt, Instant.now()));
+    static FinishedAttempt endingNow(
+            OutboxMessage message, Attempt attempt, Instant startedAt, @Nullable Throwable failure) {
+        return new FinishedAttempt(message, attempt, startedAt, Duration.between(startedAt, Instant.now()), failure);
+    }
+
+    AttemptEnded toEvent(Target target) {
+        MessageState state = attempt.nextState(message.attempts(), target.isIdempotent());
+        Throwable thrown = failure;
+        // HandlerSender wraps a handler's exception: once for its thread, and once more if it is checked.
+        while (thrown instanceof ExecutionException || thrown instanceof UndeclaredThrowableException) {
+            thrown = thrown.getCause();
+        }
+        return new AttemptEnded(message.id(), state, attempt.result(), attempt.answer(), thrown);
     }
 
     /** The message's history with this attempt, as JSON. */

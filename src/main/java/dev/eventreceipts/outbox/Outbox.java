@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
@@ -21,6 +22,7 @@ public class Outbox implements SmartLifecycle, HealthIndicator {
     private final Senders senders;
     private final OutboxStore store;
     private final VitalThreads vitalThreads;
+    private final ApplicationEventPublisher publisher;
 
     /** By the name of their target. There are none before the application is ready, and while it is paused. */
     private final Map<String, TargetWorker> workers = new ConcurrentHashMap<>();
@@ -28,10 +30,11 @@ public class Outbox implements SmartLifecycle, HealthIndicator {
     private boolean isApplicationReady;
     private volatile boolean running;
 
-    Outbox(Senders senders, OutboxStore store, VitalThreads vitalThreads) {
+    Outbox(Senders senders, OutboxStore store, VitalThreads vitalThreads, ApplicationEventPublisher publisher) {
         this.senders = senders;
         this.store = store;
         this.vitalThreads = vitalThreads;
+        this.publisher = publisher;
     }
 
     @Override
@@ -50,7 +53,7 @@ public class Outbox implements SmartLifecycle, HealthIndicator {
     private void startWorkers() {
         if (running && isApplicationReady && workers.isEmpty()) {
             senders.byTarget().forEach((target, sender) -> {
-                TargetWorker worker = new TargetWorker(target, sender, store, senders.threads());
+                TargetWorker worker = new TargetWorker(target, sender, store, senders.threads(), publisher);
                 workers.put(target.name(), worker);
                 worker.start(vitalThreads);
             });

@@ -137,7 +137,7 @@ class OutboxStore {
      * @throws IllegalStateException if the message was claimed again, or an operator has decided about it
      */
     void confirm(Target target, OutboxMessage message, Instant startedAt) {
-        var handled = FinishedAttempt.endingNow(message, AttemptResult.HANDLED.toAttempt(), startedAt);
+        var handled = FinishedAttempt.endingNow(message, AttemptResult.HANDLED.toAttempt(), startedAt, null);
         database.joinAsWriter();
         if (storeResults(target, List.of(handled)) == 0) {
             throw new IllegalStateException("The handler took too long, or somebody has decided about the message");
@@ -198,7 +198,7 @@ class OutboxStore {
 
     private void storeLost(Target target, OutboxMessage message, AttemptResult result) {
         Instant claimedAt = Objects.requireNonNull(message.dueAt()).minus(claimDuration(target));
-        FinishedAttempt lost = new FinishedAttempt(message, result.toAttempt(), claimedAt, null);
+        FinishedAttempt lost = new FinishedAttempt(message, result.toAttempt(), claimedAt, null, null);
         Change change = Change.after(lost, target);
         String state = change.state.toString();
         jdbc.update(

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -36,6 +37,13 @@ public record TargetProperties(@DefaultValue Map<String, Target> targets) implem
     /** Whether one of the targets is a Kafka topic. */
     public boolean hasTopic() {
         return targets.values().stream().anyMatch(target -> target.topic != null);
+    }
+
+    /** Empty unless the target is a listener or an {@link EventHandler}. */
+    public Optional<Duration> findTimeoutOfHandler(String target) {
+        return Optional.ofNullable(targets.get(target))
+                .filter(each -> each.handler != null)
+                .map(Target::timeout);
     }
 
     /** Adds a target for each handler that has none configured. */

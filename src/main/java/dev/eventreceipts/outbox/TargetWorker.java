@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.dao.DataAccessException;
 import org.springframework.transaction.TransactionException;
 
@@ -51,6 +52,7 @@ final class TargetWorker {
     private final Sender sender;
     private final OutboxStore store;
     private final Executor senderThreads;
+    private final ApplicationEventPublisher publisher;
     private final TargetGate gate;
     private final Thread thread;
 
@@ -79,7 +81,13 @@ final class TargetWorker {
     /** @param slots what the sender has reserved for the claim's messages */
     private record Claim(UUID id, Instant at, int slots) {}
 
-    TargetWorker(Target target, Sender sender, OutboxStore store, Executor senderThreads) {
+    TargetWorker(
+            Target target,
+            Sender sender,
+            OutboxStore store,
+            Executor senderThreads,
+            ApplicationEventPublisher publisher) {
+        this.publisher = publisher;
         this.target = target;
         this.sender = sender;
         this.store = store;
@@ -195,6 +203,7 @@ final class TargetWorker {
         }
         openClaim = new Claim(UUID.randomUUID(), STEADY_CLOCK.instant(), slots);
         store.storeResultsAndClaim(target, unstored, openClaim.id, slots, quotas);
+        unstored.forEach(each -> publisher.publishEvent(each.toEvent(target)));
         unstored.clear();
     }
 
@@ -219,6 +228,7 @@ final class TargetWorker {
     private void send(OutboxMessage message, Claim claim) {
         Instant start = Instant.now();
         Attempt attempt = sender.resultOfException().toAttempt();
+        Throwable failure = null;
         try {
             if (hasPassed(MAX_WAIT_AFTER_CLAIM, claim.at)) {
                 attempt = AttemptResult.TOO_SLOW.toAttempt();
@@ -228,11 +238,12 @@ final class TargetWorker {
                 attempt = sender.send(message);
             }
         } catch (Throwable e) {
+            failure = e;
             attempt = attempt.withAnswer(sender.describe(Attempt.findRootCause(e)));
             logFailure(message, attempt, e);
         } finally {
             sender.release(1);
-            finished.add(FinishedAttempt.endingNow(message, attempt, start));
+            finished.add(FinishedAttempt.endingNow(message, attempt, start, failure));
             wakeUp();
         }
     }

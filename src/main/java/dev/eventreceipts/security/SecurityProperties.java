@@ -177,12 +177,18 @@ public record SecurityProperties(
             return Webhook.valueOf(name);
         }
 
+        /** This producer with other credentials. */
+        public Producer withCredentials(List<String> tokens, List<String> signingKeys, List<String> secrets) {
+            return new Producer(
+                    name, sources, tokens, signingKeys, rate, origins, jwt, webhook, secrets, url, verifyToken);
+        }
+
         /** Whether it may send deliveries over HTTP. */
-        boolean hasCredentials() {
+        public boolean hasCredentials() {
             return needsToken() || !signingKeys.isEmpty() || !secrets.isEmpty();
         }
 
-        boolean needsToken() {
+        public boolean needsToken() {
             return !tokens.isEmpty() || jwt != null;
         }
 

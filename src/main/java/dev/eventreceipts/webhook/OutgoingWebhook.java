@@ -42,8 +42,7 @@ public final class OutgoingWebhook {
         this.body = body;
         this.headers.putAll(headers);
         this.headers.putIfAbsent(
-                "Content-Type",
-                WebhookRequest.isForm(body) ? "application/x-www-form-urlencoded" : "application/json");
+                "Content-Type", WebhookRequest.isForm(body) ? "application/x-www-form-urlencoded" : "application/json");
         makeUpHeaders(description.id());
     }
 

@@ -2,11 +2,11 @@ package dev.eventreceipts.webhook;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.security.PrivateKey;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.KeyFactory;
 import java.security.MessageDigest;
+import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.spec.X509EncodedKeySpec;
@@ -37,8 +37,8 @@ import org.springframework.util.Assert;
  *
  * @param header the name of the header with the signature
  * @param from a template for a signature that is in no header
- * @param value the signature's form: text around {@code {hex}}, {@code {base64}} or {@code {base64url}}; for the secret itself,
- *     {@code {secret}} or, in Base64, {@code {basic}}
+ * @param value the signature's form: text around {@code {hex}}, {@code {base64}} or {@code {base64url}}; for the secret
+ *     itself, {@code {secret}} or, in Base64, {@code {basic}}
  * @param content a template for what is signed
  * @param freeText the one placeholder of {@code content} whose value may contain the text between the placeholders
  * @param outsideEvents whether a signature in the body stands beside the {@code events}, and not in each of them
@@ -263,7 +263,8 @@ public record SignatureScheme(
 
     private boolean isSecret(Key secret, String given) {
         return MessageDigest.isEqual(
-                normalize(given).getBytes(UTF_8), normalize(formatSecret(secret)).getBytes(UTF_8));
+                normalize(given).getBytes(UTF_8),
+                normalize(formatSecret(secret)).getBytes(UTF_8));
     }
 
     /** An authentication scheme may be in any case, and several spaces may follow it (RFC 9110 section 11). */

@@ -2,7 +2,6 @@ package dev.eventreceipts.webhook;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.Optional;
 import dev.eventreceipts.cloudevent.AttributeSyntax;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.ValidEvent;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -37,7 +37,8 @@ import tools.jackson.databind.node.StringNode;
 
 /**
  * Describes a provider's webhooks: how they are signed, and where the attributes of their events are. The attributes
- * are templates such as <code>{/id}</code>, which a {@link WebhookRequest} fills. With the same description, an {@link OutgoingWebhook} signs.
+ * are templates such as <code>{/id}</code>, which a {@link WebhookRequest} fills. With the same description, an
+ * {@link OutgoingWebhook} signs.
  *
  * @param source the source of the events; by default it is made from the producer's name
  * @param signature null if the producer has tokens instead

@@ -9,44 +9,66 @@ import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.test.DeliveryResult;
+import dev.eventreceipts.test.WebhookTester;
 import io.cloudevents.CloudEvent;
 import java.io.IOException;
-import java.security.GeneralSecurityException;
-import java.time.Instant;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration;
-import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.context.annotation.Import;
 import org.springframework.http.HttpHeaders;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.security.crypto.bcrypt.BCrypt;
+import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.test.context.DynamicPropertyRegistry;
+import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.validation.Validator;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 import tools.jackson.databind.JsonNode;
 
 /** Listeners in an application on PostgreSQL, from the signed request to the row. */
+@SpringBootTest(
+        classes = ListenerIntegrationTests.Application.class,
+        webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
+        properties = {
+            "spring.config.name=none",
+            "logging.level.root=warn",
+            "logging.level.dev.eventreceipts=info",
+            "spring.jpa.open-in-view=false",
+            "spring.jpa.properties.jakarta.persistence.validation.mode=none",
+            "event-receipts.producers.stripe.secrets=${UNSET_STRIPE_SECRET}",
+            "event-receipts.producers.shop.sources=" + Receiver.SOURCE,
+            // the SHA-256 of "token"
+            "event-receipts.producers.shop.tokens=3c469e9d6c5875d37a43f353d4f88e61fcf812c66eee3457465a40b0da4153e0",
+            "event-receipts.operators.ada.role=act",
+            "event-receipts.targets.book.timeout=20s"
+        })
+@DirtiesContext
 class ListenerIntegrationTests {
 
-    private static final String SECRET = "whsec_made-up-for-this-test";
+    @Autowired
+    WebhookTester webhooks;
 
-    private static ConfigurableApplicationContext application;
-    private static JdbcTemplate database;
-    private static Receiver producer;
-    private static Receiver operator;
+    @Autowired
+    JdbcTemplate database;
+
+    @LocalServerPort
+    int port;
+
+    private Receiver producer;
+    private Receiver operator;
 
     record Invoice(
             String id,
@@ -111,68 +133,51 @@ class ListenerIntegrationTests {
         }
     }
 
-    @BeforeAll
-    static void start() {
-        application = new SpringApplicationBuilder(Application.class)
-                .properties(
-                        "spring.config.name=none",
-                        "server.port=0",
-                        "logging.level.root=warn",
-                        "logging.level.dev.eventreceipts=info",
-                        "spring.datasource.url=" + PostgresServer.newDatabase(),
-                        "spring.jpa.open-in-view=false",
-                        "spring.jpa.properties.jakarta.persistence.validation.mode=none",
-                        "event-receipts.producers.stripe.secrets=" + SECRET,
-                        "event-receipts.producers.shop.sources=" + Receiver.SOURCE,
-                        // the SHA-256 of "token"
-                        "event-receipts.producers.shop.tokens=3c469e9d6c5875d37a43f353d4f88e61fcf812c66eee3457465a40b0da4153e0",
-                        "event-receipts.operators.ada.role=act",
-                        "event-receipts.operators.ada.password=" + BCrypt.hashpw("secret", BCrypt.gensalt(4)),
-                        "event-receipts.targets.book.timeout=20s")
-                .run();
-        database = application.getBean(JdbcTemplate.class);
-        database.execute("create table effect (subject varchar, listener varchar, detail varchar)");
-        int port = application.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
+    @DynamicPropertySource
+    static void addSettings(DynamicPropertyRegistry settings) {
+        String url = PostgresServer.newDatabase();
+        String password = BCrypt.hashpw("secret", BCrypt.gensalt(4));
+        settings.add("spring.datasource.url", () -> url);
+        settings.add("event-receipts.operators.ada.password", () -> password);
+    }
+
+    @BeforeEach
+    void connect() {
+        database.execute("create table if not exists effect (subject varchar, listener varchar, detail varchar)");
         producer = new Receiver(port).below("/event-receipts");
         operator = producer.as("Basic " + HttpHeaders.encodeBasicAuth("ada", "secret", UTF_8));
     }
 
-    @AfterAll
-    static void stop() {
-        application.close();
-    }
-
     @Test
-    void eachListenerGetsAnEventOnce() throws GeneralSecurityException {
+    void eachListenerGetsAnEventOnce() {
         String id = Receiver.newId();
         String body = invoicePaid(id, "cus_1", "1200", true);
 
-        assertThat(send(body).state()).isEqualTo("effect-recorded");
-        assertThat(send(body).state()).isEqualTo("duplicate-or-replay-suppressed");
+        assertThat(send(body)).isHandledBy("book", "archive");
+        assertThat(send(body)).isDuplicate();
 
-        await().until(() -> stateOf(id, "book").equals("confirmed")
-                && stateOf(id, "archive").equals("confirmed"));
         assertThat(effects(id, "book")).containsExactly("1200");
         assertThat(effects(id, "archive")).containsExactly("stripe invoice.paid 2025-09-30.clover " + body);
     }
 
     @Test
-    void eventThatDoesNotFitTheRecordIsKeptWithTheField() throws GeneralSecurityException {
+    void eventThatDoesNotFitTheRecordIsKeptWithTheField() {
         String id = Receiver.newId();
 
-        assertThat(send(invoicePaid(id, "cus_1", "\"1200\"", true)).reason()).isEqualTo("invalid-data-amountPaid");
+        assertThat(send(invoicePaid(id, "cus_1", "\"1200\"", true)))
+                .isRefusedByContractOf("book", "invalid-data-amountPaid")
+                .isHandledBy("archive");
 
         assertThat(operator.get("/rejections?subject=" + id).at("/items/0/consumer"))
                 .isEqualTo("book");
-        await().until(() -> stateOf(id, "archive").equals("confirmed"));
         assertThat(effects(id, "book")).isEmpty();
     }
 
     @Test
-    void filteredEventIsRecordedWithoutAMessage() throws GeneralSecurityException {
+    void filteredEventIsRecordedWithoutAMessage() {
         String id = Receiver.newId();
 
-        assertThat(send(invoicePaid(id, "cus_1", "1200", false)).state()).isEqualTo("effect-recorded");
+        assertThat(send(invoicePaid(id, "cus_1", "1200", false))).isFilteredBy("book");
 
         assertThat(operator.get("/receipts?consumer=book&subject=" + id).body().path("items"))
                 .hasSize(1);
@@ -180,21 +185,21 @@ class ListenerIntegrationTests {
     }
 
     @Test
-    void refusalRollsBackAndWaitsForAPerson() throws GeneralSecurityException {
+    void refusalRollsBackAndWaitsForAPerson() {
         String id = Receiver.newId();
 
-        send(invoicePaid(id, "unknown", "1", true));
+        assertThat(send(invoicePaid(id, "unknown", "1", true))).isRefusedBy("book", "no such customer");
 
-        await().until(() -> stateOf(id, "book").equals("refused"));
+        assertThat(stateOf(id, "book")).isEqualTo("refused");
         assertThat(effects(id, "book")).isEmpty();
         assertThat(operator.get("/outbox?target=book&state=refused").text()).contains("no such customer");
     }
 
     @Test
-    void otherExceptionRollsBackAndIsTriedAgain() throws GeneralSecurityException {
+    void otherExceptionRollsBackAndIsTriedAgain() {
         String id = Receiver.newId();
 
-        send(invoicePaid(id, "flaky", "1", true));
+        assertThat(send(invoicePaid(id, "flaky", "1", true))).hasFailedIn("book", IOException.class);
 
         await().until(() -> stateOf(id, "book").equals("confirmed"));
         assertThat(effects(id, "book")).containsExactly("1");
@@ -221,23 +226,18 @@ class ListenerIntegrationTests {
                  "data":{"object":{"id":"%1$s", "customer":"%2$s", "amount_paid":%3$s}}}""".formatted(id, customer, amount, isLive);
     }
 
-    private static Receiver.Response send(String body) throws GeneralSecurityException {
-        long time = Instant.now().getEpochSecond();
-        Mac mac = Mac.getInstance("HmacSHA256");
-        mac.init(new SecretKeySpec(SECRET.getBytes(UTF_8), "HmacSHA256"));
-        String signature = HexFormat.of().formatHex(mac.doFinal((time + "." + body).getBytes(UTF_8)));
-        var headers = Map.of("Content-Type", "application/json", "Stripe-Signature", "t=" + time + ",v1=" + signature);
-        return producer.post("/webhooks/stripe", headers, body);
+    private DeliveryResult send(String body) {
+        return webhooks.send("stripe", body);
     }
 
     /** Empty if there is no message. */
-    private static String stateOf(String subject, String listener) {
+    private String stateOf(String subject, String listener) {
         JsonNode receipts = operator.get("/receipts?consumer=" + listener + "&subject=" + subject)
                 .body();
         return receipts.at("/items/0/messageState").asString("");
     }
 
-    private static List<@Nullable String> effects(String subject, String listener) {
+    private List<@Nullable String> effects(String subject, String listener) {
         String sql = "select detail from effect where subject = ? and listener = ?";
         return database.queryForList(sql, String.class, subject, listener);
     }

@@ -144,7 +144,8 @@ class KnownProvidersTests {
 
         webhook.checkSettings(List.of(key.secret()), sample.url);
         assertThat(webhook.check(request.read(), List.of(key.secret()), now)).isNull();
-        assertThat(webhook.toDeliveries("producer", request.read(), request.headers().keySet()))
+        assertThat(webhook.toDeliveries(
+                        "producer", request.read(), request.headers().keySet()))
                 .hasSameSizeAs(sample.events)
                 .allSatisfy(event ->
                         assertThat(webhook.attributes("urn:test:a", event)).containsKeys("id", "type"));
@@ -160,7 +161,8 @@ class KnownProvidersTests {
                 && !withOtherScheme.contains(sample.provider)
                 && Webhook.valueOf(sample.provider)
                         .findSigningKey(sample.secret)
-                        .filter(key -> sample.request(sample.body).text(key.scheme().from()) != null)
+                        .filter(key ->
+                                sample.request(sample.body).text(key.scheme().from()) != null)
                         .isPresent());
     }
 
@@ -175,7 +177,8 @@ class KnownProvidersTests {
 
         String from = key.scheme().from();
         // PagerDuty's header begins with a second signature, and Infisical's with a time that is not signed.
-        assertThat(sample.request(sample.body).text(from)).endsWith(request.read().text(from));
+        assertThat(sample.request(sample.body).text(from))
+                .endsWith(request.read().text(from));
         assertThat(request.read().json()).isEqualTo(sample.request(sample.body).json());
     }
 
@@ -186,7 +189,9 @@ class KnownProvidersTests {
         boolean isThinEventOfStripe = sample.body.contains("v2.core.event");
 
         for (Delivery event : webhook.toDeliveries("producer", sample.request(sample.body), List.of())) {
-            assertThat(JSON.readTree(event.body()).at(webhook.payload().object()).isObject())
+            assertThat(JSON.readTree(event.body())
+                            .at(webhook.payload().object())
+                            .isObject())
                     .isEqualTo(!isThinEventOfStripe);
         }
     }

@@ -99,8 +99,10 @@ class OutgoingWebhookTests {
             expected.setSuccess(true);
             expected.setEventCode("CAPTURE");
             expected.setAmount(new Amount().currency("EUR").value(2000L));
-            expected.setAdditionalData(Map.of("hmacSignature", signed.request.read().text(pointer.formatted(i))));
-            assertThat(new HMACValidator().validateHMAC(expected, signed.secret)).isTrue();
+            expected.setAdditionalData(
+                    Map.of("hmacSignature", signed.request.read().text(pointer.formatted(i))));
+            assertThat(new HMACValidator().validateHMAC(expected, signed.secret))
+                    .isTrue();
         }
     }
 

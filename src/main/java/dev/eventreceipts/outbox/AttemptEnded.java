@@ -1,0 +1,20 @@
+package dev.eventreceipts.outbox;
+
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Published in the receiver's context when the result of an attempt is stored, so that a test can wait for it.
+ *
+ * @param receipt the id of the receipt and its message
+ * @param state the state that follows from the attempt
+ * @param result what has happened, such as "the handler failed"
+ * @param answer the beginning of the refusal's reason, or of the target's response
+ * @param failure what the handler has thrown, unless it has refused the event
+ */
+public record AttemptEnded(
+        UUID receipt,
+        MessageState state,
+        String result,
+        String answer,
+        @Nullable Throwable failure) {}

@@ -1,0 +1,57 @@
+package dev.eventreceipts.test;
+
+import dev.eventreceipts.outbox.AttemptEnded;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Collects the attempts that end while it is open. It hears all test contexts of the JVM that have the same database,
+ * because any of them may claim a message unless Spring has paused it.
+ */
+final class Attempts implements AutoCloseable {
+
+    private static final Set<Attempts> OPEN = ConcurrentHashMap.newKeySet();
+
+    private final String database;
+
+    /** The first attempt of each message, by the id of its receipt. */
+    private final Map<UUID, AttemptEnded> ended = new HashMap<>();
+
+    private Attempts(String database) {
+        this.database = database;
+    }
+
+    static Attempts open(String database) {
+        Attempts attempts = new Attempts(database);
+        OPEN.add(attempts);
+        return attempts;
+    }
+
+    static void announce(String database, AttemptEnded attempt) {
+        OPEN.stream().filter(each -> each.database.equals(database)).forEach(each -> each.add(attempt));
+    }
+
+    private synchronized void add(AttemptEnded attempt) {
+        ended.putIfAbsent(attempt.receipt(), attempt);
+        notifyAll();
+    }
+
+    /** Waits until each of the receipts has had an attempt. After the timeout, the result lacks some of them. */
+    synchronized Map<UUID, AttemptEnded> await(Set<UUID> receipts, Duration timeout) throws InterruptedException {
+        long end = System.nanoTime() + timeout.toNanos();
+        while (!ended.keySet().containsAll(receipts) && end - System.nanoTime() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+        }
+        return Map.copyOf(ended);
+    }
+
+    @Override
+    public void close() {
+        OPEN.remove(this);
+    }
+}

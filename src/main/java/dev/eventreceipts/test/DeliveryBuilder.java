@@ -1,0 +1,157 @@
+package dev.eventreceipts.test;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.eventreceipts.cloudevent.CloudEventWriter;
+import dev.eventreceipts.cloudevent.Header;
+import dev.eventreceipts.security.SecurityProperties.Producer;
+import dev.eventreceipts.test.TestedReceiver.Request;
+import dev.eventreceipts.webhook.OutgoingWebhook;
+import dev.eventreceipts.webhook.SigningKey;
+import dev.eventreceipts.webhook.StandardWebhooks;
+import dev.eventreceipts.webhook.Webhook;
+import io.cloudevents.CloudEvent;
+import io.cloudevents.spring.http.CloudEventHttpUtils;
+import java.io.ByteArrayOutputStream;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
+import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
+
+/**
+ * A request of one producer that is not sent yet.
+ *
+ * <pre>{@code
+ * webhooks.from("shopify").type("orders/paid").header("X-Shopify-API-Version", "2026-01").send(json)
+ * }</pre>
+ */
+public final class DeliveryBuilder {
+
+    private final TestedReceiver receiver;
+    private final TestCredentials credentials;
+    private final @Nullable Producer producer;
+    private final Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    private boolean isStructured;
+
+    /** @param producer null to send without credentials */
+    DeliveryBuilder(TestedReceiver receiver, TestCredentials credentials, @Nullable Producer producer) {
+        this.receiver = receiver;
+        this.credentials = credentials;
+        this.producer = producer;
+    }
+
+    /** Sets a header. The signature, its time and the delivery's id need none. */
+    public DeliveryBuilder header(String name, String value) {
+        headers.put(name, value);
+        return this;
+    }
+
+    /**
+     * Sets the header in which the provider sends the event's type, such as {@code X-GitHub-Event}.
+     *
+     * @throws IllegalArgumentException if the provider has the type in the body
+     */
+    public DeliveryBuilder type(String type) {
+        String name = findWebhook(producer)
+                .typeHeader()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        producer + " sends the event's type in the body. Send the body alone."));
+        return header(name, type);
+    }
+
+    /** Sends a CloudEvent in structured mode, with its attributes in the body. */
+    public DeliveryBuilder structured() {
+        isStructured = true;
+        return this;
+    }
+
+    /**
+     * Signs and sends a provider's webhook, and returns when each listener has had its first attempt.
+     *
+     * @param body JSON or a form, as the provider sends it
+     * @throws IllegalArgumentException if the header with the event's type is missing
+     */
+    public DeliveryResult send(String body) {
+        Webhook webhook = findWebhook(producer);
+        Producer sender = Objects.requireNonNull(producer);
+        var request = new OutgoingWebhook(webhook, sender.url(), headers, body.getBytes(UTF_8));
+        Optional<String> missingType = webhook.typeHeader()
+                .filter(name -> !headers.containsKey(name))
+                .filter(name -> !webhook.attributes("", request.read()).containsKey("type"));
+        if (missingType.isPresent()) {
+            throw new IllegalArgumentException(
+                    "%1$s sends the event's type in the header %2$s. Write send(\"%1$s\", \"<value of %2$s>\", body)."
+                            .formatted(sender, missingType.get()));
+        }
+        String hint = webhook.versionHeader()
+                .filter(name -> !headers.containsKey(name))
+                .map(name -> "%1$s sends its version in a header. Write from(\"%1$s\").header(\"%2$s\", …).send(…)."
+                        .formatted(sender, name))
+                .orElse("");
+        return send("/webhooks/" + sender.name(), request, hint);
+    }
+
+    /**
+     * Sends a CloudEvent, and returns when each listener has had its first attempt. It goes in binary mode, unless the
+     * producer signs: a signature covers only the body. Needs {@code io.cloudevents:cloudevents-spring}.
+     */
+    public DeliveryResult send(CloudEvent event) {
+        Assert.isTrue(
+                producer == null || producer.webhook() == null,
+                () -> producer + " is a provider, and sends no CloudEvents. Send its body as a String.");
+        Assert.state(
+                ClassUtils.isPresent(
+                        "io.cloudevents.spring.http.CloudEventHttpUtils",
+                        getClass().getClassLoader()),
+                "To send CloudEvents, add the dependency io.cloudevents:cloudevents-spring:4.0.1 with the scope test.");
+        HttpHeaders written = new HttpHeaders();
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        var writer =
+                CloudEventHttpUtils.toWriter(written, bytes -> body.writeBytes(bytes == null ? new byte[0] : bytes));
+        if (isStructured || findKey().isPresent()) {
+            writer.writeStructured(event, CloudEventWriter.MEDIA_TYPE);
+        } else {
+            writer.writeBinary(event);
+        }
+        Map<String, String> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        written.forEach((name, values) -> all.put(name, encode(name, values.get(0))));
+        all.putAll(headers);
+        return send("/events", new OutgoingWebhook(StandardWebhooks.DESCRIPTION, null, all, body.toByteArray()), "");
+    }
+
+    private DeliveryResult send(String path, OutgoingWebhook outgoing, String hint) {
+        findKey().ifPresent(key -> outgoing.sign(key, Instant.now()));
+        Map<String, String> all = new TreeMap<>(outgoing.headers());
+        String query = outgoing.query();
+        Optional<String> token =
+                Optional.ofNullable(producer).map(Producer::name).flatMap(credentials::findToken);
+        if (token.isPresent()) { // A provider's own secret may have taken the header Authorization.
+            query = (query == null ? "" : query + "&") + "access_token=" + token.get();
+        }
+        return DeliveryResult.send(receiver, new Request(path, query, all, outgoing.body()), hint);
+    }
+
+    private Optional<SigningKey> findKey() {
+        return Optional.ofNullable(producer).map(Producer::name).flatMap(credentials::findKey);
+    }
+
+    /** The SDK does not percent-encode attributes, which the HTTP binding 1.0.2 requires in section 3.1.3.2. */
+    private static String encode(String name, String value) {
+        return name.startsWith("ce-")
+                ? Header.encode(name, value.getBytes(UTF_8)).value()
+                : value;
+    }
+
+    private static Webhook findWebhook(@Nullable Producer producer) {
+        Webhook webhook = producer == null ? null : producer.webhook();
+        if (webhook == null) {
+            throw new IllegalArgumentException(producer + " sends CloudEvents, not webhooks. Pass a CloudEvent.");
+        }
+        return webhook;
+    }
+}

@@ -1,0 +1,66 @@
+package dev.eventreceipts.test;
+
+import dev.eventreceipts.outbox.AttemptEnded;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one consumer has made of one event.
+ *
+ * @param event the event's type and id, for people
+ * @param consumer null if the event has reached none
+ * @param reason empty if there is nothing more to say
+ * @param failure what the listener has thrown
+ */
+record Fate(
+        String event,
+        @Nullable String consumer,
+        Kind kind,
+        String reason,
+        @Nullable Throwable failure) {
+
+    enum Kind {
+        HANDLED("is handled by"),
+        DUPLICATE("is a duplicate for"),
+        FILTERED("is filtered by"),
+        RECORDED("is recorded, without a listener, for"),
+        REFUSED_BY_CONTRACT("is refused by the contract of"),
+        REFUSED("is refused by"),
+        FAILED("has failed in"),
+        UNFINISHED("is still waiting for"),
+        REJECTED("is rejected by");
+
+        private final String text;
+
+        Kind(String text) {
+            this.text = text;
+        }
+
+        /** Such as "is handled by book-invoices". */
+        String describe(@Nullable String consumer) {
+            return text + " " + (consumer == null ? "the receiver" : consumer);
+        }
+    }
+
+    Fate(String event, @Nullable String consumer, Kind kind, String reason) {
+        this(event, consumer, kind, reason, null);
+    }
+
+    /** @param attempt null if none has ended in time */
+    static Fate afterAttempt(String event, String consumer, @Nullable AttemptEnded attempt) {
+        if (attempt == null) {
+            String reason = "No attempt has ended in time. Does another process use the same database?";
+            return new Fate(event, consumer, Kind.UNFINISHED, reason);
+        }
+        return switch (attempt.state()) {
+            case CONFIRMED -> new Fate(event, consumer, Kind.HANDLED, "");
+            case REFUSED -> new Fate(event, consumer, Kind.REFUSED, attempt.answer());
+            default ->
+                new Fate(event, consumer, Kind.FAILED, attempt.result() + ": " + attempt.answer(), attempt.failure());
+        };
+    }
+
+    @Override
+    public String toString() {
+        return event + " " + kind.describe(consumer) + (reason.isEmpty() ? "" : ": " + reason);
+    }
+}

@@ -1,0 +1,134 @@
+package dev.eventreceipts.test;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.eventreceipts.autoconfigure.SettingOverrides;
+import dev.eventreceipts.cloudevent.Fingerprint;
+import dev.eventreceipts.security.SecurityProperties;
+import dev.eventreceipts.security.SecurityProperties.Producer;
+import dev.eventreceipts.webhook.SigningKey;
+import dev.eventreceipts.webhook.StandardWebhooks;
+import dev.eventreceipts.webhook.Webhook;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+import org.springframework.security.crypto.bcrypt.BCrypt;
+
+/**
+ * Frees a test from real secrets, in two steps. First, a secret whose variable is not set gets a random value, so that
+ * the application starts. Then each producer gets the credentials that the tester cannot derive from its settings: a
+ * token beside the hashes, and a key of its own beside a public key.
+ */
+final class TestCredentials implements SettingOverrides {
+
+    private static final int LOWEST_BCRYPT_COST = 4;
+
+    /** Both by the name of the producer. */
+    private final Map<String, String> tokens = new ConcurrentHashMap<>();
+
+    private final Map<String, SigningKey> keys = new ConcurrentHashMap<>();
+
+    /** Empty if the producer needs no token. */
+    Optional<String> findToken(String producer) {
+        return Optional.ofNullable(tokens.get(producer));
+    }
+
+    /** Empty if the producer does not sign. */
+    Optional<SigningKey> findKey(String producer) {
+        return Optional.ofNullable(keys.get(producer));
+    }
+
+    @Override
+    public Object override(ConfigurationPropertyName key, Object value, Binder settings) {
+        if (value instanceof SecurityProperties security) {
+            Map<String, Producer> producers = new LinkedHashMap<>(security.producers());
+            producers.replaceAll((name, producer) -> withTestersCredentials(producer));
+            return new SecurityProperties(producers, security.operators(), security.topics());
+        }
+        if (value instanceof List<?> values) {
+            return values.stream()
+                    .map(each -> makeUpIfUnresolved(key, each, settings))
+                    .toList();
+        }
+        return makeUpIfUnresolved(key, value, settings);
+    }
+
+    private static Object makeUpIfUnresolved(ConfigurationPropertyName key, Object value, Binder settings) {
+        if (!(value instanceof String text && text.matches("(?s).*\\$\\{.*}.*"))) {
+            return value;
+        }
+        return switch (key.getLastElement(Form.UNIFORM)) {
+            case "secrets" ->
+                findWebhook(key.getParent(), settings)
+                        .flatMap(Webhook::generateSigningKey)
+                        .map(SigningKey::secret)
+                        .orElse(text);
+            case "signingkey", "signingkeys" ->
+                generateKey(StandardWebhooks.DESCRIPTION).secret();
+            case "tokens" -> hash(randomText());
+            case "verifytoken" -> randomText();
+            case "password" -> BCrypt.hashpw(randomText(), BCrypt.gensalt(LOWEST_BCRYPT_COST));
+            default -> value;
+        };
+    }
+
+    /** Empty if the producer has no description, which stops the start as it does outside tests. */
+    private static Optional<Webhook> findWebhook(ConfigurationPropertyName producer, Binder settings) {
+        String name = producer.getLastElement(Form.ORIGINAL).toLowerCase(Locale.ROOT);
+        Supplier<Optional<Webhook>> byName = () ->
+                Optional.of(name).filter(Webhook.knownProviders()::contains).map(Webhook::valueOf);
+        return settings.bind(producer + ".webhook", Webhook.class)
+                .map(Optional::of)
+                .orElseGet(byName);
+    }
+
+    /** Adds no token to a producer that only signs, because its other requests would then need one too. */
+    private Producer withTestersCredentials(Producer producer) {
+        List<String> hashes = new ArrayList<>(producer.tokens());
+        List<String> signingKeys = new ArrayList<>(producer.signingKeys());
+        List<String> secrets = new ArrayList<>(producer.secrets());
+        if (producer.needsToken() || !producer.hasCredentials()) { // One without credentials has a Kafka topic.
+            hashes.add(hash(tokens.computeIfAbsent(producer.name(), name -> randomText())));
+        }
+        if (!signingKeys.isEmpty()) {
+            keys.put(producer.name(), findOrAddKey(StandardWebhooks.DESCRIPTION, signingKeys));
+        }
+        if (producer.webhook() != null && !secrets.isEmpty()) {
+            keys.put(producer.name(), findOrAddKey(producer.webhook(), secrets));
+        }
+        return producer.withCredentials(hashes, signingKeys, secrets);
+    }
+
+    private static SigningKey findOrAddKey(Webhook webhook, List<String> secrets) {
+        for (String secret : secrets) {
+            Optional<SigningKey> shared = webhook.findSigningKey(secret);
+            if (shared.isPresent()) {
+                return shared.get();
+            }
+        }
+        SigningKey own = generateKey(webhook);
+        secrets.add(own.secret());
+        return own;
+    }
+
+    private static SigningKey generateKey(Webhook webhook) {
+        return webhook.generateSigningKey().orElseThrow();
+    }
+
+    private static String randomText() {
+        return UUID.randomUUID().toString();
+    }
+
+    private static String hash(String token) {
+        return Fingerprint.sha256(token.getBytes(UTF_8));
+    }
+}

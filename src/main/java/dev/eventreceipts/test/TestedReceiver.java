@@ -1,0 +1,71 @@
+package dev.eventreceipts.test;
+
+import dev.eventreceipts.autoconfigure.ReceiverContext;
+import dev.eventreceipts.database.Database;
+import dev.eventreceipts.host.HostDatabase;
+import dev.eventreceipts.outbox.AttemptEnded;
+import jakarta.servlet.ServletException;
+import java.io.IOException;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.http.HttpHeaders;
+import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.mock.web.MockHttpServletResponse;
+import org.springframework.util.Assert;
+
+/** The receiver of one test context: its endpoints, its beans, and the attempts of its outbox. */
+final class TestedReceiver {
+
+    /** @param path below the receiver's own */
+    record Request(String path, @Nullable String query, Map<String, String> headers, byte[] body) {}
+
+    private final ApplicationContext application;
+
+    TestedReceiver(ApplicationContext application) {
+        this.application = application;
+    }
+
+    /** Call it once the receiver exists. Also a context whose tests never use a tester may share their database. */
+    void announceAttempts() {
+        String database = database();
+        ((ConfigurableApplicationContext) receiver().context())
+                .addApplicationListener(ApplicationListener.forPayload(payload -> {
+                    if (payload instanceof AttemptEnded attempt) {
+                        Attempts.announce(database, attempt);
+                    }
+                }));
+    }
+
+    Attempts collectAttempts() {
+        return Attempts.open(database());
+    }
+
+    /** Calls the receiver as its servlet filter does, which works with and without a web server. */
+    MockHttpServletResponse post(Request request) throws IOException, ServletException {
+        ReceiverContext receiver = receiver();
+        Assert.state(receiver.isRunning(), "The application context is paused or stopped, so no listener runs.");
+        var http = new MockHttpServletRequest("POST", receiver.path() + request.path);
+        http.setQueryString(request.query);
+        request.headers.forEach(http::addHeader);
+        http.addHeader(HttpHeaders.CONTENT_LENGTH, request.body.length);
+        http.setContent(request.body);
+        var response = new MockHttpServletResponse();
+        receiver.answer(http, response);
+        return response;
+    }
+
+    <T> T getBean(Class<T> type) {
+        return receiver().context().getBean(type);
+    }
+
+    private String database() {
+        return getBean(HostDatabase.class).url() + " " + getBean(Database.class).schema();
+    }
+
+    private ReceiverContext receiver() {
+        return application.getBean(ReceiverContext.class);
+    }
+}

@@ -1,0 +1,52 @@
+package dev.eventreceipts.test;
+
+import dev.eventreceipts.autoconfigure.EventReceiptsAutoConfiguration;
+import java.util.List;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.test.context.ContextConfigurationAttributes;
+import org.springframework.test.context.ContextCustomizer;
+import org.springframework.test.context.ContextCustomizerFactory;
+import org.springframework.test.context.MergedContextConfiguration;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Adds {@link TestCredentials} and a {@link WebhookTester} to each test context that has a receiver. Spring's
+ * TestContext framework finds this class in {@code spring.factories}; {@code SpringApplication} never asks for it.
+ */
+final class TesterCustomizerFactory implements ContextCustomizerFactory {
+
+    @Override
+    public ContextCustomizer createContextCustomizer(
+            Class<?> testClass, List<ContextConfigurationAttributes> attributes) {
+        return new Customizer();
+    }
+
+    /** All instances are equal, so tests share their cached contexts as they would without it. */
+    private record Customizer() implements ContextCustomizer {
+
+        @Override
+        public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration config) {
+            context.addBeanFactoryPostProcessor(beans -> {
+                if (beans.containsBeanDefinition(EventReceiptsAutoConfiguration.class.getName())) {
+                    addBeans(context, beans);
+                }
+            });
+        }
+
+        private static void addBeans(ConfigurableApplicationContext context, ConfigurableListableBeanFactory beans) {
+            TestCredentials credentials = new TestCredentials();
+            TestedReceiver receiver = new TestedReceiver(context);
+            beans.registerSingleton("eventReceiptsTestCredentials", credentials);
+            context.addApplicationListener(event -> {
+                if (event instanceof ContextRefreshedEvent && context.equals(event.getSource())) {
+                    receiver.announceAttempts();
+                }
+            });
+            if (ClassUtils.isPresent("org.assertj.core.api.Assertions", context.getClassLoader())) {
+                beans.registerSingleton("eventReceiptsWebhookTester", new WebhookTester(receiver, credentials));
+            }
+        }
+    }
+}

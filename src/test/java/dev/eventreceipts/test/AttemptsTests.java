@@ -1,0 +1,32 @@
+package dev.eventreceipts.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.eventreceipts.outbox.AttemptEnded;
+import dev.eventreceipts.outbox.MessageState;
+import java.time.Duration;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class AttemptsTests {
+
+    private final UUID receipt = UUID.randomUUID();
+
+    @Test
+    void firstAttemptOfAnyContextWithTheSameDatabaseCounts() throws InterruptedException {
+        try (Attempts attempts = Attempts.open("shop")) {
+            Attempts.announce("other", attempt(MessageState.REFUSED));
+            assertThat(attempts.await(Set.of(receipt), Duration.ZERO)).isEmpty();
+
+            Attempts.announce("shop", attempt(MessageState.PENDING));
+            Attempts.announce("shop", attempt(MessageState.CONFIRMED));
+            assertThat(attempts.await(Set.of(receipt), Duration.ofDays(1)))
+                    .containsEntry(receipt, attempt(MessageState.PENDING));
+        }
+    }
+
+    private AttemptEnded attempt(MessageState state) {
+        return new AttemptEnded(receipt, state, "", "", null);
+    }
+}

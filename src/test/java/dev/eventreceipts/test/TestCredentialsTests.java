@@ -1,0 +1,52 @@
+package dev.eventreceipts.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
+
+import dev.eventreceipts.webhook.Webhook;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+
+class TestCredentialsTests {
+
+    static List<String> providers() {
+        return Webhook.knownProviders();
+    }
+
+    @ParameterizedTest
+    @MethodSource("providers")
+    void madeUpSecretIsRandomAndHasTheProvidersForm(String provider) {
+        String secret = makeUp(provider, "${UNSET}");
+
+        Webhook.valueOf(provider).checkSettings(List.of(secret), "https://shop.example");
+        assertThat(secret).isNotEqualTo(makeUp(provider, "${UNSET}"));
+    }
+
+    @Test
+    void secretThatIsSetStaysAsItIs() {
+        assertThat(makeUp("stripe", "changeme")).isEqualTo("changeme");
+    }
+
+    /** Here too, spring-test and the tester are on the class path. */
+    @Test
+    void unsetSecretStopsAStartOutsideSpringsTests() {
+        var application = new SpringApplicationBuilder(WebhookTesterIntegrationTests.Application.class)
+                .properties("spring.config.name=none", "spring.jpa.properties.jakarta.persistence.validation.mode=none", "server.port=0", "event-receipts.producers.stripe.secrets=${UNSET}");
+
+        assertThatException()
+                .isThrownBy(application::run)
+                .withStackTraceContaining("has a placeholder or a variable that is not set");
+    }
+
+    private static String makeUp(String provider, String configured) {
+        var key = ConfigurationPropertyName.of("event-receipts.producers." + provider + ".secrets");
+        return (String)
+                new TestCredentials().override(key, configured, new Binder(new MapConfigurationPropertySource()));
+    }
+}

@@ -1,0 +1,304 @@
+package dev.eventreceipts.test;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import dev.eventreceipts.EventRefusedException;
+import dev.eventreceipts.Receiver;
+import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.autoconfigure.ReceiverContext;
+import io.cloudevents.CloudEvent;
+import io.cloudevents.core.builder.CloudEventBuilder;
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.assertj.core.api.ThrowableAssertAlternative;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.validation.Validator;
+import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
+
+/** The tester in an application without a web server, on H2 in memory, and with none of its variables set. */
+@SpringBootTest(
+        classes = WebhookTesterIntegrationTests.Application.class,
+        properties = {"spring.config.name=tested-application", "spring.jpa.open-in-view=false"})
+class WebhookTesterIntegrationTests {
+
+    @Autowired
+    WebhookTester webhooks;
+
+    @Autowired
+    JdbcTemplate jdbc;
+
+    private final String id = Receiver.newId();
+
+    record Invoice(String id, String customer, long amountPaid) {}
+
+    record Order(String orderId) {}
+
+    record Payment(String pspReference) {}
+
+    static class Shop {
+
+        private final JdbcTemplate jdbc;
+
+        Shop(JdbcTemplate jdbc) {
+            this.jdbc = jdbc;
+            jdbc.execute("create table effect (subject varchar)");
+        }
+
+        @WebhookListener(id = "book", from = "stripe", type = "invoice.paid", versions = "*", when = "/livemode=true")
+        void book(Invoice invoice) throws IOException {
+            jdbc.update("insert into effect values (?)", invoice.id());
+            if (invoice.customer().equals("unknown")) {
+                throw new EventRefusedException("no such customer");
+            }
+            if (invoice.customer().equals("broken")) {
+                throw new IOException("the disk is full");
+            }
+        }
+
+        @WebhookListener(id = "audit", from = "stripe", type = "invoice.paid", versions = "*.clover")
+        void audit() {}
+
+        @WebhookListener(id = "triage", from = "github", type = "com.github.issues.opened")
+        void triage() {}
+
+        @WebhookListener(id = "pack", from = "shopify", type = "orders/paid", versions = "2026-*")
+        void pack() {}
+
+        @WebhookListener(id = "capture", from = "adyen", type = "CAPTURE")
+        void capture(Payment payment) {
+            jdbc.update("insert into effect values (?)", payment.pspReference());
+        }
+
+        @WebhookListener(
+                id = "notice",
+                from = {"telnyx", "twilio", "acme", "pubsub"},
+                type = "*")
+        void notice() {}
+
+        @WebhookListener(
+                id = "ship",
+                from = {"with-token", "with-jwt", "with-public-key"},
+                type = "order.placed")
+        void ship(Order order, CloudEvent event) {
+            jdbc.update("insert into effect values (?)", order.orderId() + event.getSubject());
+        }
+    }
+
+    @EnableAutoConfiguration(exclude = DataJpaRepositoriesAutoConfiguration.class)
+    @Import(Shop.class)
+    static class Application implements WebMvcConfigurer {
+
+        /** This build leaves out a dependency of Hibernate Validator. */
+        @Override
+        public Validator getValidator() {
+            return Validator.forInstanceOf(Void.class, (value, errors) -> {});
+        }
+    }
+
+    @Test
+    void sendReturnsWhenTheListenersHaveCommitted() {
+        assertThat(webhooks.send("stripe", invoicePaid("cus_1", "1200"))).isHandledBy("book", "audit");
+
+        assertThat(effects()).containsExactly(id);
+    }
+
+    @Test
+    void sameEventIsADuplicate() {
+        DeliveryResult first = webhooks.send("stripe", invoicePaid("cus_1", "1200"));
+        DeliveryResult second = webhooks.send("stripe", invoicePaid("cus_1", "1200"));
+
+        assertThat(second).isDuplicate();
+        assertFails(() -> assertThat(first).isDuplicate()).withMessageContaining("is handled by book");
+        assertFails(() -> assertThat(second).isHandledBy("book")).withMessageContaining("perhaps by another test");
+        assertThat(effects()).hasSize(1);
+    }
+
+    @Test
+    void eventThatDoesNotMeetTheConditionIsFiltered() {
+        DeliveryResult result =
+                webhooks.send("stripe", invoicePaid("cus_1", "1").replace("true", "false"));
+
+        assertThat(result).isFilteredBy("book").isHandledBy("audit");
+        assertFails(() -> assertThat(result).isHandledBy("book")).withMessageContaining("is filtered by book");
+    }
+
+    @Test
+    void eachContractThatRefusesHasItsOwnReason() {
+        DeliveryResult result =
+                webhooks.send("stripe", invoicePaid("cus_1", "\"1200\"").replace("clover", "acacia"));
+
+        assertThat(result)
+                .isRefusedByContractOf("book", "amountPaid")
+                .isRefusedByContractOf("audit", "schema-version-not-accepted");
+        assertFails(() -> assertThat(result).isHandledBy("book")).withMessageContaining("invalid-data-amountPaid");
+        assertFails(() -> assertThat(result).isRefusedByContractOf("book", "customer"));
+    }
+
+    @Test
+    void refusalOfAListenerHasItsMessage() {
+        DeliveryResult result = webhooks.send("stripe", invoicePaid("unknown", "1"));
+
+        assertThat(result).isRefusedBy("book", "no such customer");
+        assertFails(() -> assertThat(result).isHandledBy("book"))
+                .withMessageContaining("is refused by book: no such customer");
+        assertThat(effects()).isEmpty();
+    }
+
+    @Test
+    void exceptionOfAListenerIsTheCause() {
+        DeliveryResult result = webhooks.send("stripe", invoicePaid("broken", "1"));
+
+        assertThat(result).hasFailedIn("book", IOException.class);
+        assertFails(() -> assertThat(result).isHandledBy("book"))
+                .havingCause()
+                .isInstanceOf(IOException.class)
+                .withMessage("the disk is full");
+    }
+
+    @Test
+    void typeThatNobodyTakesIsNamed() {
+        DeliveryResult result =
+                webhooks.send("stripe", invoicePaid("cus_1", "1").replace(".paid", ".voided"));
+
+        assertFails(() -> assertThat(result).isHandledBy("book"))
+                .withMessageContainingAll("has not reached", "invoice.voided", "type-not-in-contract");
+    }
+
+    @Test
+    void bodyThatIsNoEventHasItsReason() {
+        assertFails(() -> assertThat(webhooks.send("stripe", "{}")).isHandledBy("book"))
+                .withMessageContaining("missing-id");
+    }
+
+    @Test
+    void eachSendingGetsADeliveryIdAndARetryKeepsIt() {
+        String body = "{\"action\": \"opened\"}";
+        assertThat(webhooks.send("github", "issues", body)).isHandledBy("triage");
+
+        DeliveryResult second = webhooks.send("github", "issues", body);
+
+        assertThat(second).isHandledBy("triage");
+        assertThat(second.sendAgain()).isDuplicate();
+    }
+
+    @Test
+    void missingHeadersAreNamed() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> webhooks.send("github", "{}"))
+                .withMessageContaining("send(\"github\", \"<value of X-GitHub-Event>\", body)");
+        assertFails(() -> assertThat(webhooks.send("shopify", "orders/paid", "{}"))
+                        .isHandledBy("pack"))
+                .withMessageContaining("header(\"X-Shopify-API-Version\"");
+
+        assertThat(webhooks.from("shopify")
+                        .type("orders/paid")
+                        .header("X-Shopify-API-Version", "2026-01")
+                        .send("{}"))
+                .isHandledBy("pack");
+    }
+
+    @Test
+    void unknownProducerIsNamed() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> webhooks.send("strype", "{}"))
+                .withMessageContainingAll("no producer strype", "stripe");
+    }
+
+    @Test
+    void allEventsOfARequestAreAwaited() {
+        String item = """
+                {"NotificationRequestItem": {"pspReference": "%s", "eventCode": "CAPTURE", "success": "true"}}""";
+        String body = "{\"notificationItems\": [%s, %s]}".formatted(item.formatted(id + 1), item.formatted(id + 2));
+
+        assertThat(webhooks.send("adyen", body)).isHandledBy("capture");
+
+        assertThat(effects()).hasSize(2);
+    }
+
+    @Test
+    void providersWithPublicKeysFormsAndTokensAreSentFor() {
+        String json = "{\"type\": \"%s\"}".formatted(id);
+
+        assertThat(webhooks.send("telnyx", "{\"data\": {\"id\": \"%s\", \"event_type\": \"a\"}}".formatted(id)))
+                .isHandledBy("notice");
+        assertThat(webhooks.send("twilio", "SmsStatus=sent&Body=K%C3%A4se")).isHandledBy("notice");
+        assertThat(webhooks.send("acme", json)).isHandledBy("notice");
+        assertThat(webhooks.send("pubsub", json)).isHandledBy("notice");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"with-token", "with-jwt", "with-public-key"})
+    void cloudEventsAreSentInBothModesWithAnyCredentials(String producer) {
+        CloudEvent event = CloudEventBuilder.v1()
+                .withId(id)
+                .withSource(URI.create("urn:shop"))
+                .withType("order.placed")
+                .withSubject(" 100% Käse")
+                .withData(
+                        "application/json",
+                        "{\"schemaVersion\": 1, \"orderId\": \"%s\"}"
+                                .formatted(id)
+                                .getBytes(UTF_8))
+                .build();
+
+        assertThat(webhooks.send(producer, event)).isHandledBy("ship");
+        assertThat(webhooks.from(producer).structured().send(event)).isDuplicate();
+        assertThat(effects()).containsExactly(id + " 100% Käse");
+        assertFails(() -> assertThat(webhooks.send(event)).isHandledBy("ship")).withMessageContaining("status 401");
+    }
+
+    @Test
+    @Transactional
+    void listenerHasItsOwnTransactionInATransactionalTest() {
+        jdbc.update("insert into effect values (?)", id + " uncommitted");
+
+        DeliveryResult result = webhooks.send("stripe", invoicePaid("cus_1", "1200"));
+
+        assertThat(result).isHandledBy("book");
+        assertThat(effects()).hasSize(2);
+        assertFails(() -> assertThat(result).isDuplicate()).withMessageContaining("This test is @Transactional");
+    }
+
+    @Test
+    void worksAgainAfterAPause(@Autowired ReceiverContext receiver) {
+        receiver.stop();
+        try {
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> webhooks.send("stripe", invoicePaid("cus_1", "1")))
+                    .withMessageContaining("paused");
+        } finally {
+            receiver.start();
+        }
+
+        assertThat(webhooks.send("stripe", invoicePaid("cus_1", "1"))).isHandledBy("book");
+    }
+
+    private static ThrowableAssertAlternative<AssertionError> assertFails(ThrowingCallable assertion) {
+        return assertThatExceptionOfType(AssertionError.class).isThrownBy(assertion);
+    }
+
+    private String invoicePaid(String customer, String amount) {
+        return """
+                {"id": "evt_%1$s", "type": "invoice.paid", "api_version": "2025-09-30.clover", "livemode": true,
+                 "data": {"object": {"id": "%1$s", "customer": "%2$s", "amount_paid": %3$s}}}""".formatted(id, customer, amount);
+    }
+
+    private List<String> effects() {
+        return jdbc.queryForList("select subject from effect where subject like ?", String.class, id + "%");
+    }
+}
