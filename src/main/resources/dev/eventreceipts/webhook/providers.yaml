@@ -575,7 +575,7 @@ paystack:
   signature: { header: x-paystack-signature, algorithm: HmacSHA512 }
   type: "{/event}"
   subject: "{/data/reference}"
-  payload: { object: /data, names: snake_case }
+  payload: { names: snake_case }
 
 pipedrive:
   # For webhooks of version 2.

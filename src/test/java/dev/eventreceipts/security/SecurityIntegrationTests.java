@@ -259,6 +259,7 @@ class SecurityIntegrationTests {
                     "/receipts",
                     "/events",
                     "/events.jsonl",
+                    "/events/sample.jsonl?type=*",
                     "/rejections",
                     "/replays",
                     "/audit",

@@ -37,7 +37,11 @@ class TestCredentialsTests {
     @Test
     void unsetSecretStopsAStartOutsideSpringsTests() {
         var application = new SpringApplicationBuilder(WebhookTesterIntegrationTests.Application.class)
-                .properties("spring.config.name=none", "spring.jpa.properties.jakarta.persistence.validation.mode=none", "server.port=0", "event-receipts.producers.stripe.secrets=${UNSET}");
+                .properties(
+                        "spring.config.name=none",
+                        "spring.jpa.properties.jakarta.persistence.validation.mode=none",
+                        "server.port=0",
+                        "event-receipts.producers.stripe.secrets=${UNSET}");
 
         assertThatException()
                 .isThrownBy(application::run)

@@ -10,11 +10,15 @@ import dev.eventreceipts.EventRefusedException;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.autoconfigure.ReceiverContext;
+import dev.eventreceipts.webhook.OutgoingWebhook;
+import dev.eventreceipts.webhook.Webhook;
 import io.cloudevents.CloudEvent;
 import io.cloudevents.core.builder.CloudEventBuilder;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.assertj.core.api.ThrowableAssertAlternative;
 import org.junit.jupiter.api.Test;
@@ -22,11 +26,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.security.crypto.bcrypt.BCrypt;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.util.Assert;
 import org.springframework.validation.Validator;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
@@ -44,7 +52,12 @@ class WebhookTesterIntegrationTests {
 
     private final String id = Receiver.newId();
 
-    record Invoice(String id, String customer, long amountPaid) {}
+    record Invoice(String id, String customer, long amountPaid) {
+
+        Invoice {
+            Assert.isTrue(amountPaid >= 0, "an amount is never negative");
+        }
+    }
 
     record Order(String orderId) {}
 
@@ -100,8 +113,10 @@ class WebhookTesterIntegrationTests {
     }
 
     @EnableAutoConfiguration(exclude = DataJpaRepositoriesAutoConfiguration.class)
-    @Import(Shop.class)
-    static class Application implements WebMvcConfigurer {
+    @Import({Shop.class, WithoutValidator.class})
+    static class Application {}
+
+    static class WithoutValidator implements WebMvcConfigurer {
 
         /** This build leaves out a dependency of Hibernate Validator. */
         @Override
@@ -286,6 +301,78 @@ class WebhookTesterIntegrationTests {
         }
 
         assertThat(webhooks.send("stripe", invoicePaid("cus_1", "1"))).isHandledBy("book");
+    }
+
+    /** The deployed build takes all of Stripe's events, and reads nothing. */
+    static class Archive {
+
+        @WebhookListener(
+                id = "archive",
+                from = {"stripe", "stripe-test"},
+                type = "*",
+                versions = "*")
+        void archive() {}
+    }
+
+    @EnableAutoConfiguration(exclude = DataJpaRepositoriesAutoConfiguration.class)
+    @Import({Archive.class, WithoutValidator.class})
+    static class DeployedApplication {}
+
+    @Test
+    void buildIsTriedOnWhatARunningReceiverHasRecorded() {
+        try (ConfigurableApplicationContext deployed = new SpringApplicationBuilder(DeployedApplication.class)
+                .properties(
+                        "spring.config.name=none",
+                        "server.port=0",
+                        "spring.jpa.properties.jakarta.persistence.validation.mode=none",
+                        "event-receipts.database.allow-in-memory=true",
+                        "event-receipts.producers.stripe.secrets=made-up-secret",
+                        "event-receipts.producers.stripe-test.webhook=stripe",
+                        "event-receipts.producers.stripe-test.secrets=made-up-secret",
+                        "event-receipts.operators.ci.password=" + BCrypt.hashpw("secret", BCrypt.gensalt(4)))
+                .run()) {
+            int port = deployed.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
+            String url = "http://localhost:" + port + "/event-receipts";
+            RecordedEvents recorded = webhooks.recordedAt(url, "ci", "secret");
+
+            record(port, "stripe", "fits", invoicePaid("cus_1", "1200"));
+            record(port, "stripe", "filtered", invoicePaid("cus_1", "-1").replace("true", "false"));
+            record(port, "stripe", "other-type", invoicePaid("cus_1", "-1").replace(".paid", ".voided"));
+            record(port, "stripe-test", "other-producer", invoicePaid("cus_1", "-1"));
+            assertThat(recorded).areAcceptedByThisBuild();
+
+            record(port, "stripe", "negative", invoicePaid("cus_1", "-1"));
+            record(port, "stripe", "old", invoicePaid("cus_1", "1").replace("clover", "acacia"));
+            assertFails(() -> assertThat(recorded).areAcceptedByThisBuild())
+                    .withMessageContainingAll(
+                            "book refuses 1 of 4 events",
+                            "an amount is never negative",
+                            "invoice.paid negative of urn:webhook:stripe",
+                            "audit refuses 1 of 4 events",
+                            "invoice.paid old of");
+            assertThat(recorded.since(Instant.now().plusSeconds(60))).areAcceptedByThisBuild();
+            assertThat(effects()).isEmpty();
+
+            assertThatIllegalStateException()
+                    .isThrownBy(() ->
+                            assertThat(webhooks.recordedAt(url, "ci", "wrong")).areAcceptedByThisBuild())
+                    .withMessageContaining("password");
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> assertThat(webhooks.recordedAt("http://localhost:" + port, "ci", "secret"))
+                            .areAcceptedByThisBuild())
+                    .withMessageContaining("event-receipts.path");
+        }
+    }
+
+    private void record(int port, String producer, String eventId, String body) {
+        Webhook stripe = Webhook.valueOf("stripe");
+        var request = new OutgoingWebhook(
+                stripe, null, Map.of(), body.replace("evt_" + id, eventId).getBytes(UTF_8));
+        request.sign(stripe.findSigningKey("made-up-secret").orElseThrow(), Instant.now());
+        assertThat(new Receiver(port)
+                        .post("/event-receipts/webhooks/" + producer, request.headers(), request.body())
+                        .state())
+                .isEqualTo("effect-recorded");
     }
 
     private static ThrowableAssertAlternative<AssertionError> assertFails(ThrowingCallable assertion) {
