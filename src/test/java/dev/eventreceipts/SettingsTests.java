@@ -108,7 +108,7 @@ class SettingsTests {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             `id: a\\n\\ttypes: [a]` | line 2, column 1: not valid YAML: found character '\\t(TAB)'
-            `id: a\\ntype: [a]`     | line 2, column 1: unknown key type; allowed are id, types, result-version
+            `id: a\\ntype: [a]`     | line 2, column 1: unknown key type; allowed are id, from, types
             """)
     void wrongContractIsReportedWithItsPlace(String yaml, String message, CapturedOutput output) throws IOException {
         Path file = write("a.yaml", yaml.replace("\\n", "\n").replace("\\t", "\t"));

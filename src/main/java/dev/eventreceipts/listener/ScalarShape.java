@@ -2,10 +2,9 @@ package dev.eventreceipts.listener;
 
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import dev.eventreceipts.contract.Field.Type;
+import dev.eventreceipts.contract.Field;
 import dev.eventreceipts.contract.JsonValues;
 import dev.eventreceipts.webhook.PayloadStyle.Unit;
-import java.lang.reflect.Field;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.time.DateTimeException;
@@ -33,7 +32,8 @@ import tools.jackson.databind.json.JsonMapper;
  * @param expectation ends the sentence "It must be …"
  * @param converter gets a value of the JSON type; returns null or throws if it does not fit
  */
-record ScalarShape(Type jsonType, String expectation, Function<JsonNode, @Nullable Object> converter) implements Shape {
+record ScalarShape(Field.Type jsonType, String expectation, Function<JsonNode, @Nullable Object> converter)
+        implements Shape {
 
     /** The most digits before or after the point. {@code 1e999999999} would take gigabytes to print or to add. */
     private static final int MAX_DIGITS = 1_000;
@@ -46,34 +46,38 @@ record ScalarShape(Type jsonType, String expectation, Function<JsonNode, @Nullab
     private static final String RFC_3339 = "an RFC 3339 time";
 
     private static final Map<Class<?>, ScalarShape> BY_CLASS = Map.ofEntries(
-            entry(String.class, Type.STRING, "a string", JsonNode::stringValue),
-            entry(Boolean.class, Type.BOOLEAN, "a boolean", JsonNode::booleanValue),
+            entry(String.class, Field.Type.STRING, "a string", JsonNode::stringValue),
+            entry(Boolean.class, Field.Type.BOOLEAN, "a boolean", JsonNode::booleanValue),
             entry(
                     Short.class,
-                    Type.INTEGER,
+                    Field.Type.INTEGER,
                     "an integer of 16 bits",
                     json -> decimal(json).shortValueExact()),
             entry(
                     Integer.class,
-                    Type.INTEGER,
+                    Field.Type.INTEGER,
                     "an integer of 32 bits",
                     json -> decimal(json).intValueExact()),
             entry(
                     Long.class,
-                    Type.INTEGER,
+                    Field.Type.INTEGER,
                     "an integer of 64 bits",
                     json -> decimal(json).longValueExact()),
-            entry(Double.class, Type.NUMBER, "a number that a double can hold", ScalarShape::toDouble),
-            entry(BigDecimal.class, Type.NUMBER, "a number of at most 1,000 digits", ScalarShape::decimal),
-            entry(UUID.class, Type.STRING, "a UUID", ScalarShape::toUuid),
-            entry(URI.class, Type.STRING, "a URI", json -> URI.create(json.stringValue())),
-            entry(LocalDate.class, Type.STRING, "a date", json -> LocalDate.parse(json.stringValue())),
-            entry(OffsetDateTime.class, Type.STRING, RFC_3339, json -> OffsetDateTime.parse(json.stringValue())),
-            entry(JsonNode.class, Type.ANY, "a value", JsonNode::deepCopy),
-            entry(Object.class, Type.ANY, "a value", json -> JsonMapper.shared().treeToValue(json, Object.class)));
+            entry(Double.class, Field.Type.NUMBER, "a number that a double can hold", ScalarShape::toDouble),
+            entry(BigDecimal.class, Field.Type.NUMBER, "a number of at most 1,000 digits", ScalarShape::decimal),
+            entry(UUID.class, Field.Type.STRING, "a UUID", ScalarShape::toUuid),
+            entry(URI.class, Field.Type.STRING, "a URI", json -> URI.create(json.stringValue())),
+            entry(LocalDate.class, Field.Type.STRING, "a date", json -> LocalDate.parse(json.stringValue())),
+            entry(OffsetDateTime.class, Field.Type.STRING, RFC_3339, json -> OffsetDateTime.parse(json.stringValue())),
+            entry(JsonNode.class, Field.Type.ANY, "a value", JsonNode::deepCopy),
+            entry(
+                    Object.class,
+                    Field.Type.ANY,
+                    "a value",
+                    json -> JsonMapper.shared().treeToValue(json, Object.class)));
 
     private static Map.Entry<Class<?>, ScalarShape> entry(
-            Class<?> type, Type jsonType, String expectation, Function<JsonNode, @Nullable Object> converter) {
+            Class<?> type, Field.Type jsonType, String expectation, Function<JsonNode, @Nullable Object> converter) {
         return Map.entry(type, new ScalarShape(jsonType, expectation, converter));
     }
 
@@ -131,11 +135,11 @@ record ScalarShape(Type jsonType, String expectation, Function<JsonNode, @Nullab
     /** A text is never ambiguous, so it is accepted from every provider. GitHub writes times in both ways. */
     private static ScalarShape forInstant(@Nullable Unit unit) {
         if (unit == null) {
-            return new ScalarShape(Type.STRING, RFC_3339, ScalarShape::parseInstant);
+            return new ScalarShape(Field.Type.STRING, RFC_3339, ScalarShape::parseInstant);
         }
         String expectation = "%s since 1970, or %s".formatted(unit.name().toLowerCase(Locale.ROOT), RFC_3339);
         return new ScalarShape(
-                Type.ANY, expectation, json -> json.isNumber() ? toInstant(json, unit) : parseInstant(json));
+                Field.Type.ANY, expectation, json -> json.isNumber() ? toInstant(json, unit) : parseInstant(json));
     }
 
     private static @Nullable Instant parseInstant(JsonNode json) {
@@ -162,7 +166,7 @@ record ScalarShape(Type jsonType, String expectation, Function<JsonNode, @Nullab
         Object others = null;
         for (Object constant : type.getEnumConstants()) {
             String name = ((Enum<?>) constant).name();
-            Field field = Objects.requireNonNull(ReflectionUtils.findField(type, name));
+            var field = Objects.requireNonNull(ReflectionUtils.findField(type, name));
             JsonProperty property = field.getAnnotation(JsonProperty.class);
             if (property == null || property.value().isEmpty()) {
                 constants.put(name, constant);
@@ -178,6 +182,7 @@ record ScalarShape(Type jsonType, String expectation, Function<JsonNode, @Nullab
         }
         Object fallback = others;
         String expectation = fallback == null ? "one of " + shown : "a string";
-        return new ScalarShape(Type.STRING, expectation, json -> constants.getOrDefault(json.stringValue(), fallback));
+        return new ScalarShape(
+                Field.Type.STRING, expectation, json -> constants.getOrDefault(json.stringValue(), fallback));
     }
 }
