@@ -284,6 +284,13 @@
       <optional>true</optional>
     </dependency>
 
+    <dependency>
+      <!-- finds the question mark in List<String?>; a host in Kotlin has it already -->
+      <groupId>org.jetbrains.kotlin</groupId>
+      <artifactId>kotlin-reflect</artifactId>
+      <scope>provided</scope>
+    </dependency>
+
     <!-- the next three are for dev.eventreceipts.test; a host has them only in its tests -->
     <dependency>
       <groupId>org.springframework</groupId>
@@ -604,6 +611,7 @@
             <exclude>**/*FaultTests.java</exclude>
             <exclude>**/*BrowserTests.java</exclude>
             <exclude>**/HostTests.java</exclude>
+            <exclude>**/GitHubExamplesTests.java</exclude>
             <!-- the default, which these lines replace: nested classes run with their outer class -->
             <exclude>**/*$*</exclude>
           </excludes>
@@ -643,7 +651,8 @@
         <configuration>
           <classifier>exec</classifier>
           <includeOptional>true</includeOptional>
-          <!-- Spring Boot would add the provided dependencies, which only tests need -->
+          <!-- Spring Boot would add the provided dependencies, which the program does not need -->
+          <excludeGroupIds>org.jetbrains.kotlin,org.jetbrains</excludeGroupIds>
           <excludes>
             <exclude>
               <groupId>org.springframework</groupId>
@@ -737,6 +746,7 @@
         <!-- the versions that the applications use -->
         <hosts.boot>${project.parent.version}</hosts.boot>
         <hosts.springdoc>${springdoc.version}</hosts.springdoc>
+        <hosts.kotlin>false</hosts.kotlin>
       </properties>
       <build>
         <plugins>
@@ -758,6 +768,9 @@
                     <boot>${hosts.boot}</boot>
                     <springdoc>${hosts.springdoc}</springdoc>
                   </filterProperties>
+                  <properties>
+                    <hosts.kotlin>${hosts.kotlin}</hosts.kotlin>
+                  </properties>
                   <mavenOpts>${argLine}</mavenOpts>
                   <streamLogsOnFailures>true</streamLogsOnFailures>
                 </configuration>

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.Assert;
@@ -75,7 +76,9 @@ final class Listener implements Handler {
                 "it is private or static, so it cannot be called through the bean's proxy. Remove that modifier");
         Assert.isTrue(
                 !Modifier.isFinal(modifiers) || !AopUtils.isCglibProxy(bean),
-                "it is final, so it cannot be called through the bean's proxy. Remove final");
+                "it is final, so it cannot be called through the bean's proxy. Remove final, or in Kotlin declare it open");
+        Assert.isTrue(
+                !KotlinDetector.isSuspendingFunction(method), "it may return before its work is done. Remove suspend");
         Class<?> result = method.getReturnType();
         Assert.isTrue(
                 !Future.class.isAssignableFrom(result)

@@ -5,10 +5,11 @@ import dev.eventreceipts.At;
 import dev.eventreceipts.listener.RecordShape.Component;
 import dev.eventreceipts.webhook.PayloadStyle;
 import java.lang.annotation.Annotation;
-import java.lang.reflect.AnnotatedParameterizedType;
-import java.lang.reflect.AnnotatedType;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
 import java.lang.reflect.RecordComponent;
 import java.util.Collection;
@@ -21,10 +22,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
-import org.springframework.core.Nullness;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringUtils;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 
@@ -43,9 +45,23 @@ final class Shapes {
         this.style = style;
     }
 
-    /** Whether a class is a record, or a Kotlin class with a primary constructor. */
+    /**
+     * Whether a class is a record, or a Kotlin class that its primary constructor can build.
+     *
+     * @throws IllegalArgumentException if it is a Kotlin class, and Kotlin's reflection is missing
+     */
     static boolean isRecord(Class<?> type) {
-        return type.isRecord() || (!type.isEnum() && BeanUtils.findPrimaryConstructor(type) != null);
+        if (type.isRecord() || !KotlinDetector.isKotlinType(type)) {
+            return type.isRecord();
+        }
+        Assert.isTrue(
+                KotlinDetector.isKotlinReflectPresent(),
+                () -> type.getSimpleName()
+                        + " is a Kotlin class. Add the dependency org.jetbrains.kotlin:kotlin-reflect");
+        return !type.isEnum()
+                && !Modifier.isAbstract(type.getModifiers())
+                && !type.getName().startsWith("kotlin.")
+                && BeanUtils.findPrimaryConstructor(type) != null;
     }
 
     /** @throws IllegalArgumentException if a component cannot be read; the message names it and the cure */
@@ -56,6 +72,9 @@ final class Shapes {
         }
         Class<?> recordClass = type.toClass();
         Constructor<?> constructor = BeanUtils.getResolvableConstructor(recordClass);
+        Assert.isTrue( // Kotlin hides a constructor that takes a value class behind a synthetic one.
+                !constructor.isSynthetic(),
+                () -> recordClass.getSimpleName() + " has a value class as a component. Use the type that it wraps");
         String[] names;
         if (recordClass.isRecord()) {
             RecordComponent[] components = recordClass.getRecordComponents();
@@ -66,24 +85,26 @@ final class Shapes {
         RecordShape shape = new RecordShape(constructor);
         records.put(type.toString(), shape);
         for (int i = 0; i < names.length; i++) {
-            shape.add(component(type, names[i], constructor.getParameters()[i]));
+            shape.add(component(type, names[i], constructor, i));
         }
         return shape;
     }
 
-    /** Java puts a component's annotations on its field. Kotlin puts them on the parameter, unless told otherwise. */
-    private Component component(ResolvableType owner, String name, Parameter parameter) {
+    /** Java puts a component's annotations on its field. Kotlin puts them on the parameter, the field or the getter. */
+    private Component component(ResolvableType owner, String name, Constructor<?> constructor, int index) {
+        Parameter parameter = constructor.getParameters()[index];
         String label = owner.toClass().getSimpleName() + "." + name;
         Field field = ReflectionUtils.findField(owner.toClass(), name);
         ResolvableType type = ResolvableType.forType(parameter.getParameterizedType(), owner);
-        Shape shape = forType(type, field == null ? parameter.getAnnotatedType() : field.getAnnotatedType(), label);
-        boolean isNullable = Nullness.forParameter(parameter) == Nullness.NULLABLE
-                || (field != null && Nullness.forField(field) == Nullness.NULLABLE);
+        Nullability nullability = Nullability.forComponent(constructor, index, field);
+        Shape shape = forType(type, nullability, label);
+        boolean isNullable = nullability.isNullable();
         Assert.isTrue(
                 !isNullable || !type.toClass().isPrimitive(),
                 () -> "%s is a primitive and cannot be null. Use its wrapper, such as Long".formatted(label));
 
-        JsonProperty property = findAnnotation(JsonProperty.class, parameter, field);
+        Method getter = ReflectionUtils.findMethod(owner.toClass(), "get" + StringUtils.capitalize(name));
+        JsonProperty property = findAnnotation(JsonProperty.class, parameter, field, getter);
         boolean isRenamed = property != null && !property.value().isEmpty();
         String member = isRenamed
                 ? Objects.requireNonNull(property).value()
@@ -94,9 +115,13 @@ final class Shapes {
     }
 
     private static <A extends Annotation> @Nullable A findAnnotation(
-            Class<A> type, Parameter parameter, @Nullable Field field) {
-        A annotation = parameter.getAnnotation(type);
-        return annotation != null || field == null ? annotation : field.getAnnotation(type);
+            Class<A> type, @Nullable AnnotatedElement... places) {
+        for (AnnotatedElement place : places) {
+            if (place != null && place.isAnnotationPresent(type)) {
+                return place.getAnnotation(type);
+            }
+        }
+        return null;
     }
 
     private static List<JsonPointer> pointers(At at, String label) {
@@ -110,21 +135,20 @@ final class Shapes {
         return shape instanceof OptionalShape ? shape : new OptionalShape(shape, false);
     }
 
-    /** @param annotated the same type as written, with the annotations of its type arguments */
-    private Shape forType(ResolvableType type, AnnotatedType annotated, String label) {
+    private Shape forType(ResolvableType type, Nullability nullability, String label) {
         Class<?> raw = type.toClass();
         Shape scalar = ScalarShape.find(raw, style.times());
         if (scalar != null) {
             return scalar;
         }
         if (raw == Optional.class) {
-            return new OptionalShape(forTypeArgument(type, annotated, 0, label), true);
+            return new OptionalShape(forTypeArgument(type, nullability, 0, label), true);
         }
         if (raw == List.class || raw == Collection.class || raw == Set.class) {
-            return new ListShape(forTypeArgument(type, annotated, 0, label), raw == Set.class);
+            return new ListShape(forTypeArgument(type, nullability, 0, label), raw == Set.class);
         }
         if (raw == Map.class && type.resolveGeneric(0) == String.class) {
-            return new MapShape(forTypeArgument(type, annotated, 1, label));
+            return new MapShape(forTypeArgument(type, nullability, 1, label));
         }
         Assert.isTrue(
                 isRecord(raw),
@@ -132,15 +156,12 @@ final class Shapes {
         return forRecord(type);
     }
 
-    private Shape forTypeArgument(ResolvableType type, AnnotatedType annotated, int index, String label) {
+    private Shape forTypeArgument(ResolvableType type, Nullability nullability, int index, String label) {
         ResolvableType argument = type.getGeneric(index);
-        if (!(annotated instanceof AnnotatedParameterizedType parameterized)) { // a type variable, or a raw type
-            return forType(argument, annotated, label);
-        }
-        AnnotatedType written = parameterized.getAnnotatedActualTypeArguments()[index];
+        Nullability written = nullability.argument(index);
         Shape shape = forType(argument, written, label);
         // Map<String, Object> and List<JsonNode> stand for any JSON, which includes null.
         boolean isAnyJson = argument.toClass() == Object.class || argument.toClass() == JsonNode.class;
-        return isAnyJson || written.isAnnotationPresent(Nullable.class) ? orNull(shape) : shape;
+        return isAnyJson || written.isNullable() ? orNull(shape) : shape;
     }
 }

@@ -46,8 +46,10 @@ public record PayloadStyle(
             };
         }
 
+        /** The last of several capitals may begin a word, as in {@code threeDSecure}, but not in {@code userIDs}. */
         private static String separate(String javaName, String separator) {
-            return javaName.replaceAll("(?<=[a-z0-9])(?=[A-Z])", separator).toLowerCase(Locale.ROOT);
+            return javaName.replaceAll("(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z]{2})", separator)
+                    .toLowerCase(Locale.ROOT);
         }
     }
 

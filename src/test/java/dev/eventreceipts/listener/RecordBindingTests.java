@@ -262,11 +262,11 @@ class RecordBindingTests {
                         .collect(Collectors.joining("\n"));
     }
 
-    private static String body(String object) {
+    static String body(String object) {
         return "{\"livemode\":true,\"data\":{\"object\":" + object + "}}";
     }
 
-    private static Verdict verdict(Class<?> type, PayloadStyle style, String body) {
+    static Verdict verdict(Class<?> type, PayloadStyle style, String body) {
         var binding = new RecordBinding("shop", ResolvableType.forClass(type), style);
         List<AcceptedVersion> versions = AcceptedVersion.fromNames(List.of("1"));
         var contract = new ConsumerContract(
