@@ -17,7 +17,8 @@
 
   <modules>
     <module>shop</module>
-    <module>shop-with-receiver</module>
+    <module>crowded</module>
+    <module>crowded-with-receiver</module>
     <module>bare</module>
     <module>no-database</module>
     <module>old-boot</module>
@@ -26,4 +27,20 @@
   <properties>
     <argLine>@argLine@</argLine>
   </properties>
+
+  <profiles>
+    <profile>
+      <!-- Kotlin's compiler is large and slow: ./mvnw -Phosts verify -Dhosts.kotlin=true -->
+      <id>kotlin</id>
+      <activation>
+        <property>
+          <name>hosts.kotlin</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <modules>
+        <module>kotlin</module>
+      </modules>
+    </profile>
+  </profiles>
 </project>

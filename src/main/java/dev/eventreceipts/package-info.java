@@ -2,37 +2,36 @@
  * Event Receipts receives CloudEvents and webhooks in a Spring Boot application. It records one receipt for each
  * consumer and event, and hands the event to your code, whose changes to the database happen exactly once.
  *
- * <p>This package is the whole API:
- *
- * <ul>
- *   <li>{@link dev.eventreceipts.EventHandler} is your code that gets the events.
- *   <li>{@link dev.eventreceipts.Receipt} has the values that your contract has read from an event.
- *   <li>{@link dev.eventreceipts.EventReceipts} is a bean that looks receipts up.
- * </ul>
- *
- * <p>To begin, set {@code event-receipts.contracts} to {@code classpath:contracts}, and put a contract there:
+ * <p>To begin, give the receiver a provider's secret:
  *
  * <pre>{@code
- * id: invoices@1
- * types: [com.example.order.status.changed]
- * reads: [{ field: orderId, type: string }]
- * deliver-to: invoices
+ * event-receipts.producers.stripe.secrets=${STRIPE_WEBHOOK_SECRET}
  * }</pre>
  *
- * <p>Then declare the bean that {@code deliver-to} names:
+ * <p>Then add a listener to any bean, and give Stripe the address {@code /event-receipts/webhooks/stripe}:
  *
  * <pre>
- * &#64;Bean
- * EventHandler invoices(JdbcTemplate jdbc) {
- *     return (receipt, event) -&gt; jdbc.update(
- *             "insert into invoice (order_id) values (?)", receipt.projection().get("orderId").asString());
+ * record Invoice(String id, String customer, long amountPaid, &#64;Nullable String number) {}
+ *
+ * &#64;WebhookListener(id = "book-invoices", from = "stripe", type = "invoice.paid", versions = "*.clover")
+ * void book(Invoice invoice) {
+ *     books.add(invoice.id(), invoice.amountPaid());
  * }
  * </pre>
  *
- * <p>Producers send their events to {@code /event-receipts/events}. The manual's page {@code library.md} tells how to
- * give them credentials, and how to test a handler.
+ * <p>This package is the API:
  *
- * <p>All packages below this one are internal. Their classes may change in any version, even if they are public.
+ * <ul>
+ *   <li>{@link dev.eventreceipts.WebhookListener} makes a method a consumer, with its record as the contract.
+ *   <li>{@link dev.eventreceipts.At} says where a component of the record stands in the body.
+ *   <li>{@link dev.eventreceipts.EventRefusedException} makes an event wait for a person.
+ *   <li>{@link dev.eventreceipts.EventHandler} is the second way: a bean that gets the events of a contract file.
+ *   <li>{@link dev.eventreceipts.Receipt} has the values that a consumer has read from an event.
+ *   <li>{@link dev.eventreceipts.EventReceipts} is a bean that looks receipts up.
+ * </ul>
+ *
+ * <p>{@link dev.eventreceipts.test} has a tester for listeners. All other packages are internal. Their classes may
+ * change in any version, even if they are public.
  */
 @NullMarked
 package dev.eventreceipts;

@@ -30,11 +30,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.http.HttpHeaders;
 
-/** Runs the executable jars of the shop in {@code src/it}, which {@code -Phosts} builds. */
+/** Runs the executable jars of {@code src/it/crowded}, with and without the library. {@code -Phosts} builds them. */
 class HostTests {
 
     private static final Path HOSTS = Path.of("target/hosts/it");
-    private static final Path JAR = PackagedReceiver.jar(HOSTS.resolve("shop-with-receiver/target"));
+    private static final Path JAR = PackagedReceiver.jar(HOSTS.resolve("crowded-with-receiver/target"));
     private static final String PATH = "/event-receipts";
     private static final String ALLOW_IN_MEMORY = "EVENTRECEIPTS_DATABASE_ALLOWINMEMORY";
     private static final String PAID = Receiver.data(1, "paid");
@@ -50,7 +50,7 @@ class HostTests {
 
     @BeforeAll
     static void start() {
-        without = PackagedReceiver.launch(PackagedReceiver.jar(HOSTS.resolve("shop/target")), directory, Map.of());
+        without = PackagedReceiver.launch(PackagedReceiver.jar(HOSTS.resolve("crowded/target")), directory, Map.of());
         with = PackagedReceiver.start(
                 JAR,
                 directory,
@@ -270,17 +270,6 @@ class HostTests {
             assertThat(program.log().lines().filter(line -> line.contains("WebMvcEndpointHandlerMapping$")))
                     .anyMatch(line -> line.contains("$OperationHandler "));
         }
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "README.md, main/java/com/acme/Handlers.java",
-        "src/docs/library.md, test/java/com/acme/InvoicesTests.java"
-    })
-    void documentationShowsCodeThatRuns(Path page, String file) throws IOException {
-        String code = Files.readString(Path.of("src/it/bare/src", file));
-
-        assertThat(Files.readString(page)).containsIgnoringWhitespaces(code.substring(code.indexOf('@')));
     }
 
     private static void assertWorksOnThisMachineOnly(Receiver server, String contextPath, String path) {

@@ -62,13 +62,14 @@ final class StartupLog {
                 contracts.current().all().stream().map(ConsumerContract::id).toList();
         String address = server() + environment.getProperty("server.servlet.context-path", "") + path;
         LOG.info(
-                "Event Receipts {} listens on {} {}. Database: {}. Boundary {}: {}. Contracts: {} from {}",
+                "Event Receipts {} listens on {} {}. Database: {}.{} Contracts: {} from {}",
                 beans.getEnvironment().getProperty("spring.application.version"),
                 address,
                 isOpen ? "for this machine only, because no credentials are configured" : "with credentials",
                 database.url(),
-                boundary.name(),
-                String.join(", ", boundary.sources()),
+                hasOnlyProviders()
+                        ? ""
+                        : " Boundary %s: %s.".formatted(boundary.name(), String.join(", ", boundary.sources())),
                 consumers.isEmpty() ? "none" : String.join(", ", consumers),
                 contracts.origin());
         LOG.info("Producers send to {}. Console: {}", String.join(", ", deliveryAddresses(address)), console(address));
@@ -96,8 +97,17 @@ final class StartupLog {
         return (hasTls ? "https://" : "http://") + (name.contains(":") ? "[" + name + "]" : name) + ":" + port;
     }
 
+    /** Then nobody sends CloudEvents, so their address and their sources would only confuse. */
+    private boolean hasOnlyProviders() {
+        var producers = security.producers().values();
+        return !producers.isEmpty() && producers.stream().allMatch(producer -> producer.webhook() != null);
+    }
+
     private List<String> deliveryAddresses(String address) {
-        List<String> addresses = new ArrayList<>(List.of(address + "/events"));
+        List<String> addresses = new ArrayList<>();
+        if (!hasOnlyProviders()) {
+            addresses.add(address + "/events");
+        }
         security.producers().values().stream()
                 .filter(producer -> producer.webhook() != null)
                 .forEach(producer -> addresses.add(address + "/webhooks/" + producer.name()));
@@ -125,8 +135,11 @@ final class StartupLog {
         List<ConsumerContract> all = contracts.current().all();
         if (all.isEmpty()) {
             LOG.warn(
-                    "There is no contract, so every event is refused and kept. Set event-receipts.contracts to a directory"
-                            + " with contracts, such as classpath:contracts");
+                    "There is no contract, so every event is refused and kept. {}",
+                    host.isProgram()
+                            ? "Put a contract into the directory event-receipts.contracts"
+                            : "Add a @WebhookListener method to a bean, or set event-receipts.contracts to a directory"
+                                    + " with contracts");
         }
         if (contracts.isSample() && !isOpen) {
             LOG.warn("Only the sample contract is in force. Set event-receipts.contracts to a directory with your own");

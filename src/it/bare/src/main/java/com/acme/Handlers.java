@@ -10,7 +10,10 @@ class Handlers {
 
     @Bean
     EventHandler invoices(JdbcTemplate jdbc) {
-        return (receipt, event) ->
-                jdbc.update("insert into invoice (order_id) values (?)", event.getSubject()); // exactly once
+        return (receipt, event) -> {
+            if (receipt.projection().get("status").asString().equals("paid")) {
+                jdbc.update("insert into invoice (order_id) values (?)", event.getSubject());
+            }
+        };
     }
 }

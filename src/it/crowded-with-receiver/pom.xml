@@ -8,13 +8,13 @@
     <version>1</version>
   </parent>
 
-  <artifactId>shop-with-receiver</artifactId>
+  <artifactId>crowded-with-receiver</artifactId>
   <description>The same application, with the library and a handler</description>
 
   <dependencies>
     <dependency>
       <groupId>com.acme</groupId>
-      <artifactId>shop</artifactId>
+      <artifactId>crowded</artifactId>
       <version>1</version>
     </dependency>
     <dependency>

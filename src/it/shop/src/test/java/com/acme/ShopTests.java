@@ -1,0 +1,127 @@
+package com.acme;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.eventreceipts.test.DeliveryResult;
+import dev.eventreceipts.test.WebhookTester;
+import io.cloudevents.CloudEvent;
+import io.cloudevents.core.builder.CloudEventBuilder;
+import java.net.URI;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** Each listener from the signed request to its row. The tests need no secret and no database server. */
+@SpringBootTest
+class ShopTests {
+
+    @Autowired
+    WebhookTester webhooks;
+
+    @Autowired
+    JdbcTemplate jdbc;
+
+    @Test
+    void paidInvoiceIsBookedOnce() {
+        String json = """
+                {"id": "evt_1", "type": "invoice.paid", "api_version": "2025-09-30.clover",
+                 "data": {"object": {"id": "in_1", "customer": "cus_1", "amount_paid": 1200}}}""";
+        assertThat(webhooks.send("stripe", json)).isHandledBy("book-invoices");
+
+        assertThat(webhooks.send("stripe", json)).isDuplicate();
+        assertThat(column("select cents from booking")).containsExactly("1200");
+    }
+
+    @Test
+    void paidOrderIsShipped() {
+        jdbc.update("insert into orders values ('order-1')");
+
+        assertThat(completeCheckout("order-1", "paid")).isHandledBy("ship-orders");
+
+        assertThat(column("select email from parcel where order_id = 'order-1'"))
+                .containsExactly("ada@example.com");
+    }
+
+    @Test
+    void unpaidOrderIsNotShipped() {
+        assertThat(completeCheckout("order-2", "unpaid")).isFilteredBy("ship-orders");
+    }
+
+    @Test
+    void unknownOrderWaitsForAPerson() {
+        assertThat(completeCheckout("order-3", "paid")).isRefusedBy("ship-orders", "no such order");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            2025-02-24.acacia | "current_period_end": 1798761600
+            2025-03-31.basil  | "items": {"data": [{"current_period_end": 1798761600}]}
+            """)
+    void endOfThePeriodIsFoundInEachVersion(String version, String period) {
+        String subscription = """
+                {"id": "sub_%s", "status": "active", %s}""".formatted(version, period);
+
+        assertThat(sendFromStripe("customer.subscription.updated", version, subscription))
+                .isHandledBy("extend-subscriptions");
+
+        String sql = "select ends_at from subscription_period where subscription = ?";
+        assertThat(jdbc.queryForObject(sql, Instant.class, "sub_" + version)).isEqualTo("2027-01-01T00:00:00Z");
+    }
+
+    @Test
+    void filesOfAReleaseAreOffered() {
+        String json = """
+                {"action": "published", "release": {"id": 1, "tag_name": "v2.1", "assets": [
+                  {"name": "acme.zip", "browser_download_url": "https://example.com/v2.1/acme.zip"}]}}""";
+
+        assertThat(webhooks.send("github", "release", json)).isHandledBy("offer-downloads");
+
+        assertThat(column("select url from download")).containsExactly("https://example.com/v2.1/acme.zip");
+    }
+
+    @Test
+    void goodsAreCounted() {
+        assertThat(webhooks.send("warehouse", goodsArrived(12))).isHandledBy("count-stock");
+
+        assertThat(column("select quantity from stock_entry")).containsExactly("12");
+    }
+
+    @Test
+    void negativeQuantityIsRefused() {
+        assertThat(webhooks.send("warehouse", goodsArrived(-1)))
+                .isRefusedByContractOf("count-stock", "quantity must be positive");
+    }
+
+    private DeliveryResult completeCheckout(String order, String paymentStatus) {
+        return sendFromStripe("checkout.session.completed", "2025-09-30.clover", """
+                {"id": "cs_1", "mode": "payment", "client_reference_id": "%s", "payment_status": "%s",
+                 "customer_details": {"email": "ada@example.com"}}""".formatted(order, paymentStatus));
+    }
+
+    private DeliveryResult sendFromStripe(String type, String version, String object) {
+        return webhooks.send("stripe", """
+                {"id": "evt_%s", "type": "%s", "api_version": "%s", "data": {"object": %s}}""".formatted(UUID.randomUUID(), type, version, object));
+    }
+
+    private static CloudEvent goodsArrived(int quantity) {
+        String data = "{\"article\": \"anvil\", \"quantity\": %d}".formatted(quantity);
+        return CloudEventBuilder.v1()
+                .withId(UUID.randomUUID().toString())
+                .withSource(URI.create("urn:acme:warehouse"))
+                .withType("com.acme.goods.arrived")
+                .withSubject("delivery-1")
+                .withData("application/json", data.getBytes(UTF_8))
+                .build();
+    }
+
+    private List<String> column(String sql) {
+        return jdbc.queryForList(sql, String.class);
+    }
+}
