@@ -10,6 +10,7 @@ import dev.eventreceipts.host.HostProperties;
 import dev.eventreceipts.host.InvalidSetupException;
 import dev.eventreceipts.ledger.RejectionLimits;
 import dev.eventreceipts.outbox.TargetProperties;
+import dev.eventreceipts.replay.ReplayProperties;
 import dev.eventreceipts.retention.RetentionLimits;
 import dev.eventreceipts.security.LocalAccess;
 import dev.eventreceipts.security.SecurityProperties;
@@ -48,6 +49,7 @@ public final class Settings {
             DeliveryProperties.class,
             HostProperties.class,
             RejectionLimits.class,
+            ReplayProperties.class,
             TargetProperties.class,
             RetentionLimits.class,
             SecurityProperties.class,

@@ -11,6 +11,7 @@ import dev.eventreceipts.contract.AcceptedVersion.Adapter;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Field;
+import dev.eventreceipts.contract.JsonSchema;
 import dev.eventreceipts.contract.Verdict;
 import dev.eventreceipts.ledger.ReceiptQueries;
 import dev.eventreceipts.ledger.Receipts;
@@ -30,6 +31,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import org.springframework.util.MultiValueMap;
 import org.springframework.util.StringUtils;
@@ -46,10 +48,19 @@ public class ContractDraft {
     private static final int MAX_POINTER = 500;
     private static final int MAX_CANDIDATES = 4;
 
+    /** Where a moved field is looked for. The payloads of providers have several hundred values. */
+    private static final int MAX_PLACES = 5_000;
+
+    /** Each place that is tried costs a verdict. */
+    private static final int MAX_PLACES_TRIED = 100;
+
+    /** Stripe's monthly versions are compatible as long as they have the same name, as in 2025-03-31.basil. */
+    private static final Pattern DATE_BEFORE_NAME = Pattern.compile("^\\d{4}-\\d\\d-\\d\\d(?=\\.[a-z]+$)");
+
     /**
      * Names of fields in which providers count their deliveries. A contract that reads one makes each retry a conflict.
      */
-    private static final Pattern DELIVERY_COUNTER =
+    static final Pattern DELIVERY_COUNTER =
             Pattern.compile("(?i)pending_webhooks|attempt_?number|delivery_?attempt|retry_?count|redelivery");
 
     /** The list of accepted versions in block style, and the indentation of its items. */
@@ -80,7 +91,13 @@ public class ContractDraft {
      *
      * @param candidates other places with values that the contract would accept, the most similar first
      */
-    public record Question(Field field, List<JsonPointer> candidates) {}
+    public record Question(Field field, List<JsonPointer> candidates) {
+
+        /** The first candidate, if its name is like the field's. */
+        Optional<JsonPointer> likelyPlace() {
+            return candidates.stream().filter(place -> isSimilar(place, field)).findFirst();
+        }
+    }
 
     /** Reads sample events, whatever version they have. */
     public ReadResult read(Delivery delivery) {
@@ -94,7 +111,7 @@ public class ContractDraft {
                 new TreeMap<>(Comparator.comparing(String::length).thenComparing(Comparator.naturalOrder()));
         for (ValidEvent event : samples) {
             values(event, false).forEach(places::add);
-            versions.putIfAbsent(Objects.toString(event.schemaVersion(), event.dataschema()), event);
+            versions.putIfAbsent(Objects.toString(proposeVersion(event), event.dataschema()), event);
         }
         List<String> types = samples.stream().map(ValidEvent::type).distinct().toList();
         StringBuilder yaml = new StringBuilder("# Choose the id now: it is a part of every receipt.\nid: ")
@@ -163,21 +180,39 @@ public class ContractDraft {
         return contract.reads().stream()
                 .filter(field ->
                         samples.stream().noneMatch(event -> finds(with(contract, event, Map.of()), event, field)))
-                .map(field -> new Question(
-                        field,
-                        values(first, true).keySet().stream()
-                                .filter(place -> before.at(place).isMissingNode())
-                                .filter(place ->
-                                        finds(with(contract, first, Map.of(field.name(), place)), first, field))
-                                .sorted(Comparator.comparing(place -> !isSimilar(place, field)))
-                                .limit(MAX_CANDIDATES)
-                                .toList()))
+                .map(field -> new Question(field, findCandidates(contract, field, first, before)))
+                .toList();
+    }
+
+    /**
+     * Similar names come first, and of those the ones near the old place. So Stripe's {@code previous_attributes} come
+     * after the object itself.
+     *
+     * @param before data that the contract has accepted; a field that has moved since is not at one of their places
+     */
+    private List<JsonPointer> findCandidates(
+            ConsumerContract contract, Field field, ValidEvent event, JsonNode before) {
+        String oldObject = Objects.toString(field.pointer().head(), "") + "/";
+        boolean hadMovedBefore = before.at(field.pointer()).isMissingNode();
+        return values(event, true).entrySet().stream()
+                .filter(value -> field.type().includes(value.getValue()))
+                .map(Map.Entry::getKey)
+                .filter(place -> before.at(place).isMissingNode() || (hadMovedBefore && isSimilar(place, field)))
+                .sorted(Comparator.comparing((JsonPointer place) -> !isSimilar(place, field))
+                        .thenComparing(place -> !place.toString().startsWith(oldObject)))
+                .limit(MAX_PLACES_TRIED)
+                .filter(place -> finds(with(contract, event, Map.of(field.name(), place)), event, field))
+                .limit(MAX_CANDIDATES)
                 .toList();
     }
 
     private static boolean isSimilar(JsonPointer place, Field field) {
         return place.last().equals(field.pointer().last())
-                || name(place).toLowerCase(Locale.ROOT).contains(field.name().toLowerCase(Locale.ROOT));
+                || withoutStyle(name(place)).contains(withoutStyle(field.name()));
+    }
+
+    private static String withoutStyle(String name) {
+        return name.replaceAll("[_-]", "").toLowerCase(Locale.ROOT);
     }
 
     private static boolean finds(ConsumerContract contract, ValidEvent event, Field field) {
@@ -206,7 +241,11 @@ public class ContractDraft {
         }
         List<String> lines = new ArrayList<>(List.of("- " + version(event, highest(contract) + 1)));
         if (!places.isEmpty()) {
-            lines.set(0, "- " + version(event, highest(contract) + 1).replaceAll("^\\{ | }$", ""));
+            String[] keys = version(event, highest(contract) + 1)
+                    .replaceAll("^\\{ | }$", "")
+                    .split(", ", 2);
+            lines.set(0, "- " + keys[0]);
+            Stream.of(keys).skip(1).forEach(name -> lines.add("  " + name));
             lines.add("  adapt:");
             places.forEach((field, place) -> lines.add("    - " + adapter(field, place)));
         }
@@ -223,42 +262,72 @@ public class ContractDraft {
                 + text.substring(accepts.end());
     }
 
-    private static String adapter(String field, JsonPointer place) {
+    static String adapter(String field, JsonPointer place) {
         return "{ field: %s, pointer: %s }".formatted(quote(field), quote(place.toString()));
     }
 
-    /** The contract with the version of the event, and with adapters for it. */
-    private static ConsumerContract with(ConsumerContract contract, ValidEvent event, Map<String, JsonPointer> places) {
-        AcceptedVersion old =
-                Objects.requireNonNullElseGet(contract.findVersion(event), () -> newVersion(contract, event));
-        List<Adapter> adapters = new ArrayList<>(old.adapt());
+    /**
+     * The contract with the version of the event, and with adapters for it. If only a pattern accepts that version, it
+     * gets an entry of its own, so that the pattern's other versions are read as before.
+     */
+    static ConsumerContract with(ConsumerContract contract, ValidEvent event, Map<String, JsonPointer> places) {
+        AcceptedVersion old = contract.findVersion(event);
+        if (old != null && places.isEmpty()) {
+            return contract;
+        }
+        List<Adapter> adapters = new ArrayList<>(old == null ? List.of() : old.adapt());
         adapters.removeIf(adapter -> places.containsKey(adapter.field()));
         places.forEach((field, place) -> adapters.add(new Adapter(field, place, List.of())));
+
         List<AcceptedVersion> accepts = new ArrayList<>(contract.accepts());
-        accepts.remove(old);
-        accepts.add(new AcceptedVersion(
-                old.version(), old.name(), old.dataschema(), old.schema(), old.avro(), old.avroId(), adapters));
+        AcceptedVersion added;
+        if (old == null) {
+            added = newVersion(contract, proposeVersion(event), event, null);
+        } else if (old.isPattern()) {
+            added = newVersion(contract, event.schemaVersion(), event, old.schema());
+        } else {
+            added = old;
+            accepts.remove(old);
+        }
+        // A pattern's integer means nothing, so it gives way to a version with that number.
+        long free = Math.max(highest(contract), added.version()) + 1;
+        accepts.replaceAll(each -> each.version() == added.version() ? copy(each, free, each.adapt()) : each);
+        accepts.add(copy(added, added.version(), adapters));
         accepts.sort(Comparator.comparing(AcceptedVersion::version));
         return contract.withAccepts(accepts);
     }
 
-    private static AcceptedVersion newVersion(ConsumerContract contract, ValidEvent event) {
-        JsonNode named = event.schemaVersion();
+    private static AcceptedVersion copy(AcceptedVersion old, long number, List<Adapter> adapters) {
+        return new AcceptedVersion(
+                number, old.name(), old.dataschema(), old.schema(), old.avro(), old.avroId(), adapters);
+    }
+
+    private static AcceptedVersion newVersion(
+            ConsumerContract contract, @Nullable JsonNode named, ValidEvent event, @Nullable JsonSchema schema) {
         long number = named != null && named.canConvertToLong() ? named.longValue() : highest(contract) + 1;
         String name = named == null ? null : named.stringValue(null);
         return new AcceptedVersion(
-                number, name, named == null ? event.dataschema() : null, null, null, null, List.of());
+                number, name, named == null ? event.dataschema() : null, schema, null, null, List.of());
     }
 
-    private static long highest(ConsumerContract contract) {
+    /** How a contract should name the version of an event: {@code *.basil} for Stripe's, and others as they are. */
+    static @Nullable JsonNode proposeVersion(ValidEvent event) {
+        JsonNode named = event.schemaVersion();
+        return named != null && named.isString()
+                ? StringNode.valueOf(
+                        DATE_BEFORE_NAME.matcher(named.stringValue()).replaceFirst("*"))
+                : named;
+    }
+
+    static long highest(ConsumerContract contract) {
         return contract.accepts().stream()
                 .mapToLong(AcceptedVersion::version)
                 .max()
                 .orElse(0);
     }
 
-    private static String version(ValidEvent event, long number) {
-        JsonNode named = event.schemaVersion();
+    static String version(ValidEvent event, long number) {
+        JsonNode named = proposeVersion(event);
         if (named != null && named.isNumber()) {
             return "{ version: %s }".formatted(named);
         }
@@ -271,30 +340,34 @@ public class ContractDraft {
      * The values in the data of an event, without its schema version. A list is one value. Values with long pointers
      * are left out.
      *
-     * @param inLists whether the values in the first item of a list follow it
+     * @param allPlaces whether objects count as values too, and the values in the first item of a list
      */
-    private Map<JsonPointer, JsonNode> values(ValidEvent event, boolean inLists) {
+    private Map<JsonPointer, JsonNode> values(ValidEvent event, boolean allPlaces) {
         Map<JsonPointer, JsonNode> values = new LinkedHashMap<>();
-        collect(event.json(), JsonPointer.empty(), inLists, values);
+        collect(event.json(), JsonPointer.empty(), allPlaces, values);
         values.remove(reader.schemaVersion());
         return values;
     }
 
-    private static void collect(JsonNode node, JsonPointer place, boolean inLists, Map<JsonPointer, JsonNode> values) {
-        if (place.length() > MAX_POINTER || values.size() >= MAX_FIELDS) {
+    private static void collect(
+            JsonNode node, JsonPointer place, boolean allPlaces, Map<JsonPointer, JsonNode> values) {
+        if (place.length() > MAX_POINTER || values.size() >= (allPlaces ? MAX_PLACES : MAX_FIELDS)) {
             return;
         }
         if (node.isObject() && !node.isEmpty()) {
-            node.forEachEntry((name, value) -> collect(value, place.appendProperty(name), inLists, values));
+            if (allPlaces && !place.matches()) {
+                values.put(place, node);
+            }
+            node.forEachEntry((name, value) -> collect(value, place.appendProperty(name), allPlaces, values));
         } else if (!place.matches()) {
             values.put(place, node);
-            if (inLists && node.has(0)) {
+            if (allPlaces && node.has(0)) {
                 collect(node.get(0), place.appendIndex(0), true, values);
             }
         }
     }
 
-    private static String quote(String text) {
+    static String quote(String text) {
         return text.matches("(?!(true|false|null)$)[A-Za-z/][\\w./@-]*")
                 ? text
                 : StringNode.valueOf(text).toString();

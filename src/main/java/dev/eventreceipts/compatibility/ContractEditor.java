@@ -28,33 +28,58 @@ public class ContractEditor {
     /** The id becomes the name of a file, and a key in the audit log. */
     private static final int MAX_ID_LENGTH = 200;
 
+    private static final String CHANGED_MEANWHILE = """
+            Nothing was changed, because the contract of %s is not the one that you have read. Read the contract in \
+            force, and make your change in it.""";
+
     private final ContractRegistry contracts;
     private final ContractFiles files;
+    private final ListenerRevisions listeners;
     private final AuditLog audit;
     private final ContractProperties properties;
     private final Host host;
 
     ContractEditor(
-            ContractRegistry contracts, ContractFiles files, AuditLog audit, ContractProperties properties, Host host) {
+            ContractRegistry contracts,
+            ContractFiles files,
+            ListenerRevisions listeners,
+            AuditLog audit,
+            ContractProperties properties,
+            Host host) {
         this.contracts = contracts;
         this.files = files;
+        this.listeners = listeners;
         this.audit = audit;
         this.properties = properties;
         this.host = host;
     }
 
-    public boolean isEditable() {
+    /**
+     * Whether operators can change a consumer's contract. Changes of listeners are in the database, so they always can.
+     */
+    public boolean isEditable(String consumer) {
+        return contracts.findListener(consumer).isPresent() || writesFiles();
+    }
+
+    private boolean writesFiles() {
         String database = host.context().getEnvironment().getProperty("spring.datasource.url", "");
         return !files.isPackaged()
                 && Objects.requireNonNullElse(properties.contractsEditable(), database.startsWith("jdbc:h2:"));
     }
 
-    /** @throws ProblemException with 400 if the text is not a contract */
+    /**
+     * Reads a contract. That of a listener keeps the listener's record, so it judges events as the listener would.
+     *
+     * @throws ProblemException with 400 if the text is not a contract, or changes more of a listener than its versions
+     */
     public ConsumerContract parse(String yaml) {
         try {
             ConsumerContract contract = files.parse(yaml);
             OperatorTexts.checkAllTexts("The contract", contract);
-            return contract;
+            return contracts
+                    .findListener(contract.id())
+                    .map(listener -> ListenerRevisions.change(listener, contract))
+                    .orElse(contract);
         } catch (InvalidContractException e) {
             throw invalid(e);
         }
@@ -70,8 +95,7 @@ public class ContractEditor {
     }
 
     /**
-     * Writes the file of a contract, which is then in force. A file cannot be part of a transaction, so the audit entry
-     * is committed first: there is no change without one. If the change fails after that, a second entry says so.
+     * Puts a contract in force: that of a listener as a revision in the database, any other as its file.
      *
      * @param mayReplace takes the {@link Declaration#revision} of the consumer's contract; empty if it has none
      * @param reason for the audit log
@@ -80,9 +104,37 @@ public class ContractEditor {
      */
     public synchronized ConsumerContract apply(
             String yaml, Predicate<Optional<String>> mayReplace, String operator, String reason) {
+        if (writesFiles()) {
+            reloadFiles(); // a person or another receiver may just have written the file, or a schema
+        }
+        Declaration listener = contracts.findListener(parse(yaml).id()).orElse(null);
+        return listener == null
+                ? applyToFile(yaml, mayReplace, operator, reason)
+                : applyToListener(listener, yaml, mayReplace, operator, reason);
+    }
+
+    private ConsumerContract applyToListener(
+            Declaration listener, String yaml, Predicate<Optional<String>> mayReplace, String operator, String reason) {
+        listeners.reload(); // an operator may just have changed it on another receiver
+        ConsumerContract contract = parse(yaml);
+        Declaration inForce = contracts.findDeclaration(contract.id()).orElseThrow();
+        if (!lines(inForce.text()).equals(lines(yaml))) {
+            String text = contract.equals(listener.contract()) ? listener.text() : yaml;
+            boolean isApplied = mayReplace.test(Optional.of(inForce.revision()))
+                    && listeners.apply(listener, inForce.text(), text, operator, reason);
+            ProblemType.CONTRACT_CHANGED.throwIf(!isApplied, CHANGED_MEANWHILE.formatted(contract.id()));
+        }
+        return contract;
+    }
+
+    /**
+     * A file cannot be part of a transaction, so the audit entry is committed first: there is no change without one. If
+     * the change fails after that, a second entry says so.
+     */
+    private ConsumerContract applyToFile(
+            String yaml, Predicate<Optional<String>> mayReplace, String operator, String reason) {
         ProblemType.FORBIDDEN.throwIf(
-                !isEditable(), "This receiver does not write contract files (event-receipts.contracts-editable).");
-        reloadFiles(); // a person or another receiver may just have written the file
+                !writesFiles(), "This receiver does not write contract files (event-receipts.contracts-editable).");
         ConsumerContract contract = parse(yaml);
         if (findApplied(yaml).isPresent()) { // saving it again would replace the previous version
             return contract;
@@ -91,10 +143,7 @@ public class ContractEditor {
         ProblemType.INVALID_CONTRACT.throwIf(
                 revision.isEmpty() && contract.id().length() > MAX_ID_LENGTH,
                 "id must have at most " + MAX_ID_LENGTH + " characters.");
-        ProblemType.CONTRACT_CHANGED.throwIf(
-                !mayReplace.test(revision),
-                "Nothing was changed, because the contract of " + contract.id() + " is not the one that you have read."
-                        + " Read the contract in force, and make your change in it.");
+        ProblemType.CONTRACT_CHANGED.throwIf(!mayReplace.test(revision), CHANGED_MEANWHILE.formatted(contract.id()));
         save(contract, yaml, operator, reason);
         reloadFiles();
         return contract;
@@ -106,7 +155,10 @@ public class ContractEditor {
 
     /** The text that the last change has replaced; empty if there is none. */
     public Optional<String> previousText(ConsumerContract contract) {
-        return files.previousText(contract);
+        return contracts
+                .findListener(contract.id())
+                .map(listeners::previousText)
+                .orElseGet(() -> files.previousText(contract));
     }
 
     private void save(ConsumerContract contract, String yaml, String operator, String reason) {

@@ -1,4 +1,7 @@
-/** Proposes contracts, compares them with those in force over recorded events and rejections, and applies them. */
+/**
+ * Proposes contracts and listeners, compares them with those in force over recorded events and rejections, and applies
+ * them. {@code IncidentLog} logs the proposal for each new incident.
+ */
 @NullMarked
 @ApplicationModule(
         allowedDependencies = {
@@ -10,7 +13,8 @@
             "ledger",
             "security",
             "traffic",
-            "web"
+            "web",
+            "webhook"
         })
 package dev.eventreceipts.compatibility;
 

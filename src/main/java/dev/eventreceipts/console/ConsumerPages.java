@@ -84,10 +84,11 @@ class ConsumerPages {
             fields.put(field, places.toList());
         }
         model.addAttribute("contract", contract)
+                .addAttribute("listener", ListenerView.find(contract, contracts).orElse(null))
                 .addAttribute("fields", fields)
                 .addAttribute("text", contracts.text(contract))
                 .addAttribute("revision", contracts.revision(contract))
-                .addAttribute("editable", editor.isEditable())
+                .addAttribute("editable", editor.isEditable(id))
                 .addAttribute("incidents", incidents.findOpen(Limit.of(MAX_INCIDENTS)));
         if (usage) {
             addUsage(contract, model);

@@ -7,6 +7,7 @@ import dev.eventreceipts.cloudevent.ReadResult;
 import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.cloudevent.Violation;
+import dev.eventreceipts.compatibility.Advice;
 import dev.eventreceipts.compatibility.CompatibilityCheck;
 import dev.eventreceipts.compatibility.CompatibilityReport;
 import dev.eventreceipts.compatibility.ContractDraft;
@@ -67,10 +68,14 @@ class IncidentPages {
     private static final int MAX_PREVIEW = 1000;
     private static final int SMALL_SAMPLE = 50_000;
 
+    /** How many events show which components of a proposed record are always there. */
+    private static final int SAMPLES_FOR_RECORD = 50;
+
     private final Incidents incidents;
     private final Rejections rejections;
     private final ContractRegistry contracts;
     private final ContractDraft draft;
+    private final Advice advice;
     private final ContractEditor editor;
     private final CompatibilityCheck check;
     private final ReplayJobs replays;
@@ -84,6 +89,7 @@ class IncidentPages {
             Rejections rejections,
             ContractRegistry contracts,
             ContractDraft draft,
+            Advice advice,
             ContractEditor editor,
             CompatibilityCheck check,
             ReplayJobs replays,
@@ -95,6 +101,7 @@ class IncidentPages {
         this.rejections = rejections;
         this.contracts = contracts;
         this.draft = draft;
+        this.advice = advice;
         this.editor = editor;
         this.check = check;
         this.dismissals = dismissals;
@@ -224,16 +231,22 @@ class IncidentPages {
         model.addAttribute("cause", cause)
                 .addAttribute("incident", incident)
                 .addAttribute("byProducer", incident.fixedBy().equals("producer"))
-                .addAttribute("editable", editor.isEditable())
+                .addAttribute(
+                        "editable",
+                        editor.isEditable(
+                                contract(cause).map(ConsumerContract::id).orElse("")))
                 .addAttribute("origin", contracts.origin())
                 .addAttribute("shown", contract(cause).map(contracts::revision).orElse("none"))
-                .addAttribute("isOpen", open.isPresent())
                 .addAttribute("isFixed", false);
+        contract(cause)
+                .flatMap(contract -> ListenerView.find(contract, contracts))
+                .ifPresent(listener -> model.addAttribute("listener", listener));
         replays.findLatest().stream()
                 .filter(replay -> cause.filter().equals(replay.selection().rejections()))
                 .findFirst()
                 .ifPresent(replay -> model.addAttribute("replay", replay));
         var newest = searchOpen(cause).read(NEWEST);
+        model.addAttribute("isOpen", !newest.items().isEmpty()); // A replay may just have closed the last one.
         if (!newest.items().isEmpty()) {
             addEvents(cause, newest.items(), parameters, yaml, model);
         }
@@ -272,20 +285,15 @@ class IncidentPages {
         model.addAttribute("newest", newest.get(0)).addAttribute("why", texts.firstViolation(newest.get(0)));
         model.addAttribute(
                 "isBatch", reader.splitBatch(newest.get(0).delivery()).size() > 1);
-        // A parsed event takes many times its size in memory, so only the newest may be large.
-        var older = newest.stream().skip(1).filter(rejection -> rejection.length() <= SMALL_SAMPLE);
-        List<ValidEvent> samples = Stream.concat(Stream.of(newest.get(0)), older)
-                .map(rejection -> rejection.read(reader, new KnownVersions() {}))
-                .flatMap(result -> result.events().stream().map(ReadResult.Item::event))
-                .filter(event -> event.type().equals(cause.type))
-                .toList();
+        List<ValidEvent> samples =
+                readSamples(cause, newest.get(0), newest.stream().skip(1));
         ConsumerContract contract = contract(cause).orElse(null);
         boolean isConflict = cause.reason.equals(Reason.IDENTITY_CONFLICT.code());
         if (newest.stream().anyMatch(diagnosis::isFixed)) {
             model.addAttribute("isFixed", true).addAttribute("forecast", diagnosis.forecast(oldest(cause)));
             if (contract != null && !samples.isEmpty() && !isConflict) {
-                boolean mayUndo =
-                        editor.isEditable() && editor.previousText(contract).isPresent();
+                boolean mayUndo = editor.isEditable(contract.id())
+                        && editor.previousText(contract).isPresent();
                 model.addAttribute("mayUndo", mayUndo);
             }
             return;
@@ -295,6 +303,11 @@ class IncidentPages {
         }
         if (contract == null) {
             model.addAttribute("yaml", yaml == null ? draft.create(samples) : yaml);
+            var older = searchOpen(cause).stream().skip(1).limit(SAMPLES_FOR_RECORD - 1);
+            advice.proposeListener(
+                            readSamples(cause, newest.get(0), older),
+                            newest.get(0).producer())
+                    .ifPresent(source -> model.addAttribute("newListener", source));
             return;
         }
         CompatibilityReport now = check.check(contract, newest.stream());
@@ -319,7 +332,19 @@ class IncidentPages {
                 .addAttribute("places", places)
                 .addAttribute("inForce", contracts.text(contract))
                 .addAttribute("yaml", yaml == null ? draft.extend(contract, event, questions, places) : yaml);
+        if (contracts.findListener(contract.id()).isPresent()) {
+            model.addAttribute("proposal", advice.proposeAnnotations(contract, event, questions, places));
+        }
         addDifference(contract, event, questions, model);
+    }
+
+    /** A parsed event takes many times its size in memory, so only the newest may be large. */
+    private List<ValidEvent> readSamples(Cause cause, Rejection newest, Stream<Rejection> older) {
+        return Stream.concat(Stream.of(newest), older.filter(rejection -> rejection.length() <= SMALL_SAMPLE))
+                .map(rejection -> rejection.read(reader, new KnownVersions() {}))
+                .flatMap(result -> result.events().stream().map(ReadResult.Item::event))
+                .filter(event -> event.type().equals(cause.type))
+                .toList();
     }
 
     private void addDifference(ConsumerContract contract, ValidEvent event, List<Question> questions, Model model) {

@@ -3,7 +3,6 @@ package dev.eventreceipts.contract;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,9 +29,30 @@ public class ContractRegistry implements MeterBinder {
      * @param declarations by the id of their consumer
      * @param origin the sources that declare any
      */
-    private record InForce(Contracts snapshot, Map<String, Declaration> declarations, String origin) {}
+    private record InForce(Contracts snapshot, Map<String, Declaration> declarations, String origin) {
+
+        InForce(Map<String, Declaration> declarations, String origin) {
+            this(
+                    new Contracts(declarations.values().stream()
+                            .map(Declaration::contract)
+                            .toList()),
+                    declarations,
+                    origin);
+        }
+
+        InForce with(List<Declaration> changes) {
+            Map<String, Declaration> changed = new LinkedHashMap<>(declarations);
+            changes.forEach(change -> changed.put(change.contract().id(), change));
+            return new InForce(changed, origin);
+        }
+    }
 
     private final List<ContractSource> sources;
+
+    private final List<Declaration> listeners;
+
+    /** What operators have made of listeners' contracts. */
+    private List<Declaration> changes = List.of();
 
     private volatile InForce inForce;
     private volatile @Nullable String problem;
@@ -41,6 +61,9 @@ public class ContractRegistry implements MeterBinder {
     ContractRegistry(List<ContractSource> sources) {
         this.sources = sources;
         this.inForce = read(sources);
+        this.listeners = inForce.declarations().values().stream()
+                .filter(Declaration::isListener)
+                .toList();
     }
 
     /** The snapshot in force. */
@@ -51,6 +74,28 @@ public class ContractRegistry implements MeterBinder {
     /** The contract in force for a consumer, with its text; empty if there is no such consumer. */
     public Optional<Declaration> findDeclaration(String consumer) {
         return Optional.ofNullable(inForce.declarations().get(consumer));
+    }
+
+    /** The listeners as their methods declare them, without operators' changes. */
+    public List<Declaration> listeners() {
+        return listeners;
+    }
+
+    /** One of the {@link #listeners}; empty if the consumer is no listener. */
+    public Optional<Declaration> findListener(String consumer) {
+        return listeners.stream()
+                .filter(listener -> listener.contract().id().equals(consumer))
+                .findFirst();
+    }
+
+    /** Puts operators' changes of listeners in force. The other listeners have their own contracts again. */
+    public synchronized void putOnTop(List<Declaration> changed) {
+        if (!changed.equals(changes)) {
+            InForce next = inForce.with(listeners).with(changed);
+            log.info("Operators' changes of listeners are in force: {}", describeChanges(current(), next.snapshot()));
+            changes = changed;
+            inForce = next;
+        }
     }
 
     /** The text of a contract as its author wrote it. One that is no longer in force is written out anew. */
@@ -110,7 +155,7 @@ public class ContractRegistry implements MeterBinder {
 
     private void reload() {
         try {
-            InForce next = read(sources);
+            InForce next = read(sources).with(changes);
             log.info("Contracts reloaded from {}: {}", next.origin(), describeChanges(current(), next.snapshot()));
             inForce = next;
             problem = null;
@@ -137,9 +182,7 @@ public class ContractRegistry implements MeterBinder {
                 }
             }
         }
-        List<ConsumerContract> all =
-                declarations.values().stream().map(Declaration::contract).toList();
-        return new InForce(new Contracts(all), Collections.unmodifiableMap(declarations), origin.toString());
+        return new InForce(declarations, origin.toString());
     }
 
     private static String describeChanges(Contracts before, Contracts after) {

@@ -10,7 +10,7 @@ public class InvalidContractException extends RuntimeException {
      * @param place a JSON Pointer into the contract; once the place in its text is known, file, line and column
      * @param problem what is wrong and what is allowed
      */
-    InvalidContractException(String place, String problem) {
+    public InvalidContractException(String place, String problem) {
         super(place + ": " + problem);
         this.place = place;
         this.problem = problem;

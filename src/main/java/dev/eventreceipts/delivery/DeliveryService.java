@@ -7,6 +7,7 @@ import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Contracts;
 import dev.eventreceipts.database.DatabaseUnavailableException;
 import dev.eventreceipts.ledger.Candidate;
+import dev.eventreceipts.ledger.InputKept;
 import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.ledger.Outcome;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntConsumer;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.stereotype.Component;
 
 /**
@@ -28,12 +30,19 @@ public class DeliveryService {
     private final ContractRegistry contracts;
     private final Ledger ledger;
     private final DeliveryMetrics metrics;
+    private final ApplicationEventPublisher publisher;
 
-    DeliveryService(ValidationService validation, ContractRegistry contracts, Ledger ledger, DeliveryMetrics metrics) {
+    DeliveryService(
+            ValidationService validation,
+            ContractRegistry contracts,
+            Ledger ledger,
+            DeliveryMetrics metrics,
+            ApplicationEventPublisher publisher) {
         this.validation = validation;
         this.contracts = contracts;
         this.ledger = ledger;
         this.metrics = metrics;
+        this.publisher = publisher;
     }
 
     /**
@@ -103,6 +112,9 @@ public class DeliveryService {
         try {
             List<Outcome> outcomes = ledger.record(candidates, timeout);
             outcomes.forEach(metrics::count);
+            for (int i = 0; i < outcomes.size(); i++) {
+                InputKept.fromOutcome(candidates.get(i), outcomes.get(i)).forEach(publisher::publishEvent);
+            }
             return outcomes;
         } catch (DatabaseUnavailableException e) {
             candidates.forEach(each -> metrics.countUnavailable(

@@ -90,6 +90,19 @@ public class RejectionQueries {
                 : OptionalLong.of(new HashSet<>(events).size());
     }
 
+    /** Whether the incident of a rejection has an open rejection that was first seen before this time. */
+    public boolean hasOpenBefore(UUID rejection, Instant time) {
+        return jdbc.sql("""
+                        select first_seen_at from event_receipts_rejection
+                        where resolution = 'open' and first_seen_at < ?
+                            and cause = (select cause from event_receipts_rejection where id = ?)
+                        order by resolution, cause, first_seen_at limit 1""")
+                .params(time.atOffset(ZoneOffset.UTC), rejection)
+                .query(OffsetDateTime.class)
+                .optional()
+                .isPresent();
+    }
+
     /** The event types of open rejections. */
     public List<String> findOpenTypes(Limit limit) {
         return jdbc.sql("""

@@ -112,7 +112,7 @@ final class Listener implements Handler {
     }
 
     Declaration declaration() {
-        return new Declaration(declared, declared.toYaml(), toString());
+        return new Declaration(declared, declared.toYaml(), toString(), true);
     }
 
     @Override

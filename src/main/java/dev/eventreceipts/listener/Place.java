@@ -78,7 +78,7 @@ final class Place {
     private void report(Reason reason, String name, String problem) {
         String place = pointer.matches() ? "the whole data" : pointer.toString();
         var violation = new Violation(reason, name, "%s reads %s, which %s.".formatted(consumer, place, problem));
-        violations.putIfAbsent(violation.reason(), violation);
+        violations.putIfAbsent(violation.reason(), violation.at(pointer.toString()));
     }
 
     List<Violation> violations() {

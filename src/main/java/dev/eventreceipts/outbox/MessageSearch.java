@@ -62,6 +62,16 @@ public class MessageSearch {
         return search.inSlicesOf(ranges).read(paging);
     }
 
+    /** The messages that were refused because their events no longer fitted a listener, with their data. */
+    public Search<OutboxMessage> searchUnfit(String listener) {
+        return messages.search()
+                .where(Conditions.equal("state", MessageState.REFUSED))
+                .where(Conditions.equal("target", listener))
+                .where(Conditions.equal(
+                        "result", AttemptResult.NO_LONGER_FITS.toAttempt().result()))
+                .fetching("receipt.event.content");
+    }
+
     /** The ids of the messages about the filter's event. Null if it names none, or if not all sources are known. */
     private @Nullable List<UUID> findIdsOfEvent(MessageFilter filter) {
         var kinds = new Traffic.Filter(filter.consumer(), null, filter.source(), filter.type(), null, null, null);

@@ -152,7 +152,7 @@ public class OutboxMessage implements Sized {
                 .formatted(StringUtils.truncate(event.eventId()), StringUtils.truncate(event.source()), id);
     }
 
-    StoredReceipt receipt() {
+    public StoredReceipt receipt() {
         return receipt;
     }
 

@@ -42,6 +42,10 @@ public record RejectionFilter(
         return new RejectionFilter(null, null, null, null, null, null, id, null, null, null, null, null);
     }
 
+    public static RejectionFilter byConsumer(String consumer) {
+        return new RejectionFilter(null, null, null, consumer, null, null, null, null, null, null, null, null);
+    }
+
     public static RejectionFilter bySubject(String subject) {
         return new RejectionFilter(null, null, null, null, null, null, null, null, subject, null, null, null);
     }

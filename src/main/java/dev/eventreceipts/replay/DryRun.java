@@ -108,6 +108,14 @@ public final class DryRun {
         return new Result(answers, ((ReadResult.Valid) input.read()).batch());
     }
 
+    /** The consumers that would record an event. */
+    Stream<String> newRecipients() {
+        return outcomes.stream()
+                .flatMap(outcome -> outcome.receipts().stream())
+                .filter(entry -> !entry.duplicate())
+                .map(entry -> entry.receipt().consumer());
+    }
+
     StoredInput input() {
         return input;
     }

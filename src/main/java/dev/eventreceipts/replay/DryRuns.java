@@ -8,6 +8,8 @@ import dev.eventreceipts.cloudevent.ReadResult;
 import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.cloudevent.Violation;
+import dev.eventreceipts.compatibility.ListenerRevisions.Deployed;
+import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Contracts;
 import dev.eventreceipts.contract.Verdict;
@@ -79,6 +81,40 @@ public class DryRuns {
         return rejections.stream()
                 .map(rejection -> read(rejection, snapshot, event -> ownVerdicts(rejection, event, snapshot)))
                 .toList();
+    }
+
+    /**
+     * A deployment replays an input only for the listeners that accept it: the one that has refused it, or, if it
+     * reached no consumer, those that existed when it came. Their code must accept it, because after an operator's
+     * change the operator decides about the replay. Events that none of them accepts are left out.
+     */
+    List<StoredInput> readForListeners(List<Rejection> rejections, List<Deployed> listeners) {
+        return readForOwnConsumer(rejections).stream()
+                .map(input -> {
+                    List<Candidate.Valid> accepted = input.validEvents().stream()
+                            .map(valid -> withAcceptances(valid, input.rejection(), listeners))
+                            .filter(valid ->
+                                    input.isValid() && !valid.verdicts().isEmpty())
+                            .toList();
+                    return new StoredInput(input.rejection(), input.read(), accepted, input.invalidEvents());
+                })
+                .toList();
+    }
+
+    private static Candidate.Valid withAcceptances(
+            Candidate.Valid valid, Rejection rejection, List<Deployed> listeners) {
+        Set<String> accepting = listeners.stream()
+                .filter(listener ->
+                        rejection.consumer() != null || listener.since().isBefore(rejection.firstSeenAt()))
+                .map(Deployed::declared)
+                .filter(declared -> valid.consumers().contains(declared.id()))
+                .filter(declared -> declared.verdict(valid.event()) instanceof Verdict.Accepted)
+                .map(ConsumerContract::id)
+                .collect(Collectors.toSet());
+        List<Verdict> verdicts = valid.verdicts().stream()
+                .filter(verdict -> verdict instanceof Verdict.Accepted && accepting.contains(verdict.consumer()))
+                .toList();
+        return new Candidate.Valid(valid.event(), valid.delivery(), verdicts);
     }
 
     List<DryRun> run(List<StoredInput> inputs) {

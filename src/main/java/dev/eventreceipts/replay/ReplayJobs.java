@@ -13,9 +13,11 @@ import dev.eventreceipts.replay.Selection.EventFilter;
 import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.Limit;
 import org.springframework.stereotype.Service;
@@ -32,6 +34,7 @@ public class ReplayJobs {
 
     private final Jobs jobs;
     private final ReplaySteps steps;
+    private final DeploymentSteps deploymentSteps;
     private final RejectionQueries rejections;
     private final Events events;
     private final Traffic traffic;
@@ -43,6 +46,7 @@ public class ReplayJobs {
     ReplayJobs(
             Jobs jobs,
             ReplaySteps steps,
+            DeploymentSteps deploymentSteps,
             RejectionQueries rejections,
             Events events,
             Traffic traffic,
@@ -52,6 +56,7 @@ public class ReplayJobs {
             DatabaseClock clock) {
         this.jobs = jobs;
         this.steps = steps;
+        this.deploymentSteps = deploymentSteps;
         this.rejections = rejections;
         this.events = events;
         this.traffic = traffic;
@@ -109,6 +114,9 @@ public class ReplayJobs {
      */
     public ReplayJob changeState(UUID id, Job.State to, String operator, @Nullable String reason) {
         return transactions.execute(status -> {
+            ProblemType.INVALID_PARAMETER.throwIf(
+                    jobs.find(deploymentSteps, id).isPresent(),
+                    "A deployment has started this replay. To have none, set event-receipts.replay-on-deployment=false.");
             Job job = jobs.findAndLock(steps, id).orElseThrow(() -> ProblemException.notFound("replay"));
             ProblemType.REPLAY_ENDED.throwIf(job.hasEnded(), "Start a new one.");
             job.changeState(to, clock.instant());
@@ -119,12 +127,19 @@ public class ReplayJobs {
     }
 
     public Optional<ReplayJob> find(UUID id) {
-        return jobs.find(steps, id).map(this::toReplay);
+        return jobs.find(steps, id)
+                .map(this::toReplay)
+                .or(() -> jobs.find(deploymentSteps, id).map(deploymentSteps::toReplay));
     }
 
     /** The latest fifty replays, newest first. */
     public List<ReplayJob> findLatest() {
-        return jobs.findLatest(steps, LATEST).stream().map(this::toReplay).toList();
+        return Stream.concat(
+                        jobs.findLatest(steps, LATEST).stream().map(this::toReplay),
+                        jobs.findLatest(deploymentSteps, LATEST).stream().map(deploymentSteps::toReplay))
+                .sorted(Comparator.comparing(ReplayJob::createdAt).reversed())
+                .limit(LATEST.max())
+                .toList();
     }
 
     private ReplayJob toReplay(Job job) {

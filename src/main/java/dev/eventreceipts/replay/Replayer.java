@@ -14,6 +14,7 @@ import dev.eventreceipts.web.ProblemType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -90,6 +91,33 @@ public class Replayer {
         }
         openRejections.resolve(settled);
         openRejections.countTries(refused);
+        return results;
+    }
+
+    /**
+     * Replays inputs for the listeners that accept them, in the caller's transaction. A rejection stays open and
+     * unchanged if another consumer still waits for its event, such as a new listener.
+     *
+     * @param inputs from {@link DryRuns#readForListeners}; their rejections are locked
+     * @return a result for each input, in their order
+     */
+    List<Result> replayForListeners(List<StoredInput> inputs) {
+        List<Result> results = new ArrayList<>();
+        Iterator<Outcome> outcomes = ledger.replay(
+                        inputs.stream()
+                                .flatMap(input -> input.validEvents().stream())
+                                .toList(),
+                        true)
+                .iterator();
+        for (StoredInput input : inputs) {
+            List<Outcome> own =
+                    input.validEvents().stream().map(event -> outcomes.next()).toList();
+            results.add(new Result(own, false));
+        }
+        List<Rejection> replayed = inputs.stream().map(StoredInput::rejection).toList();
+        openRejections.resolve(dryRuns.run(dryRuns.readForOwnConsumer(replayed)).stream()
+                .filter(DryRun::isSettled)
+                .collect(Collectors.toMap(run -> run.input().rejection(), DryRun::receipts)));
         return results;
     }
 

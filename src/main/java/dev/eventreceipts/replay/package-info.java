@@ -4,11 +4,13 @@
         allowedDependencies = {
             "audit",
             "cloudevent",
+            "compatibility",
             "database",
             "contract",
             "delivery",
             "job",
             "ledger",
+            "outbox",
             "query",
             "security",
             "traffic",

@@ -30,7 +30,7 @@ public record Paging(
         return new Paging(limit, null);
     }
 
-    int size() {
+    public int size() {
         return limit == null ? DEFAULT_LIMIT : limit;
     }
 }

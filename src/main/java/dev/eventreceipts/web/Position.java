@@ -25,7 +25,7 @@ public record Position(Instant time, UUID id) {
         return text.matches("\\d{1,18}-\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
     }
 
-    static Position parse(String cursor) {
+    public static Position parse(String cursor) {
         String[] parts = cursor.split("-", 2);
         return new Position(Instant.EPOCH.plus(Long.parseLong(parts[0]), ChronoUnit.MICROS), UUID.fromString(parts[1]));
     }

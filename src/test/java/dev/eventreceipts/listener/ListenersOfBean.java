@@ -1,0 +1,19 @@
+package dev.eventreceipts.listener;
+
+import dev.eventreceipts.contract.ContractSource;
+import dev.eventreceipts.host.Host;
+import dev.eventreceipts.security.SecurityProperties;
+import org.springframework.context.support.GenericApplicationContext;
+
+/** Lets tests in other packages declare listeners without an application. */
+public final class ListenersOfBean {
+
+    private ListenersOfBean() {}
+
+    public static ContractSource find(Object bean, SecurityProperties security) {
+        var application = new GenericApplicationContext();
+        application.getBeanFactory().registerSingleton("bean", bean);
+        application.refresh();
+        return new Listeners(new Host(application), security);
+    }
+}

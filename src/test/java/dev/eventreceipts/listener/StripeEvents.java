@@ -1,0 +1,52 @@
+package dev.eventreceipts.listener;
+
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Events about a subscription in Stripe's form and of its size, written by hand. */
+public final class StripeEvents {
+
+    public static final String ACACIA = "2025-02-24.acacia";
+    public static final String BASIL = "2025-03-31.basil";
+    public static final long PERIOD_END = 1_767_225_600;
+
+    private static final String EVENT = """
+            {"id":"evt_%1$s", "object":"event", "api_version":"%2$s", "created":1764547200, "type":"%3$s",
+             "livemode":true, "pending_webhooks":1, "request":{"id":null, "idempotency_key":null},
+             "data":{
+              "previous_attributes":{"items":{"data":[{%6$s "quantity":2}]}},
+              "object":{
+               "id":"%1$s", "object":"subscription", "application":null, "billing_cycle_anchor":1764547200,
+               "automatic_tax":{"disabled_reason":null, "enabled":false, "liability":null},
+               "cancel_at":null, "cancel_at_period_end":false, "canceled_at":null,
+               "cancellation_details":{"comment":null, "feedback":null, "reason":null},
+               "collection_method":"charge_automatically", "created":1764547200, "currency":"eur", %5$s
+               "customer":"cus_secret", "days_until_due":null, "default_tax_rates":[], "discounts":["di_1"],
+               "invoice_settings":{"account_tax_ids":null, "issuer":{"type":"self"}},
+               "payment_settings":{"payment_method_options":{%7$s}, "save_default_payment_method":"off"},
+               "items":{"object":"list", "has_more":false, "total_count":1, "data":[{
+                "id":"si_1", "object":"subscription_item", "created":1764547200, %6$s "metadata":{},
+                "plan":%4$s, "price":%4$s, "quantity":1, "subscription":"%1$s", "tax_rates":[]}]},
+               "latest_invoice":"in_1", "livemode":true, "metadata":{"order":"17"}, "plan":%4$s,
+               "start_date":1764547200, "status":"active", "trial_end":null,
+               "trial_settings":{"end_behavior":{"missing_payment_method":"create_invoice"}}}}}""";
+
+    private static final String PRICE = """
+            {"id":"price_1", "object":"price", "active":true, "billing_scheme":"per_unit", "created":1700000000,
+             "currency":"eur", "custom_unit_amount":null, "livemode":true, "lookup_key":null, "metadata":{},
+             "nickname":null, "product":"prod_1", "tax_behavior":"unspecified", "tiers_mode":null, "type":"recurring",
+             "recurring":{"interval":"month", "interval_count":1, "meter":null, "usage_type":"licensed"},
+             "transform_quantity":null, "unit_amount":1200, "unit_amount_decimal":"1200"}""";
+
+    private StripeEvents() {}
+
+    /** From basil on, the period is in each item, behind more than a hundred other values. */
+    public static String subscription(String type, String id, String version) {
+        String period = "\"current_period_end\":%d, \"current_period_start\":1764547200,".formatted(PERIOD_END);
+        boolean isInItem = !version.endsWith("acacia");
+        String options = IntStream.range(0, 40)
+                .mapToObj("\"method_%d\":{\"network\":null, \"request_three_d_secure\":\"automatic\"}"::formatted)
+                .collect(Collectors.joining(","));
+        return EVENT.formatted(id, version, type, PRICE, isInItem ? "" : period, isInItem ? period : "", options);
+    }
+}
