@@ -10,7 +10,8 @@ import java.util.UUID;
  *
  * <p>Call it once the application's beans exist: in a handler, a controller or an {@code ApplicationRunner}, but not in
  * a constructor. A lookup joins the caller's transaction if there is one, and throws Spring's
- * {@code DataAccessException} if the database fails. Receipts that retention has removed are not found.
+ * {@code DataAccessException} if the database fails. Receipts that retention has removed are not found. Neither are
+ * those of events that a consumer has filtered with {@code when}, until a replay delivers them.
  */
 public interface EventReceipts {
 

@@ -16,7 +16,10 @@ import tools.jackson.databind.json.JsonMapper;
  * @param source the event's {@code source}
  * @param eventId the event's {@code id}
  * @param producer the name of the producer that delivered the event first; null if no producers are configured
- * @param schemaVersion the version of the event's data, as the contract's {@code accepts} numbers it
+ * @param schemaVersion the version of the event's data, as the contract's {@code accepts} numbers it; 0 if the contract
+ *     knows it only by a name or a pattern
+ * @param schemaVersionName the version as the producer has named it, such as {@code 2025-09-30.clover}; null if it has
+ *     sent a number
  * @param resultVersion the contract's {@code result-version} when the event was recorded
  * @param projection a JSON object with the fields that the contract reads, in the same form for every schema version;
  *     decimal numbers are exact
@@ -29,6 +32,7 @@ public record Receipt(
         String eventId,
         @Nullable String producer,
         long schemaVersion,
+        @Nullable String schemaVersionName,
         int resultVersion,
         JsonNode projection,
         Instant recordedAt) {
@@ -53,6 +57,7 @@ public record Receipt(
                 UUID.randomUUID().toString(),
                 null,
                 1,
+                null,
                 1,
                 JsonMapper.shared().valueToTree(projection),
                 Instant.now());

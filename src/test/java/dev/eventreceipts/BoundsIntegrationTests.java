@@ -112,7 +112,7 @@ class BoundsIntegrationTests {
 
             assertThat(kinds())
                     .filteredOn(kind -> kind.consumer().equals("old@1"))
-                    .containsExactly(new Kind(Kind.periodOf(Instant.now()), "", "", 0, null, "old@1", 0));
+                    .containsExactly(new Kind(Kind.periodOf(Instant.now()), "", "", 0, null, null, "old@1", false, 0));
         }
 
         @ParameterizedTest

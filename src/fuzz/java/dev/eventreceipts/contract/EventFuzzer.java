@@ -110,7 +110,8 @@ public final class EventFuzzer {
         }
         for (ReadResult.Item item : read.events()) {
             ValidEvent event = item.event();
-            for (Verdict verdict : new Candidate.Valid(event, delivery, CONTRACTS.verdicts(event, null)).verdicts()) {
+            for (Verdict verdict :
+                    new Candidate.Valid(event, delivery, CONTRACTS.verdicts(event, null), CONTRACTS).verdicts()) {
                 if (verdict instanceof Verdict.Accepted accepted) {
                     JsonValues.sameContent(accepted.projection(), "{\"amount\":1,\"tags\":[1]}");
                     JsonValues.sameContentInAvroAndJson(accepted.projection(), "{\"id\":\"10:00\"}");

@@ -50,6 +50,16 @@ public record ValidEvent(
         };
     }
 
+    /** The text by which the producer has named the schema version; null if it has named it in another way. */
+    public @Nullable String versionName() {
+        return versionName(schemaVersion, datacontenttype);
+    }
+
+    /** Like {@link #versionName()}, for an event with these components. */
+    public static @Nullable String versionName(@Nullable JsonNode schemaVersion, @Nullable String datacontenttype) {
+        return schemaVersion == null || AvroData.isAvro(datacontenttype) ? null : schemaVersion.stringValue(null);
+    }
+
     public EventSummary summary() {
         return new EventSummary(source, id, type, subject);
     }

@@ -171,7 +171,7 @@ public class Advice {
     private static List<String> changesInYaml(ConsumerContract contract, ValidEvent event, List<Question> questions) {
         List<String> changes = new ArrayList<>();
         if (contract.findVersion(event) == null) {
-            changes.add(ContractDraft.version(event, ContractDraft.highest(contract) + 1) + " under accepts");
+            changes.add(ContractDraft.version(event, ContractDraft.nextNumber(contract)) + " under accepts");
         }
         for (Question question : questions) {
             String field = question.field().name();

@@ -49,19 +49,22 @@ final class Comparison {
      * Adds an event that some consumer has recorded. One that the current contract would refuse does not count: if
      * anybody still sends such events, there are rejections.
      *
+     * @param producer who has sent it; null where no producers are configured
      * @param href where it can be found
      */
-    void addAccepted(ValidEvent event, String href) {
-        Verdict now = current != null && current.takes(event.type()) ? current.verdict(event) : null;
-        if (!isConcerned(event.type()) || now instanceof Verdict.Refused) {
+    void addAccepted(ValidEvent event, @Nullable String producer, String href) {
+        Verdict now = current != null && current.takes(event.type(), producer) ? current.verdict(event) : null;
+        if (!isConcerned(event.type(), producer) || now instanceof Verdict.Refused) {
             return;
         }
-        String read = now instanceof Verdict.Accepted accepted ? accepted.projection() : null;
-        Sample sample = sample(event, href, read);
+        String read = now instanceof Verdict.Accepted accepted && !accepted.isFiltered() ? accepted.projection() : null;
+        Verdict then = verdictOfCandidate(event, producer);
+        boolean isFiltered = then instanceof Verdict.Accepted next && next.isFiltered();
+        Sample sample = sample(event, href, read, then);
         if (sample.then() == null) {
             // This also counts if only other consumers accept it now: one refusal makes the response a refusal.
             newlyRefused.add(sample);
-        } else if (read != null && !(readsAllFields && JsonValues.sameContent(read, sample.then()))) {
+        } else if (read != null && (isFiltered || !readsAllFields || !JsonValues.sameContent(read, sample.then()))) {
             readDifferently.add(sample);
         } else {
             stillAccepted++;
@@ -72,19 +75,20 @@ final class Comparison {
      * Adds a refused input.
      *
      * @param input read with the candidate in force, which may declare how producers name a version
+     * @param producer who has sent it; null where no producers are configured
      * @param href where it can be found
      */
-    void addRefused(ReadResult input, String href) {
+    void addRefused(ReadResult input, @Nullable String producer, String href) {
         for (ReadResult.Item item : input.events()) {
-            if (isConcerned(item.event().type())) {
-                Sample sample = sample(item.event(), href, null);
+            if (isConcerned(item.event().type(), producer)) {
+                Sample sample = sample(item.event(), href, null, verdictOfCandidate(item.event(), producer));
                 (sample.then() == null ? stillRefused : newlyAccepted).add(sample);
             }
         }
         if (input instanceof ReadResult.Invalid invalid) {
             EventSummary event = invalid.event();
             boolean couldBeNamed = invalid.violations().get(0).kind() == Reason.MISSING_SCHEMA_VERSION;
-            if (couldBeNamed && event.type() != null && isConcerned(event.type())) {
+            if (couldBeNamed && event.type() != null && isConcerned(event.type(), producer)) {
                 stillRefused.add(new Sample(event, href, null, null, invalid.violations()));
             }
         }
@@ -101,17 +105,25 @@ final class Comparison {
         complete = false;
     }
 
+    /** Whether one of the two contracts takes the type from any producer. */
     boolean isConcerned(String type) {
         return candidate.takes(type) || current != null && current.takes(type);
     }
 
-    private Sample sample(ValidEvent event, String href, @Nullable String now) {
-        if (!candidate.takes(event.type())) {
-            Violation violation =
-                    new Violation(Reason.TYPE_NOT_IN_CONTRACT, "%s does not take this type.".formatted(candidate.id()));
-            return new Sample(event.summary(), href, now, null, List.of(violation));
+    boolean isConcerned(String type, @Nullable String producer) {
+        return candidate.takes(type, producer) || current != null && current.takes(type, producer);
+    }
+
+    private Verdict verdictOfCandidate(ValidEvent event, @Nullable String producer) {
+        if (candidate.takes(event.type(), producer)) {
+            return candidate.verdict(event);
         }
-        Verdict then = candidate.verdict(event);
+        String detail = "%s does not take this type%s."
+                .formatted(candidate.id(), candidate.takes(event.type()) ? " from this producer" : "");
+        return new Verdict.Refused(candidate.id(), List.of(new Violation(Reason.TYPE_NOT_IN_CONTRACT, detail)));
+    }
+
+    private static Sample sample(ValidEvent event, String href, @Nullable String now, Verdict then) {
         return then instanceof Verdict.Accepted accepted
                 ? new Sample(event.summary(), href, now, accepted.projection(), null)
                 : new Sample(event.summary(), href, now, null, ((Verdict.Refused) then).violations());

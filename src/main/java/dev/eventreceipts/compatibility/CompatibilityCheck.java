@@ -87,7 +87,7 @@ public class CompatibilityCheck {
                 null, null, filter.source, filter.type, filter.schemaVersion, filter.from, filter.to);
         List<Traffic.Row> rows = traffic.flushAndFind(kinds).stream()
                 .filter(row -> row.kind().isOverflow()
-                        || comparison.isConcerned(row.kind().type()))
+                        || comparison.isConcerned(row.kind().type(), row.kind().producer()))
                 .toList();
         Position end = Position.END.before(filter.to);
         Instant from = Objects.requireNonNullElse(filter.from, Instant.EPOCH);
@@ -122,7 +122,7 @@ public class CompatibilityCheck {
                 if (event.dataRemoved()) {
                     comparison.markIncomplete();
                 } else if (tried.add(event.contentHash())) {
-                    comparison.addAccepted(event.toCloudEvent(), linkTo(receipt));
+                    comparison.addAccepted(event.toCloudEvent(), event.producer(), linkTo(receipt));
                 }
             }
         }
@@ -144,7 +144,7 @@ public class CompatibilityCheck {
                         .iterator();
         for (int tried = 0; tried < MAX_REJECTIONS && newestFirst.hasNext(); tried++) {
             Rejection rejection = newestFirst.next();
-            comparison.addRefused(rejection.read(reader, next), rejection.href());
+            comparison.addRefused(rejection.read(reader, next), rejection.producer(), rejection.href());
         }
         if (newestFirst.hasNext()) {
             comparison.markIncomplete();
@@ -155,7 +155,8 @@ public class CompatibilityCheck {
     public CompatibilityReport check(ConsumerContract candidate, Stream<Rejection> refused) {
         Contracts next = contracts.current().with(candidate);
         Comparison comparison = new Comparison(candidate, null);
-        refused.forEach(rejection -> comparison.addRefused(rejection.read(reader, next), rejection.href()));
+        refused.forEach(rejection ->
+                comparison.addRefused(rejection.read(reader, next), rejection.producer(), rejection.href()));
         return comparison.report();
     }
 
@@ -196,7 +197,9 @@ public class CompatibilityCheck {
         private boolean matches(StoredReceipt receipt) {
             return (source == null || source.equals(receipt.event().source()))
                     && (type == null || type.equals(receipt.event().type()))
-                    && (schemaVersion == null || schemaVersion.equals(Long.toString(receipt.schemaVersion())))
+                    && (schemaVersion == null
+                            || schemaVersion.equals(receipt.version())
+                            || schemaVersion.equals(Long.toString(receipt.schemaVersion())))
                     && (from == null || !receipt.recordedAt().isBefore(from))
                     && (to == null || receipt.recordedAt().isBefore(to));
         }

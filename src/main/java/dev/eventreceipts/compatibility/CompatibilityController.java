@@ -90,7 +90,7 @@ class CompatibilityController {
                 samples.events().stream().map(ReadResult.Item::event).toList();
         ProblemType.INVALID_PARAMETER.throwIf(events.isEmpty(), "Send at least one event.");
         if (consumer == null) {
-            return draft.create(events);
+            return draft.create(events, null);
         }
         ConsumerContract contract =
                 contracts.current().find(consumer).orElseThrow(() -> ProblemException.notFound("consumer"));

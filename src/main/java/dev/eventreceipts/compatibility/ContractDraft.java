@@ -104,8 +104,12 @@ public class ContractDraft {
         return reader.read(delivery, new KnownVersions() {});
     }
 
-    /** A contract for a new consumer of these events. */
-    public String create(List<ValidEvent> samples) {
+    /**
+     * A contract for a new consumer of these events.
+     *
+     * @param producer who has sent them; null if that is not known
+     */
+    public String create(List<ValidEvent> samples, @Nullable String producer) {
         MultiValueMap<JsonPointer, JsonNode> places = MultiValueMap.fromMultiValue(new LinkedHashMap<>());
         Map<String, ValidEvent> versions =
                 new TreeMap<>(Comparator.comparing(String::length).thenComparing(Comparator.naturalOrder()));
@@ -118,6 +122,7 @@ public class ContractDraft {
                 .append(quote(types.get(0)
                                 .replaceFirst("^.*\\.(?=[^.]+\\.[^.]+$)", "")
                                 .replace('.', '-') + "@1"))
+                .append(producer == null ? "" : "\nfrom: [" + quote(producer) + "]")
                 .append("\ntypes: [")
                 .append(types.stream().map(ContractDraft::quote).collect(Collectors.joining(", ")))
                 .append("]\nresult-version: 1\naccepts:\n");
@@ -164,7 +169,7 @@ public class ContractDraft {
     /** The newest event that a consumer has accepted, to compare refused ones with. */
     public Optional<StoredReceipt> lastAccepted(ConsumerContract contract, String type) {
         return traffic.flushAndFind(new Traffic.Filter(contract.id(), null, null, type, null, null, null)).stream()
-                .filter(row -> !row.kind().isOverflow())
+                .filter(row -> !row.kind().isOverflow() && !row.kind().filtered())
                 .max(Comparator.comparing(Traffic.Row::last))
                 .flatMap(row -> queries.findNewestOfKind(row.id(), null, Position.END, 1).stream()
                         .findFirst())
@@ -239,9 +244,9 @@ public class ContractDraft {
             accepts = ACCEPTS.matcher(text);
             accepts.find();
         }
-        List<String> lines = new ArrayList<>(List.of("- " + version(event, highest(contract) + 1)));
+        List<String> lines = new ArrayList<>(List.of("- " + version(event, nextNumber(contract))));
         if (!places.isEmpty()) {
-            String[] keys = version(event, highest(contract) + 1)
+            String[] keys = version(event, nextNumber(contract))
                     .replaceAll("^\\{ | }$", "")
                     .split(", ", 2);
             lines.set(0, "- " + keys[0]);
@@ -291,7 +296,8 @@ public class ContractDraft {
         }
         // A pattern's integer means nothing, so it gives way to a version with that number.
         long free = Math.max(highest(contract), added.version()) + 1;
-        accepts.replaceAll(each -> each.version() == added.version() ? copy(each, free, each.adapt()) : each);
+        accepts.replaceAll(
+                each -> each.hasNumber() && each.version() == added.version() ? copy(each, free, each.adapt()) : each);
         accepts.add(copy(added, added.version(), adapters));
         accepts.sort(Comparator.comparing(AcceptedVersion::version));
         return contract.withAccepts(accepts);
@@ -304,7 +310,7 @@ public class ContractDraft {
 
     private static AcceptedVersion newVersion(
             ConsumerContract contract, @Nullable JsonNode named, ValidEvent event, @Nullable JsonSchema schema) {
-        long number = named != null && named.canConvertToLong() ? named.longValue() : highest(contract) + 1;
+        long number = named != null && named.canConvertToLong() ? named.longValue() : nextNumber(contract);
         String name = named == null ? null : named.stringValue(null);
         return new AcceptedVersion(
                 number, name, named == null ? event.dataschema() : null, schema, null, null, List.of());
@@ -319,7 +325,14 @@ public class ContractDraft {
                 : named;
     }
 
-    static long highest(ConsumerContract contract) {
+    /** A contract that knows its versions only by their names gets no integer for a new one. */
+    static long nextNumber(ConsumerContract contract) {
+        return contract.accepts().stream().anyMatch(AcceptedVersion::hasNumber)
+                ? highest(contract) + 1
+                : AcceptedVersion.NO_NUMBER;
+    }
+
+    private static long highest(ConsumerContract contract) {
         return contract.accepts().stream()
                 .mapToLong(AcceptedVersion::version)
                 .max()

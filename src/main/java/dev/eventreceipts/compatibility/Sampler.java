@@ -64,7 +64,7 @@ final class Sampler {
         List<Row> repeated = new ArrayList<>();
         for (Row row : kinds) {
             Kind kind = row.kind();
-            boolean isNew = shapes.add(List.of(kind.type(), kind.schemaVersion(), kind.shape()));
+            boolean isNew = shapes.add(List.of(kind.type(), kind.version(), kind.shape()));
             (isNew ? first : repeated).add(row);
         }
         first.addAll(repeated);

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -135,7 +136,7 @@ class ConsumerPages {
      *
      * @param note what else applies there: values that mean others, or a default
      */
-    record Place(long version, String pointer, String note) {}
+    record Place(String version, String pointer, String note) {}
 
     private static Place place(Field field, AcceptedVersion version) {
         List<String> notes = new ArrayList<>();
@@ -144,7 +145,10 @@ class ConsumerPages {
         if (field.defaultFor(version.version()) != null) {
             notes.add(field.defaultValue() + " if absent");
         }
-        return new Place(version.version(), EventTypes.pointer(field, version) + "", String.join(", ", notes));
+        return new Place(
+                Objects.toString(version.name(), "" + version.version()),
+                EventTypes.pointer(field, version) + "",
+                String.join(", ", notes));
     }
 
     /** How many events of one source and schema version were recorded and refused. */
@@ -157,7 +161,9 @@ class ConsumerPages {
 
     private void addUsage(ConsumerContract contract, Model model) {
         Set<String> versions = new LinkedHashSet<>();
-        contract.accepts().forEach(version -> versions.add(Long.toString(version.version())));
+        contract.accepts().stream()
+                .filter(version -> !version.isPattern())
+                .forEach(version -> versions.add(Objects.toString(version.name(), Long.toString(version.version()))));
         Map<String, Map<String, Counts>> sources = new TreeMap<>();
         for (Usage usage : usages.find(contract.id(), null)) {
             String version = usage.schemaVersion() == null ? "none" : usage.schemaVersion();

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.Limit;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
+import org.springframework.util.StringUtils;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -92,7 +93,8 @@ class EventPages {
     @GetMapping("/console/events")
     String accepted(ReceiptFilter filter, Paging paging, WebRequest request, Model model) {
         var listing = new Listing<>(
-                "recordedAt," + EVENT + ",inputSchemaVersion,repeats,projection,id", page -> search.find(filter, page));
+                "recordedAt," + EVENT + ",inputSchemaVersion,repeats,projection,id,inputSchemaVersionName,filteredBy",
+                page -> search.find(filter, page));
         return list(filter, request, model.addAttribute("accepted", byEvent(listing.show(paging, model))));
     }
 
@@ -261,8 +263,7 @@ class EventPages {
             last = rejection.count() > 1 && rejection.lastSeenAt().isAfter(last) ? rejection.lastSeenAt() : last;
         }
         for (StoredReceipt receipt : history.receipts()) {
-            String note = "Receipt " + receipt.id();
-            steps.add(new Step(receipt.recordedAt(), "accepted", receipt.consumer(), "accepted it", note));
+            steps.add(toStep(receipt));
             producer = Objects.requireNonNullElse(receipt.producer(), producer);
             repeats = Math.max(repeats, receipt.repeats()); // Each consumer counts all repeats.
             Instant repeated = receipt.lastRepeatedAt();
@@ -282,6 +283,15 @@ class EventPages {
         // The database sets the time of an action, and its clock may be up to a second ahead of the receiver's.
         steps.sort(Comparator.comparing(step -> step.style.equals("action") ? step.at.minusSeconds(1) : step.at));
         return steps;
+    }
+
+    private static Step toStep(StoredReceipt receipt) {
+        String note = "Receipt %s, version %s".formatted(receipt.id(), StringUtils.truncate(receipt.version()));
+        if (receipt.filteredBy() == null) {
+            return new Step(receipt.recordedAt(), "accepted", receipt.consumer(), "accepted it", note);
+        }
+        String text = "filtered it, because it does not meet " + receipt.filteredBy();
+        return new Step(receipt.recordedAt(), "sent", receipt.consumer(), text, note);
     }
 
     @PostMapping("/console/rejections/{id}/replay")

@@ -271,11 +271,11 @@ class IncidentPages {
         return incidents.find(List.of(resolutions), hash, Limit.of(1)).stream().findFirst();
     }
 
-    /** The contract that refuses the events, or another one that takes their type. */
+    /** The contract that refuses the events, or another one that takes their type from their producer. */
     private Optional<ConsumerContract> contract(Cause cause) {
         return contracts.current().all().stream()
                 .filter(each -> cause.consumer.isEmpty()
-                        ? !cause.type.isEmpty() && each.takes(cause.type)
+                        ? !cause.type.isEmpty() && each.takes(cause.type, cause.producer)
                         : each.id().equals(cause.consumer))
                 .findFirst();
     }
@@ -302,7 +302,8 @@ class IncidentPages {
             return;
         }
         if (contract == null) {
-            model.addAttribute("yaml", yaml == null ? draft.create(samples) : yaml);
+            model.addAttribute(
+                    "yaml", yaml == null ? draft.create(samples, newest.get(0).producer()) : yaml);
             var older = searchOpen(cause).stream().skip(1).limit(SAMPLES_FOR_RECORD - 1);
             advice.proposeListener(
                             readSamples(cause, newest.get(0), older),
@@ -349,13 +350,9 @@ class IncidentPages {
 
     private void addDifference(ConsumerContract contract, ValidEvent event, List<Question> questions, Model model) {
         StoredReceipt accepted = draft.lastAccepted(contract, event.type()).orElse(null);
-        JsonNode before = accepted == null
-                ? MissingNode.getInstance()
-                : accepted.event().toCloudEvent().json();
-        AcceptedVersion version = contract.accepts().stream()
-                .filter(each -> accepted != null && each.version() == accepted.schemaVersion())
-                .findFirst()
-                .orElse(null);
+        ValidEvent earlier = accepted == null ? null : accepted.event().toCloudEvent();
+        JsonNode before = earlier == null ? MissingNode.getInstance() : earlier.json();
+        AcceptedVersion version = earlier == null ? null : contract.findVersion(earlier);
         Map<JsonPointer, String> similar = new HashMap<>();
         questions.forEach(question -> question.candidates().stream()
                 .limit(1)

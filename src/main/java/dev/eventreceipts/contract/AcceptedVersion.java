@@ -7,7 +7,6 @@ import dev.eventreceipts.cloudevent.AttributeSyntax;
 import dev.eventreceipts.cloudevent.AvroData;
 import dev.eventreceipts.cloudevent.ValidEvent;
 import java.math.BigDecimal;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +19,8 @@ import tools.jackson.databind.ser.std.ToStringSerializer;
 /**
  * A schema version that a consumer accepts.
  *
- * @param version the integer that receipts store, and that the data name unless producers name it by text
+ * @param version the integer that receipts store, and that the data name unless producers name it by text;
+ *     {@link #NO_NUMBER} if it has only a name
  * @param name the text by which producers name this version, such as {@code 2026-05-01}; null if they do not. With a
  *     {@code *}, it is a pattern for names and numbers, such as {@code *.clover}
  * @param dataschema the only {@code dataschema} that an event of this version may have; null for any
@@ -38,6 +38,9 @@ public record AcceptedVersion(
         @Nullable AvroSchema avro,
         @Nullable Integer avroId,
         List<Adapter> adapt) {
+
+    /** The integer of a version that has only a name. Several may have it, and no number in an event matches them. */
+    public static final long NO_NUMBER = 0;
 
     /**
      * Reads a field differently from one schema version: from another place, or with values that mean others.
@@ -105,24 +108,23 @@ public record AcceptedVersion(
         Checks.distinct("/adapt", adapt, "/field", Adapter::field);
     }
 
-    /**
-     * The versions for a list of numbers, names and patterns. Names and patterns get the integers that no number in the
-     * list has, from 1 on.
-     */
+    /** The versions for a list of numbers, names and patterns. Their order does not change what receipts store. */
     public static List<AcceptedVersion> fromNames(List<String> names) {
-        List<AcceptedVersion> versions = new ArrayList<>();
-        long free = 0;
-        for (String name : names) {
-            if (name.matches("0|[1-9]\\d{0,17}")) {
-                versions.add(new AcceptedVersion(Long.parseLong(name), null, null, null, null, null, List.of()));
-            } else {
-                do {
-                    free++;
-                } while (names.contains(Long.toString(free)));
-                versions.add(new AcceptedVersion(free, name, null, null, null, null, List.of()));
-            }
-        }
-        return versions;
+        return names.stream()
+                .map(name -> name.matches("0|[1-9]\\d{0,17}")
+                        ? new AcceptedVersion(Long.parseLong(name), null, null, null, null, null, List.of())
+                        : new AcceptedVersion(NO_NUMBER, name, null, null, null, null, List.of()))
+                .toList();
+    }
+
+    /** Whether the version has an integer, and not only a name. */
+    public boolean hasNumber() {
+        return name == null || version != NO_NUMBER;
+    }
+
+    /** Whether an event that names its version so has this version, or one that this pattern matches. */
+    public boolean covers(JsonNode schemaVersion) {
+        return isNamed(schemaVersion) || matches(schemaVersion);
     }
 
     /** Whether the name is a pattern. */
@@ -147,7 +149,9 @@ public record AcceptedVersion(
         return schemaVersion.isString()
                 ? schemaVersion.stringValue().equals(name)
                         || schemaVersion.stringValue().equals(AvroData.label(avroId))
-                : schemaVersion.isNumber() && schemaVersion.decimalValue().compareTo(BigDecimal.valueOf(version)) == 0;
+                : hasNumber()
+                        && schemaVersion.isNumber()
+                        && schemaVersion.decimalValue().compareTo(BigDecimal.valueOf(version)) == 0;
     }
 
     /** The data of an event of this version as JSON; null if they are Avro data that do not match the schema. */
@@ -171,6 +175,6 @@ public record AcceptedVersion(
 
     /** For people: {@code 2 (2026-05-01)}. */
     String label() {
-        return name == null ? Long.toString(version) : isPattern() ? name : version + " (" + name + ")";
+        return name == null ? Long.toString(version) : isPattern() || !hasNumber() ? name : version + " (" + name + ")";
     }
 }

@@ -41,9 +41,6 @@ public record ConsumerContract(
         @Nullable String deliverTo,
         @JsonIgnore @Nullable Binding binding) {
 
-    /** In the receipt of a filtered event whose version has a name that the contract does not know. */
-    private static final long UNKNOWN_VERSION = 0;
-
     /** @throws InvalidContractException if the contract contradicts itself */
     public ConsumerContract {
         Checks.name("/id", id);
@@ -63,7 +60,7 @@ public record ConsumerContract(
         Checks.require(resultVersion > 0, "/result-version", "must be a whole number from 1");
         Checks.require(!accepts.isEmpty(), "/accepts", "must list at least one schema version: [{ version: 1 }]");
         Checks.distinct("/types", types, "", type -> type);
-        Checks.distinct("/accepts", accepts, "/version", AcceptedVersion::version);
+        Checks.distinct("/accepts", accepts, "/version", each -> each.hasNumber() ? each.version() : null);
         Checks.distinct("/accepts", accepts, "/name", AcceptedVersion::name);
         Checks.distinct("/reads", reads, "/field", Field::name);
         for (int i = 0; i < accepts.size(); i++) {
@@ -159,16 +156,21 @@ public record ConsumerContract(
      * listed: {@code dataschema}, then the fields in the order of the contract, then those of the JSON Schema.
      */
     public Verdict verdict(ValidEvent event) {
+        return verdict(event, when);
+    }
+
+    /** The verdict with these conditions in place of the contract's own. */
+    Verdict verdict(ValidEvent event, List<Condition> conditions) {
         AcceptedVersion accepted = findVersion(event);
         boolean isAvro = AvroData.isAvro(event.datacontenttype());
         if (accepted == null || (isAvro && accepted.avro() == null && readsData())) {
             // In an unknown version, an absent value may have moved. Only a value that is there can filter the event.
-            Optional<Condition> unmet = when.stream()
+            Optional<Condition> unmet = conditions.stream()
                     .filter(condition -> condition.findValue(event, event.json()) != null)
                     .filter(condition -> !condition.holds(event, event.json()))
                     .findFirst();
             if (unmet.isPresent()) {
-                return filtered(numberOf(event, UNKNOWN_VERSION), unmet.get());
+                return filtered(numberOf(event, AcceptedVersion.NO_NUMBER), unmet.get());
             }
             String labels = accepts.stream().map(AcceptedVersion::label).collect(Collectors.joining(", "));
             String detail =
@@ -181,7 +183,7 @@ public record ConsumerContract(
             return new Verdict.Refused(id, List.of(new Violation(Reason.MALFORMED_EVENT, detail)));
         }
         long version = accepted.isPattern() ? numberOf(event, accepted.version()) : accepted.version();
-        for (Condition condition : when) {
+        for (Condition condition : conditions) {
             if (!condition.holds(event, data)) {
                 return filtered(version, condition);
             }

@@ -26,7 +26,7 @@ public class ContractFiles implements ContractSource {
 
     private static final String SAMPLE_FILE = "orders-projection.yaml";
 
-    private final TargetNames targets;
+    private final References references;
     private final Path directory;
     private final boolean isPackaged;
 
@@ -42,10 +42,11 @@ public class ContractFiles implements ContractSource {
     /** What two looks in a row have found. The declarations come from this. */
     private volatile DirectoryContent content;
 
-    ContractFiles(ContractProperties properties, TargetNames targets, Host host) throws IOException {
+    ContractFiles(ContractProperties properties, TargetNames targets, ProducerNames producers, Host host)
+            throws IOException {
         String configured = properties.contracts();
         String location = Objects.requireNonNullElse(configured, "contracts");
-        this.targets = targets;
+        this.references = new References(targets, producers);
         this.isPackaged = location.startsWith("classpath:");
         this.directory = (isPackaged ? findOnClassPath(location) : Path.of(location))
                 .toAbsolutePath()
@@ -55,7 +56,7 @@ public class ContractFiles implements ContractSource {
         if (configured == null && host.isProgram() && !Files.exists(directory)) {
             String sample =
                     new ClassPathResource(SAMPLE_FILE, ContractFiles.class).getContentAsString(StandardCharsets.UTF_8);
-            ConsumerContract contract = content.parse(new ContractYaml("", sample), targets);
+            ConsumerContract contract = content.parse(new ContractYaml("", sample), references);
             this.withoutFiles = List.of(new Declaration(contract, sample, Declaration.SAMPLE));
         } else if (configured == null && !host.isProgram() && content.texts().isEmpty()) {
             this.withoutFiles = List.of();
@@ -78,7 +79,7 @@ public class ContractFiles implements ContractSource {
     @Override
     public List<Declaration> declarations() {
         List<Declaration> initial = withoutFiles;
-        return initial != null ? initial : content.declarations(targets);
+        return initial != null ? initial : content.declarations(references);
     }
 
     /**
@@ -130,7 +131,7 @@ public class ContractFiles implements ContractSource {
      * @throws InvalidContractException if it is invalid
      */
     public ConsumerContract parse(String yaml) {
-        return content.parse(new ContractYaml("", yaml), targets);
+        return content.parse(new ContractYaml("", yaml), references);
     }
 
     /**
@@ -148,7 +149,7 @@ public class ContractFiles implements ContractSource {
             present = present.with(sampleFile, sample.get().text());
         }
         Path file = chooseFile(contract.id(), present);
-        present.with(file, yaml).declarations(targets); // throws before anything is written
+        present.with(file, yaml).declarations(references); // throws before anything is written
 
         Files.createDirectories(directory);
         if (sample.isPresent()) {

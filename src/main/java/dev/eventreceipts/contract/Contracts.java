@@ -43,6 +43,16 @@ public record Contracts(List<ConsumerContract> all) implements KnownVersions {
         return verdicts;
     }
 
+    /**
+     * A consumer that takes the type from other producers; empty if there is none, or if one takes it from this one.
+     */
+    public Optional<ConsumerContract> findTakingOnlyFromOthers(String type, @Nullable String producer) {
+        if (all.stream().anyMatch(contract -> contract.takes(type, producer))) {
+            return Optional.empty();
+        }
+        return all.stream().filter(contract -> contract.takes(type)).findFirst();
+    }
+
     @Override
     public boolean readsData(String type) {
         return anyOf(type, ConsumerContract::readsData);

@@ -73,12 +73,12 @@ record DirectoryContent(Path directory, Map<Path, Optional<String>> texts) {
      *
      * @throws InvalidContractException if one is invalid, or if there is none
      */
-    List<Declaration> declarations(TargetNames targets) {
+    List<Declaration> declarations(References references) {
         List<Declaration> declarations = new ArrayList<>();
         Set<String> ids = new HashSet<>();
         for (Path file : contractFiles()) {
             var yaml = new ContractYaml(file.toString(), text(file));
-            ConsumerContract contract = parse(yaml, targets);
+            ConsumerContract contract = parse(yaml, references);
             if (!ids.add(contract.id())) {
                 throw yaml.invalid("/id", contract.id() + " is already used in another file");
             }
@@ -103,13 +103,10 @@ record DirectoryContent(Path directory, Map<Path, Optional<String>> texts) {
         }
     }
 
-    /** @throws InvalidContractException if the contract is invalid, or names an unknown schema or target */
-    ConsumerContract parse(ContractYaml yaml, TargetNames targets) {
+    /** @throws InvalidContractException if the contract is invalid, or names an unknown schema, target or producer */
+    ConsumerContract parse(ContractYaml yaml, References references) {
         ConsumerContract contract = yaml.read(this::schema);
-        if (contract.deliverTo() != null && !targets.names().contains(contract.deliverTo())) {
-            String rule = "must be the name of a target in event-receipts.targets, or of an EventHandler bean: ";
-            throw yaml.invalid("/deliver-to", rule + targets.names());
-        }
+        references.check(contract, yaml);
         return contract;
     }
 

@@ -7,6 +7,7 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.format.DateTimeParseException;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -54,6 +55,20 @@ public final class JsonValues {
      */
     public static boolean sameContentInAvroAndJson(String one, String other) {
         return sameFields(one, other, JsonValues::sameInAvro);
+    }
+
+    /** Whether one of two projections has all fields of the other. One and the same contract has then read both. */
+    public static boolean areComparable(String one, String other) {
+        if (one.equals(other)) {
+            return true;
+        }
+        try {
+            Collection<String> names = parse(one).propertyNames();
+            Collection<String> others = parse(other).propertyNames();
+            return names.containsAll(others) || others.containsAll(names);
+        } catch (NumberFormatException e) { // See sameFields.
+            return false;
+        }
     }
 
     private static boolean sameFields(String one, String other, BiPredicate<JsonNode, JsonNode> same) {

@@ -32,7 +32,12 @@ public sealed interface Verdict {
             @Nullable String deliverTo,
             @Nullable String filteredBy,
             @Nullable Object value)
-            implements Verdict {}
+            implements Verdict {
+
+        public boolean isFiltered() {
+            return filteredBy != null;
+        }
+    }
 
     /**
      * The contract does not cover the event.

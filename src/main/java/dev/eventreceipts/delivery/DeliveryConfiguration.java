@@ -3,6 +3,7 @@ package dev.eventreceipts.delivery;
 import dev.eventreceipts.cloudevent.CloudEventReader;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.EventRules;
+import dev.eventreceipts.contract.ProducerNames;
 import dev.eventreceipts.host.Host;
 import dev.eventreceipts.security.SecurityProperties;
 import dev.eventreceipts.webhook.Webhook;
@@ -22,6 +23,11 @@ import org.springframework.core.env.Environment;
 class DeliveryConfiguration {
 
     private static final String SAMPLE_SOURCES = "urn:checkout:";
+
+    @Bean
+    ProducerNames producerNames(SecurityProperties security) {
+        return () -> security.producers().keySet();
+    }
 
     /**
      * Without a configured boundary, it consists of the sources of the producers. Without producers, the program takes

@@ -48,7 +48,7 @@ public class ValidationService {
         List<Candidate> candidates = new ArrayList<>();
         for (ReadResult.Item item : read.events()) {
             candidates.add(new Candidate.Valid(
-                    item.event(), item.delivery(), snapshot.verdicts(item.event(), delivery.producer())));
+                    item.event(), item.delivery(), snapshot.verdicts(item.event(), delivery.producer()), snapshot));
         }
         return candidates;
     }

@@ -4,6 +4,7 @@ import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.cloudevent.ReadResult;
 import dev.eventreceipts.cloudevent.ValidEvent;
+import dev.eventreceipts.contract.Contracts;
 import dev.eventreceipts.contract.Verdict;
 import java.util.List;
 import java.util.UUID;
@@ -21,14 +22,21 @@ public sealed interface Candidate {
      * A valid event.
      *
      * @param verdicts the verdict of each consumer that takes the event's type; empty if none does
+     * @param contracts the snapshot that has given the verdicts
      * @param eventId see {@link Ids#eventId}
      * @param receiptIds for each verdict, the id that its consumer's receipt has or would have
      */
-    record Valid(ValidEvent event, Delivery delivery, List<Verdict> verdicts, UUID eventId, List<UUID> receiptIds)
+    record Valid(
+            ValidEvent event,
+            Delivery delivery,
+            List<Verdict> verdicts,
+            Contracts contracts,
+            UUID eventId,
+            List<UUID> receiptIds)
             implements Candidate {
 
-        public Valid(ValidEvent event, Delivery delivery, List<Verdict> verdicts) {
-            this(event, delivery, List.copyOf(verdicts), Ids.eventId(event), receiptIds(event, verdicts));
+        public Valid(ValidEvent event, Delivery delivery, List<Verdict> verdicts, Contracts contracts) {
+            this(event, delivery, List.copyOf(verdicts), contracts, Ids.eventId(event), receiptIds(event, verdicts));
         }
 
         private static List<UUID> receiptIds(ValidEvent event, List<Verdict> verdicts) {

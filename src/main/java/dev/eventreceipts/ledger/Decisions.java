@@ -27,9 +27,6 @@ final class Decisions {
             Reason.IDENTITY_CONFLICT,
             "This source and id are recorded with other content. A new event needs a new id.");
 
-    private static final Violation NO_CONSUMER =
-            new Violation(Reason.TYPE_NOT_IN_CONTRACT, "No consumer accepts this event type.");
-
     private final KnownReceipts known;
     private final Map<UUID, Candidate.Valid> winners;
     private final Mode mode;
@@ -76,7 +73,9 @@ final class Decisions {
             KnownReceipt receipt = known.find(event.receiptId(verdict));
             if (receipt != null && hasWon(event, receipt)) {
                 entries.add(new Entry(receipt.view(), false));
-            } else if (receipt != null && receipt.isRepeatedBy(event)) {
+            } else if (receipt != null
+                    && known.isRepeatedBy(receipt, event)
+                    && !isJudgedAnew(event, receipt, verdict)) {
                 entries.add(duplicate(event, receipt));
             } else if (verdict instanceof Verdict.Refused refused) {
                 boolean isMalformed = refused.violations().get(0).kind() == Reason.MALFORMED_EVENT;
@@ -90,15 +89,28 @@ final class Decisions {
         return new Outcome(event.event().summary(), entries, refusals);
     }
 
+    /** If a replay finds that a contract refuses what it has filtered before, the event needs a rejection. */
+    private boolean isJudgedAnew(Candidate.Valid event, KnownReceipt receipt, Verdict verdict) {
+        return mode == Mode.REPLAY && receipt.hasFiltered(event) && verdict instanceof Verdict.Refused;
+    }
+
     /** A recorded event stays a duplicate, even if no consumer takes its type any more. */
     private Outcome decideWithoutConsumers(Candidate.Valid event) {
         List<Entry> entries = known.withContentOf(event).stream()
                 .map(receipt -> duplicate(event, receipt))
                 .toList();
         List<Refusal> refusals = entries.isEmpty()
-                ? List.of(new Refusal(State.CONTRACT_UPDATE_REQUIRED, null, List.of(NO_CONSUMER), null))
+                ? List.of(new Refusal(State.CONTRACT_UPDATE_REQUIRED, null, List.of(noConsumer(event)), null))
                 : List.of();
         return new Outcome(event.event().summary(), entries, refusals);
+    }
+
+    private static Violation noConsumer(Candidate.Valid event) {
+        String detail = event.contracts()
+                .findTakingOnlyFromOthers(event.event().type(), event.delivery().producer())
+                .map(contract -> contract.id() + " takes this event type, but not from this producer.")
+                .orElse("No consumer accepts this event type.");
+        return new Violation(Reason.TYPE_NOT_IN_CONTRACT, detail);
     }
 
     @SuppressWarnings("ReferenceEquality") // Of two equal deliveries, only one is the first.
@@ -107,7 +119,7 @@ final class Decisions {
     }
 
     private Entry duplicate(Candidate.Valid event, KnownReceipt receipt) {
-        if (mode == Mode.REPLAY) {
+        if (mode != Mode.DELIVERY) {
             return new Entry(receipt.view(), true);
         }
         Repeats one = new Repeats(receipt.id(), 1, !receipt.hasContentOf(event));

@@ -5,12 +5,14 @@ import dev.eventreceipts.contract.Verdict;
 import dev.eventreceipts.database.SqlWriter;
 import dev.eventreceipts.ledger.MessageTable.NewMessage;
 import dev.eventreceipts.ledger.Outcome.State;
+import dev.eventreceipts.ledger.ReceiptTable.Filtered;
 import dev.eventreceipts.traffic.Kind;
 import dev.eventreceipts.traffic.RegisteredKind;
 import dev.eventreceipts.traffic.TrafficCounter;
 import dev.eventreceipts.traffic.TrafficCounter.Deliveries;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -32,8 +34,13 @@ final class GroupRecorder {
     enum Mode {
         /** Producers have sent the events. New receipts get outbox messages, and duplicates and refusals are stored. */
         DELIVERY,
-        /** The events come from the ledger. Only missing receipts are written; the caller sees to everything else. */
-        REPLAY
+        /**
+         * The events come from the ledger. Missing receipts are written, and filtered events are judged anew. The
+         * caller sees to everything else.
+         */
+        REPLAY,
+        /** Like a replay, but nothing will be delivered. So filtered events stay filtered, and can still be found. */
+        REPLAY_WITHOUT_DELIVERY
     }
 
     /** After an hour, retention may be removing a stored event. A delivery stores its own copy well before that. */
@@ -83,10 +90,11 @@ final class GroupRecorder {
                 .toList();
         KnownReceipts known = findEarlierReceipts(events);
         claimOrFind(proposeReceipts(events, known), known);
+        replaceFiltered(proposeReplacements(events, known), known);
 
         Decisions decisions = new Decisions(known, winners, mode, now);
         List<Outcome> outcomes = candidates.stream().map(decisions::decide).toList();
-        if (mode == Mode.REPLAY) {
+        if (mode != Mode.DELIVERY) {
             return outcomes;
         }
         receipts.incrementRepeats(writer, decisions.repeats(), now);
@@ -97,7 +105,10 @@ final class GroupRecorder {
     List<Outcome> dryRun(List<Candidate.Valid> events) {
         KnownReceipts known = findEarlierReceipts(events);
         Map<UUID, NewReceipt> missing = proposeReceipts(events, known);
-        missing.values().forEach(receipt -> known.addNew(receipt.asRecorded(now, null)));
+        missing.putAll(proposeReplacements(events, known));
+        missing.values()
+                .forEach(receipt -> known.addNew(
+                        receipt.asRecorded(now, null), receipt.candidate().event()));
         Decisions decisions = new Decisions(known, Map.of(), mode, now);
         return events.stream()
                 .map(event -> decisions.decide(event).withNewReceipts(missing.keySet()))
@@ -128,10 +139,10 @@ final class GroupRecorder {
      */
     private KnownReceipts findEarlierReceipts(List<Candidate.Valid> events) {
         List<UUID> toSearch = events.stream()
-                .filter(event -> mode == Mode.REPLAY || !isAcceptedByOnlyConsumer(event))
+                .filter(event -> mode != Mode.DELIVERY || !isAcceptedByOnlyConsumer(event))
                 .map(Candidate.Valid::eventId)
                 .toList();
-        KnownReceipts known = new KnownReceipts(events);
+        KnownReceipts known = new KnownReceipts(events, key -> receipts.findEvent(writer, key));
         receipts.forEach(writer, receipts.findIdsAbout(writer, toSearch), known::addStored);
         return known;
     }
@@ -157,20 +168,66 @@ final class GroupRecorder {
         return proposed;
     }
 
-    /** All consumers share one row of an event. If another one has stored it, the claim finds that row's key taken. */
+    /** Proposes a real receipt for each event that a consumer has filtered, and reads now. */
+    private Map<UUID, NewReceipt> proposeReplacements(List<Candidate.Valid> events, KnownReceipts known) {
+        if (mode != Mode.REPLAY) {
+            return Map.of();
+        }
+        Map<UUID, NewReceipt> proposed = new HashMap<>();
+        for (Candidate.Valid event : events) {
+            for (Verdict.Accepted verdict : event.acceptances()) {
+                KnownReceipt old = known.find(event.receiptId(verdict));
+                if (old != null && old.hasFiltered(event) && !verdict.isFiltered()) {
+                    NewEvent row = new NewEvent(
+                            old.eventKey(), event.event(), old.view().producer());
+                    proposed.putIfAbsent(old.id(), new NewReceipt(old.id(), row, verdict, event));
+                }
+            }
+        }
+        return proposed;
+    }
+
+    /** Like a claim, this makes exactly one candidate the first delivery of each receipt. */
+    private void replaceFiltered(Map<UUID, NewReceipt> proposed, KnownReceipts known) {
+        if (proposed.isEmpty()) {
+            return;
+        }
+        List<Filtered> locked = receipts.lockFiltered(writer, proposed.keySet());
+        List<NewReceipt> won = new ArrayList<>();
+        Map<UUID, Kind> actualKinds = new HashMap<>();
+        for (Filtered filtered : locked) {
+            NewReceipt receipt = Objects.requireNonNull(proposed.get(filtered.id()));
+            KnownReceipt old = Objects.requireNonNull(known.find(filtered.id()));
+            if (old.dataRemoved()) { // The event comes from a rejection, and its message needs the data.
+                receipts.restoreData(writer, receipt, now);
+            }
+            won.add(receipt);
+            winners.put(receipt.id(), receipt.candidate());
+            actualKinds.put(
+                    receipt.id(),
+                    receipt.kind(old.dataRemoved() ? now : old.view().recordedAt()));
+        }
+        kinds.putAll(traffic.register(writer, actualKinds, now));
+        traffic.uncount(writer, locked.stream().map(Filtered::kind).toList());
+        receipts.replaceFiltered(writer, won, receipt -> kindOf(receipt.id()).id());
+        receipts.forEach(writer, proposed.keySet(), known::addStored);
+    }
+
+    /**
+     * All consumers share one row of a producer's event. If another one has stored it, the claim finds that row's key
+     * taken.
+     */
     private NewEvent toEventRow(Candidate.Valid event, KnownReceipts known) {
+        String producer = event.delivery().producer();
         for (KnownReceipt other : known.withContentOf(event)) {
             boolean isRecent = Ids.timeOf(other.eventKey()).isAfter(now.minus(MAX_AGE_TO_SHARE));
             // Retention pauses while a replay runs, so a replay can share an event of any age.
-            if (!other.dataRemoved() && (isRecent || mode == Mode.REPLAY)) {
-                return new NewEvent(
-                        other.eventKey(), event.event(), other.view().producer());
+            boolean isAvailable = !other.dataRemoved() && (isRecent || mode != Mode.DELIVERY);
+            if (isAvailable && Objects.equals(producer, other.view().producer())) {
+                return new NewEvent(other.eventKey(), event.event(), producer);
             }
         }
-        return new NewEvent(
-                Ids.eventKey(now, event.contentHash()),
-                event.event(),
-                event.delivery().producer());
+        return new NewEvent(Ids.eventKey(now, event.contentHash()), event.event(), producer);
     }
 
     /** One round is enough, unless retention removes a receipt between the lost claim and the search for it. */
@@ -207,7 +264,9 @@ final class GroupRecorder {
             if (won.contains(receipt.id())) {
                 winners.put(receipt.id(), receipt.candidate());
                 String messageState = newMessages.containsKey(receipt.id()) ? messages.initialState() : null;
-                known.addNew(receipt.asRecorded(now, messageState));
+                known.addNew(
+                        receipt.asRecorded(now, messageState),
+                        receipt.candidate().event());
             }
         }
     }

@@ -27,17 +27,33 @@ record KnownReceipt(
         return Ids.contentHash(eventKey) == event.contentHash();
     }
 
-    /** Whether the event is a duplicate: its content is the same, or the consumer reads the same from it. */
-    boolean isRepeatedBy(Candidate.Valid event) {
-        return hasContentOf(event)
-                || event.acceptances().stream()
-                        .anyMatch(
-                                verdict -> event.receiptId(verdict).equals(id()) && readsSame(event.event(), verdict));
+    boolean isFiltered() {
+        return view.filteredBy() != null;
+    }
+
+    /** Whether this is the receipt of this very event, which the consumer has filtered. */
+    boolean hasFiltered(Candidate.Valid event) {
+        return isFiltered() && hasContentOf(event);
+    }
+
+    /** Whether the event is for this receipt's consumer, and has the type and the subject of the recorded one. */
+    boolean resembles(Candidate.Valid event) {
+        return event.receiptIds().contains(id())
+                && event.event().type().equals(view.event().type())
+                && Objects.equals(view.event().subject(), event.event().subject());
+    }
+
+    /** Whether the consumer reads the recorded projection from the event. Of a filtered event it reads nothing. */
+    boolean hasProjectionOf(Candidate.Valid event) {
+        return !isFiltered()
+                && event.acceptances().stream()
+                        .filter(verdict -> verdict.consumer().equals(view.consumer()) && !verdict.isFiltered())
+                        .anyMatch(verdict -> readsSame(event.event(), verdict));
     }
 
     private boolean readsSame(ValidEvent event, Verdict.Accepted verdict) {
-        if (!event.type().equals(view.event().type())
-                || !Objects.equals(view.event().subject(), event.subject())) {
+        // The common fields alone decide only if the recorded event cannot be read again.
+        if (!dataRemoved && !JsonValues.areComparable(view.projection(), verdict.projection())) {
             return false;
         }
         return AvroData.isAvro(datacontenttype) == AvroData.isAvro(event.datacontenttype())

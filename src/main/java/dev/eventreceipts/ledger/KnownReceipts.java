@@ -1,13 +1,23 @@
 package dev.eventreceipts.ledger;
 
 import dev.eventreceipts.cloudevent.Ids;
+import dev.eventreceipts.cloudevent.ValidEvent;
+import dev.eventreceipts.contract.ConsumerContract;
+import dev.eventreceipts.contract.RetryCheck;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -23,22 +33,63 @@ final class KnownReceipts {
     private final Set<UUID> ids = new HashSet<>();
     private final NavigableMap<UUID, KnownReceipt> receipts = new TreeMap<>();
 
-    KnownReceipts(List<Candidate.Valid> events) {
+    /** For each receipt, the events that repeat it. */
+    private final Map<UUID, Set<Candidate.Valid>> repeats = new HashMap<>();
+
+    private final Function<UUID, Optional<ValidEvent>> findEvent;
+
+    /** @param findEvent loads a recorded event by its key; empty if its data are gone */
+    KnownReceipts(List<Candidate.Valid> events, Function<UUID, Optional<ValidEvent>> findEvent) {
         this.events = events.stream().collect(Collectors.groupingBy(event -> Ids.lowest(event.eventId())));
+        this.findEvent = findEvent;
     }
 
-    /** Adds a receipt that this group has recorded. */
-    void addNew(KnownReceipt receipt) {
-        ids.add(receipt.id());
-        receipts.put(receipt.id(), receipt);
+    /** Adds a receipt that this group has recorded for an event. */
+    void addNew(KnownReceipt receipt, ValidEvent event) {
+        add(receipt, () -> Optional.of(event));
     }
 
     /** Adds a receipt that was read from the database. */
     void addStored(KnownReceipt receipt) {
+        add(receipt, () -> findEvent.apply(receipt.eventKey()));
+    }
+
+    private void add(KnownReceipt receipt, Supplier<Optional<ValidEvent>> recorded) {
         ids.add(receipt.id());
-        if (events.getOrDefault(Ids.lowest(receipt.id()), List.of()).stream().anyMatch(receipt::isRepeatedBy)) {
+        Set<Candidate.Valid> repeating = findRepeats(receipt, recorded);
+        if (!repeating.isEmpty()) {
             receipts.put(receipt.id(), receipt);
+            repeats.put(receipt.id(), repeating);
         }
+    }
+
+    /**
+     * An event repeats a receipt if it has the same content or the same projection. Only if neither tells, the recorded
+     * event is loaded, and the present contract reads both.
+     */
+    private Set<Candidate.Valid> findRepeats(KnownReceipt receipt, Supplier<Optional<ValidEvent>> recorded) {
+        Set<Candidate.Valid> repeating = Collections.newSetFromMap(new IdentityHashMap<>(1));
+        Map<ConsumerContract, List<Candidate.Valid>> doubtful = new IdentityHashMap<>(1);
+        for (Candidate.Valid event : events.getOrDefault(Ids.lowest(receipt.id()), List.of())) {
+            if (receipt.hasContentOf(event) || (receipt.resembles(event) && receipt.hasProjectionOf(event))) {
+                repeating.add(event);
+            } else if (receipt.resembles(event)) {
+                event.contracts()
+                        .find(receipt.view().consumer())
+                        .ifPresent(contract -> doubtful.computeIfAbsent(contract, key -> new ArrayList<>())
+                                .add(event));
+            }
+        }
+        doubtful.forEach((contract, candidates) -> recorded.get().ifPresent(first -> {
+            RetryCheck check = new RetryCheck(contract, first, receipt.view().projection());
+            candidates.stream().filter(event -> check.isRetry(event.event())).forEach(repeating::add);
+        }));
+        return repeating;
+    }
+
+    /** Whether the event is a duplicate of the one that has this receipt. */
+    boolean isRepeatedBy(KnownReceipt receipt, Candidate.Valid event) {
+        return repeats.getOrDefault(receipt.id(), Set.of()).contains(event);
     }
 
     boolean exists(UUID id) {

@@ -81,18 +81,19 @@ public class Ledger implements AutoCloseable {
      * Records the events of stored inputs. Call it in {@link Database#inWriteTransaction}. A replay is no delivery:
      * duplicates are not counted, and refused inputs are not kept once more.
      *
-     * @param deliver whether receipts that have no outbox message yet get one, due in the order of the events
+     * @param deliver whether receipts that have no outbox message yet get one, due in the order of the events. Only
+     *     then are filtered events judged anew: they get their projection, or are refused
      * @return the outcome of each event, in their order. It holds once the caller's transaction is committed
      */
     public List<Outcome> replay(List<Candidate.Valid> events, boolean deliver) {
-        GroupRecorder recorder = newRecorder(Mode.REPLAY, database.shared());
+        GroupRecorder recorder = newRecorder(deliver ? Mode.REPLAY : Mode.REPLAY_WITHOUT_DELIVERY, database.shared());
         List<Outcome> outcomes = recorder.record(events);
         if (deliver) {
             List<NewMessage> wanted = new ArrayList<>();
             for (int i = 0; i < events.size(); i++) {
                 Outcome outcome = outcomes.get(i);
                 messagesOf(events.get(i)).stream()
-                        .filter(message -> outcome.hasReceipt(message.receipt()))
+                        .filter(message -> outcome.hasUnfilteredReceipt(message.receipt()))
                         .forEach(wanted::add);
             }
             messages.addInOrder(wanted);

@@ -15,15 +15,19 @@ import org.jspecify.annotations.Nullable;
 record NewReceipt(UUID id, NewEvent eventRow, Verdict.Accepted verdict, Candidate.Valid candidate) {
 
     /** The kind of traffic that it is. */
-    Kind kind(Instant now) {
+    Kind kind(Instant recordedAt) {
         ValidEvent event = candidate.event();
+        String name = event.versionName();
         return new Kind(
-                Kind.periodOf(now),
+                Kind.periodOf(recordedAt),
                 event.source(),
                 event.type(),
                 verdict.schemaVersion(),
+                // PostgreSQL stores neither NUL nor lone surrogates.
+                name == null ? null : name.replaceAll("[\\x00\\p{Cs}]", "?"),
                 eventRow.producer(),
                 verdict.consumer(),
+                verdict.isFiltered(),
                 Kind.shapeOf(event));
     }
 
@@ -38,9 +42,11 @@ record NewReceipt(UUID id, NewEvent eventRow, Verdict.Accepted verdict, Candidat
                 id,
                 verdict.consumer(),
                 verdict.schemaVersion(),
+                event.versionName(),
                 verdict.resultVersion(),
                 verdict.projection(),
                 verdict.adaptations(),
+                verdict.filteredBy(),
                 eventRow.producer(),
                 event.summary(),
                 messageState,

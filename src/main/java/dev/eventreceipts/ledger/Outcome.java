@@ -84,8 +84,10 @@ public record Outcome(EventSummary event, List<Entry> receipts, List<Refusal> re
                 .anyMatch(entry -> !entry.duplicate() && entry.receipt().messageState() != null);
     }
 
-    boolean hasReceipt(UUID id) {
-        return receipts.stream().anyMatch(entry -> entry.receipt().id().equals(id));
+    boolean hasUnfilteredReceipt(UUID id) {
+        return receipts.stream()
+                .map(Entry::receipt)
+                .anyMatch(receipt -> receipt.id().equals(id) && receipt.filteredBy() == null);
     }
 
     /** This outcome, in which exactly these receipts are first deliveries and all others are duplicates. */

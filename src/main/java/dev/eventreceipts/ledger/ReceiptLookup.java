@@ -24,9 +24,9 @@ class ReceiptLookup implements EventReceipts {
 
     private static final String SELECT_RANGE = """
             select r.id, r.consumer, e.source, e.event_id, e.producer, r.schema_version, r.result_version, r.projection,
-                r.recorded_at
+                r.recorded_at, e.schema_version as named_version, e.datacontenttype
             from %s.event_receipts_receipt r join %s e on e.id = r.event
-            where r.id between ? and ?""";
+            where r.id between ? and ? and r.filtered_by is null""";
 
     private final JdbcTemplate jdbc;
     private final String selectRange;
@@ -64,6 +64,7 @@ class ReceiptLookup implements EventReceipts {
                 row.getString("event_id"),
                 row.getString("producer"),
                 row.getLong("schema_version"),
+                ReceiptTable.readVersionName(row),
                 row.getInt("result_version"),
                 JsonValues.parse(row.getString("projection")),
                 row.getObject("recorded_at", OffsetDateTime.class).toInstant());

@@ -2,6 +2,7 @@ package dev.eventreceipts.ledger;
 
 import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.cloudevent.Ids;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.database.Database;
 import dev.eventreceipts.database.DependentRows;
 import dev.eventreceipts.database.Dialect;
@@ -18,10 +19,14 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.DataClassRowMapper;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
 /** The SQL with which deliveries write and find receipts and their events. Each statement serves a whole group. */
@@ -43,7 +48,7 @@ class ReceiptTable {
         this.messages = messages;
         this.selectByIds = """
                 select r.*, e.source, e.event_id, e.type, e.subject, e.datacontenttype, e.producer, e.data_removed,
-                    %s as message_state
+                    e.schema_version as named_version, %s as message_state
                 from event_receipts_receipt r join %s e on e.id = r.event
                 where r.id = any(?)""".formatted(messages.stateSql("r.id"), dialect.tableForJoin(EVENTS, "r.event"));
     }
@@ -60,24 +65,10 @@ class ReceiptTable {
             ToLongFunction<NewReceipt> kind,
             List<NewMessage> newMessages,
             Instant now) {
-        Rows<NewReceipt> receiptRows = new Rows<>(RECEIPTS, receipts, "id", NewReceipt::id)
+        Rows<NewReceipt> receiptRows = withVerdicts(receipts, kind)
                 .time("recorded_at", now)
                 .column("event", UUID.class, receipt -> receipt.eventRow().key())
-                .column("kind", Long.class, kind::applyAsLong)
-                .column(
-                        "schema_version",
-                        Long.class,
-                        receipt -> receipt.verdict().schemaVersion())
-                .column(
-                        "result_version",
-                        Integer.class,
-                        receipt -> receipt.verdict().resultVersion())
-                .column("consumer", String.class, receipt -> receipt.verdict().consumer())
-                .column("projection", String.class, receipt -> receipt.verdict().projection())
-                .column(
-                        "adaptations",
-                        String.class,
-                        receipt -> receipt.verdict().adaptations());
+                .column("consumer", String.class, receipt -> receipt.verdict().consumer());
         List<NewEvent> events = receipts.stream().map(NewReceipt::eventRow).toList();
         Rows<NewEvent> eventRows = new Rows<>(EVENTS, events, "id", NewEvent::key)
                 .time("received_at", now)
@@ -96,6 +87,56 @@ class ReceiptTable {
         return writer.claim(
                 receiptRows,
                 List.of(new DependentRows(eventRows, "event"), new DependentRows(messages.toRows(newMessages), "id")));
+    }
+
+    /** The columns that depend on the contract. {@link #replaceFiltered} relies on their order. */
+    private static Rows<NewReceipt> withVerdicts(Collection<NewReceipt> receipts, ToLongFunction<NewReceipt> kind) {
+        return new Rows<>(RECEIPTS, receipts, "id", NewReceipt::id)
+                .column("kind", Long.class, kind::applyAsLong)
+                .column("schema_version", Long.class, row -> row.verdict().schemaVersion())
+                .column("result_version", Integer.class, row -> row.verdict().resultVersion())
+                .column("projection", String.class, row -> row.verdict().projection())
+                .column("adaptations", String.class, row -> row.verdict().adaptations())
+                .column("filtered_by", String.class, row -> row.verdict().filteredBy());
+    }
+
+    /** A receipt of a filtered event that the caller's transaction has locked. */
+    record Filtered(UUID id, long kind) {}
+
+    /** Locks those of the receipts that are still filtered. Of several replays at the same time, one gets each. */
+    List<Filtered> lockFiltered(SqlWriter writer, Collection<UUID> ids) {
+        String select = """
+                select id, kind from event_receipts_receipt where id = any(?) and filtered_by is not null
+                order by id for update""";
+        return writer.jdbc().query(select, DataClassRowMapper.newInstance(Filtered.class), SqlValues.ids(ids));
+    }
+
+    /** Gives locked receipts their new verdicts. */
+    void replaceFiltered(SqlWriter writer, Collection<NewReceipt> receipts, ToLongFunction<NewReceipt> kind) {
+        writer.update(
+                withVerdicts(receipts, kind),
+                "kind = %s, schema_version = %s, result_version = %s, projection = %s, adaptations = %s, filtered_by = %s");
+    }
+
+    /** Stores data again that retention has removed. The receipt gets a new time, so that retention meets it again. */
+    void restoreData(SqlWriter writer, NewReceipt receipt, Instant now) {
+        NewEvent row = receipt.eventRow();
+        JdbcTemplate jdbc = writer.jdbc();
+        jdbc.update(
+                "update event_receipts_receipt set recorded_at = ? where id = ?",
+                SqlValues.timestamp(now),
+                receipt.id());
+        jdbc.update(
+                "update event_receipts_event set data = ?, data_removed = false where id = ?",
+                row.event().data(),
+                row.key());
+    }
+
+    /** The event with this key; empty if retention has removed it or its data. */
+    Optional<ValidEvent> findEvent(SqlWriter writer, UUID key) {
+        String select = "select * from event_receipts_event where id = ? and not data_removed";
+        return writer.jdbc().query(select, (row, number) -> readEvent(row), key).stream()
+                .findFirst();
     }
 
     void incrementRepeats(SqlWriter writer, Collection<Repeats> repeats, Instant now) {
@@ -143,6 +184,31 @@ class ReceiptTable {
                         SqlValues.ids(ids));
     }
 
+    private static ValidEvent readEvent(ResultSet row) throws SQLException {
+        byte[] data = row.getBytes("data");
+        return new ValidEvent(
+                row.getString("event_id"),
+                row.getString("source"),
+                row.getString("type"),
+                row.getString("subject"),
+                row.getString("event_time"),
+                row.getString("dataschema"),
+                row.getString("datacontenttype"),
+                RecordedEvent.parseExtensions(row.getString("extensions")),
+                data,
+                RecordedEvent.parseData(data, row.getBoolean("data_is_json")),
+                RecordedEvent.parseVersion(row.getString("schema_version")),
+                null);
+    }
+
+    /**
+     * The name of the version, from a row with the event's columns {@code named_version} and {@code datacontenttype}.
+     */
+    static @Nullable String readVersionName(ResultSet row) throws SQLException {
+        return ValidEvent.versionName(
+                RecordedEvent.parseVersion(row.getString("named_version")), row.getString("datacontenttype"));
+    }
+
     private static KnownReceipt read(ResultSet row) throws SQLException {
         OffsetDateTime lastRepeatedAt = row.getObject("last_repeated_at", OffsetDateTime.class);
         EventSummary event = new EventSummary(
@@ -151,9 +217,11 @@ class ReceiptTable {
                 row.getObject("id", UUID.class),
                 row.getString("consumer"),
                 row.getLong("schema_version"),
+                readVersionName(row),
                 row.getInt("result_version"),
                 row.getString("projection"),
                 row.getString("adaptations"),
+                row.getString("filtered_by"),
                 row.getString("producer"),
                 event,
                 row.getString("message_state"),

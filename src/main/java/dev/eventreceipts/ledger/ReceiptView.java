@@ -16,9 +16,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A receipt as responses show it, both to a delivery and to a query.
  *
- * @param inputSchemaVersion the contract's integer for the version of the data
+ * @param inputSchemaVersion the contract's integer for the version of the data; 0 if it has none
+ * @param inputSchemaVersionName the text by which the producer has named that version; null if it has not
  * @param projection the values that the consumer read, a JSON object
  * @param applied the defaults and adapters that the projection contains, a JSON object; null where there are none
+ * @param filteredBy the condition of the contract's {@code when} that the event did not meet; null if it met all. A
+ *     filtered event has an empty projection and no message
  * @param producer who delivered the event first; null where no producers are configured
  * @param messageState the state of the outbox message; null if the contract names no target
  * @param repeats how many duplicates came since
@@ -26,18 +29,22 @@ import org.jspecify.annotations.Nullable;
  */
 @Schema(name = "Receipt")
 @JsonPropertyOrder({
-    "id", "consumer", "key", "state", "inputSchemaVersion", "resultVersion", "projection", "applied",
-    "producer", "event", "messageState", "recordedAt", "repeats", "lastRepeatedAt", "inputDiffered", "href"
+    "id", "consumer", "key", "state", "inputSchemaVersion", "inputSchemaVersionName",
+    "resultVersion", "projection", "applied", "filteredBy", "producer", "event",
+    "messageState", "recordedAt", "repeats", "lastRepeatedAt", "inputDiffered", "href"
 })
 public record ReceiptView(
         UUID id,
         String consumer,
         long inputSchemaVersion,
+        @JsonInclude(Include.NON_NULL) @Nullable String inputSchemaVersionName,
         int resultVersion,
         @JsonRawValue String projection,
 
         @JsonRawValue @JsonInclude(Include.NON_NULL) @Nullable
         String applied,
+
+        @JsonInclude(Include.NON_NULL) @Nullable String filteredBy,
 
         @JsonInclude(Include.NON_NULL) @Nullable String producer,
         EventSummary event,
@@ -69,9 +76,11 @@ public record ReceiptView(
                 id,
                 consumer,
                 inputSchemaVersion,
+                inputSchemaVersionName,
                 resultVersion,
                 projection,
                 applied,
+                filteredBy,
                 producer,
                 event,
                 messageState,

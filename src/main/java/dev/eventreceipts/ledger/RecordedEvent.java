@@ -20,6 +20,7 @@ import jakarta.persistence.OneToOne;
 import jakarta.persistence.Table;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import org.hibernate.Hibernate;
@@ -27,6 +28,7 @@ import org.hibernate.annotations.Immutable;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.jpa.domain.Specification;
 import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
 
@@ -171,6 +173,11 @@ public class RecordedEvent implements Sized {
         return schemaVersion;
     }
 
+    /** See {@link ValidEvent#versionName()}. */
+    public @Nullable String versionName() {
+        return ValidEvent.versionName(parseVersion(schemaVersion), datacontenttype);
+    }
+
     /** The data as received; null where the event has none or retention has removed them. */
     public byte @Nullable [] data() {
         return content.bytes();
@@ -217,7 +224,8 @@ public class RecordedEvent implements Sized {
     @Override
     public long length() {
         byte[] data = loadedData();
-        return Sized.lengthOf(source, eventId, type, subject, time, dataschema, datacontenttype, extensions)
+        return Sized.lengthOf(
+                        source, eventId, type, subject, time, dataschema, datacontenttype, extensions, schemaVersion)
                 + (data == null ? 0 : data.length);
     }
 
@@ -232,10 +240,22 @@ public class RecordedEvent implements Sized {
                 time,
                 dataschema,
                 datacontenttype,
-                JSON.treeToValue(JsonValues.parse(extensions()), new TypeReference<>() {}),
+                parseExtensions(extensions),
                 data,
-                data != null && dataIsJson ? Objects.requireNonNull(StrictJson.parse(data)) : MissingNode.getInstance(),
-                schemaVersion == null ? null : JsonValues.parse(schemaVersion),
+                parseData(data, dataIsJson),
+                parseVersion(schemaVersion),
                 null);
+    }
+
+    static Map<String, Object> parseExtensions(@Nullable String column) {
+        return column == null ? Map.of() : JSON.treeToValue(JsonValues.parse(column), new TypeReference<>() {});
+    }
+
+    static JsonNode parseData(byte @Nullable [] column, boolean isJson) {
+        return column != null && isJson ? Objects.requireNonNull(StrictJson.parse(column)) : MissingNode.getInstance();
+    }
+
+    static @Nullable JsonNode parseVersion(@Nullable String column) {
+        return column == null ? null : JsonValues.parse(column);
     }
 }

@@ -10,6 +10,7 @@ import jakarta.persistence.JoinColumn;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.Table;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.UUID;
 import org.hibernate.Hibernate;
 import org.hibernate.annotations.Formula;
@@ -42,6 +43,7 @@ public class StoredReceipt implements Sized {
     private String consumer;
     private String projection;
     private @Nullable String adaptations;
+    private @Nullable String filteredBy;
 
     /** The ledger's only SQL on a table of the outbox: an annotation cannot ask {@link MessageTable#stateSql}. */
     @Formula("(select m.state from event_receipts_outbox m where m.receipt = id)")
@@ -57,9 +59,11 @@ public class StoredReceipt implements Sized {
                 id,
                 consumer,
                 schemaVersion,
+                event.versionName(),
                 resultVersion,
                 projection,
                 adaptations,
+                filteredBy,
                 event.producer(),
                 event.summary(),
                 messageState,
@@ -90,6 +94,11 @@ public class StoredReceipt implements Sized {
         return schemaVersion;
     }
 
+    /** The schema version as it came: its name, or else its integer. */
+    public String version() {
+        return Objects.requireNonNullElse(event.versionName(), Long.toString(schemaVersion));
+    }
+
     public int resultVersion() {
         return resultVersion;
     }
@@ -100,6 +109,10 @@ public class StoredReceipt implements Sized {
 
     public @Nullable String adaptations() {
         return adaptations;
+    }
+
+    public @Nullable String filteredBy() {
+        return filteredBy;
     }
 
     public @Nullable String producer() {

@@ -35,7 +35,8 @@
  *
  * <h2>Later changes</h2>
  *
- * <p>A replay records stored inputs through {@link dev.eventreceipts.ledger.Ledger#replay}.
+ * <p>A replay records stored inputs through {@link dev.eventreceipts.ledger.Ledger#replay}. It also gives the receipt
+ * of a filtered event its projection, once the contract lets the event through.
  * {@link dev.eventreceipts.ledger.OpenRejections} closes rejections, and
  * {@link dev.eventreceipts.ledger.LedgerRetention} removes what has expired.
  */

@@ -185,6 +185,7 @@ final class Listener implements Handler {
                 stored.eventId(),
                 stored.producer(),
                 stored.schemaVersion(),
+                stored.schemaVersionName(),
                 stored.resultVersion(),
                 projection,
                 stored.recordedAt());

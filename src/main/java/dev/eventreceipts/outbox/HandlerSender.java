@@ -154,6 +154,7 @@ final class HandlerSender implements Sender {
                 event.eventId(),
                 event.producer(),
                 stored.schemaVersion(),
+                event.versionName(),
                 stored.resultVersion(),
                 JsonValues.parse(stored.projection()),
                 stored.recordedAt());

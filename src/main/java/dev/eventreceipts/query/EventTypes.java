@@ -38,6 +38,8 @@ import org.springframework.stereotype.Service;
 import org.springframework.util.StringUtils;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.LongNode;
+import tools.jackson.databind.node.StringNode;
 
 /** The catalogue of accepted event types and their fields. It reads the traffic, and one event of each shape. */
 @Service
@@ -113,7 +115,13 @@ public class EventTypes {
             Instant last = Collections.max(sent.stream().map(Row::last).toList());
             senders.add(new Sender(kind.producer(), kind.source(), version(sent.get(0)), count(sent), first, last));
         }
-        return new EventType(type, count(rows), consumers(type, contract -> true), senders);
+        return new EventType(type, count(rows), consumers(type, contract -> takesAny(contract, rows)), senders);
+    }
+
+    private static boolean takesAny(ConsumerContract contract, List<Row> rows) {
+        return rows.stream()
+                .map(Row::kind)
+                .anyMatch(kind -> kind.isOverflow() || contract.takes(kind.type(), kind.producer()));
     }
 
     /** The schema versions of a type, the oldest first. */
@@ -208,12 +216,16 @@ public class EventTypes {
     /** The consumers that read a field, a part of it, or something that contains it. */
     private List<String> readers(Row row, String path) {
         String place = path.replaceAll("/\\d+(?=/|$)", "/*") + "/";
+        String version = version(row);
+        JsonNode named = version.matches("-?\\d{1,18}") && row.kind().versionName() == null
+                ? LongNode.valueOf(Long.parseLong(version))
+                : StringNode.valueOf(version);
         Predicate<ConsumerContract> readsIt = contract -> contract.accepts().stream()
-                .filter(version -> name(version).equals(version(row)))
-                .flatMap(version -> contract.reads().stream().map(field -> pointer(field, version) + "/"))
+                .filter(accepted -> accepted.covers(named))
+                .flatMap(accepted -> contract.reads().stream().map(field -> pointer(field, accepted) + "/"))
                 .map(read -> read.replaceAll("/\\d+(?=/)", "/*"))
                 .anyMatch(read -> read.startsWith(place) || place.startsWith(read));
-        return consumers(row.kind().type(), readsIt);
+        return consumers(row.kind().type(), readsIt.and(contract -> takesAny(contract, List.of(row))));
     }
 
     /** Where a field stands in the data of a schema version. */
@@ -231,12 +243,15 @@ public class EventTypes {
 
     /** The schema version as the producer names it. Consumers may each have another integer for the same name. */
     private String version(Row row) {
+        if (row.kind().versionName() != null) {
+            return row.kind().version();
+        }
         return contracts.current().find(row.kind().consumer()).stream()
                 .flatMap(contract -> contract.accepts().stream())
-                .filter(version -> version.version() == row.kind().schemaVersion())
+                .filter(version -> version.isNamed(LongNode.valueOf(row.kind().schemaVersion())))
                 .map(EventTypes::name)
                 .findFirst()
-                .orElse(Long.toString(row.kind().schemaVersion()));
+                .orElse(row.kind().version());
     }
 
     private static String name(AcceptedVersion version) {
@@ -259,9 +274,16 @@ public class EventTypes {
                 .sum();
     }
 
+    /** The oldest version first. Versions that have no integer are sorted by their names, which are mostly dates. */
     private List<Row> rows(@Nullable String type) {
-        return traffic.flushAndFind(new Traffic.Filter(null, null, null, type, null, null, null)).stream()
-                .sorted(Comparator.comparing(row -> row.kind().schemaVersion()))
+        List<Row> rows = traffic.flushAndFind(new Traffic.Filter(null, null, null, type, null, null, null));
+        boolean haveNumbers = rows.stream()
+                .map(Row::kind)
+                .allMatch(kind -> kind.versionName() == null || kind.schemaVersion() != AcceptedVersion.NO_NUMBER);
+        Comparator<Row> byNumber = Comparator.comparing(row ->
+                haveNumbers || row.kind().versionName() == null ? row.kind().schemaVersion() : Long.MAX_VALUE);
+        return rows.stream()
+                .sorted(byNumber.thenComparing(row -> row.kind().version()))
                 .toList();
     }
 

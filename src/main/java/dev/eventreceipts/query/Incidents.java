@@ -1,6 +1,8 @@
 package dev.eventreceipts.query;
 
 import dev.eventreceipts.cloudevent.Reason;
+import dev.eventreceipts.contract.ContractRegistry;
+import dev.eventreceipts.contract.Contracts;
 import dev.eventreceipts.ledger.RejectionQueries;
 import dev.eventreceipts.ledger.RejectionQueries.CauseCount;
 import dev.eventreceipts.ledger.Resolution;
@@ -23,10 +25,12 @@ public class Incidents {
 
     private final RejectionQueries rejections;
     private final SecurityProperties security;
+    private final ContractRegistry contracts;
 
-    Incidents(RejectionQueries rejections, SecurityProperties security) {
+    Incidents(RejectionQueries rejections, SecurityProperties security, ContractRegistry contracts) {
         this.rejections = rejections;
         this.security = security;
+        this.contracts = contracts;
     }
 
     /**
@@ -54,8 +58,17 @@ public class Incidents {
             Instant lastSeenAt,
             List<Long> trend) {
 
-        private static Incident fromRejections(CauseCount cause, String fixedBy) {
+        private static Incident fromRejections(CauseCount cause, String fixedBy, Contracts contracts) {
             String title = title(cause.consumer(), cause.reason(), cause.type(), cause.schemaVersion());
+            if (cause.consumer() == null
+                    && cause.type() != null
+                    && cause.producer() != null
+                    && cause.reason().equals(Reason.TYPE_NOT_IN_CONTRACT.code())) {
+                title = contracts
+                        .findTakingOnlyFromOthers(cause.type(), cause.producer())
+                        .map(other -> "%s takes %s, but not".formatted(other.id(), cause.type()))
+                        .orElse(title);
+            }
             return new Incident(
                     cause.producer() == null ? title : title + " from " + cause.producer(),
                     fixedBy,
@@ -164,7 +177,8 @@ public class Incidents {
      */
     public List<Incident> find(List<Resolution> resolutions, @Nullable Long cause, Limit limit) {
         return rejections.countByCause(resolutions, cause, limit).stream()
-                .map(group -> Incident.fromRejections(group, fixedBy(group.reason(), group.producer())))
+                .map(group ->
+                        Incident.fromRejections(group, fixedBy(group.reason(), group.producer()), contracts.current()))
                 .toList();
     }
 }

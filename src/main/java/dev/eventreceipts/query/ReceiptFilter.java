@@ -2,6 +2,7 @@ package dev.eventreceipts.query;
 
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.StoredReceipt;
+import dev.eventreceipts.traffic.Kind;
 import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.web.Conditions;
 import java.time.Instant;
@@ -9,12 +10,14 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.jpa.domain.Specification;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Which receipts to list.
  *
  * @param id the event's id
- * @param schemaVersion the contract's integer for the version of the data
+ * @param schemaVersion the contract's integer for the version of the data, or the name that came
+ * @param filtered whether the consumer has filtered the event
  * @param from recorded at this time or later
  * @param to recorded before this time
  */
@@ -25,25 +28,26 @@ public record ReceiptFilter(
         @Nullable String id,
         @Nullable String type,
         @Nullable String subject,
-        @Nullable Long schemaVersion,
+        @Nullable String schemaVersion,
+        @Nullable Boolean filtered,
         @Nullable Instant from,
         @Nullable Instant to) {
 
     public static ReceiptFilter byEventId(String id) {
-        return new ReceiptFilter(null, null, null, id, null, null, null, null, null);
+        return new ReceiptFilter(null, null, null, id, null, null, null, null, null, null);
     }
 
     public static ReceiptFilter bySubject(String subject) {
-        return new ReceiptFilter(null, null, null, null, null, subject, null, null, null);
+        return new ReceiptFilter(null, null, null, null, null, subject, null, null, null, null);
     }
 
     boolean hasOnlyTimes() {
-        return Stream.of(consumer, producer, source, id, type, subject, schemaVersion)
+        return Stream.of(consumer, producer, source, id, type, subject, schemaVersion, filtered)
                 .allMatch(Objects::isNull);
     }
 
     Traffic.Filter kinds() {
-        return new Traffic.Filter(consumer, producer, source, type, Objects.toString(schemaVersion, null), from, to);
+        return new Traffic.Filter(consumer, producer, source, type, schemaVersion, from, to);
     }
 
     Specification<StoredReceipt> conditionsWithoutTimes() {
@@ -53,6 +57,31 @@ public record ReceiptFilter(
                 Conditions.equal("event.subject", subject),
                 Conditions.equal("event.producer", producer),
                 Conditions.equal("consumer", consumer),
-                Conditions.equal("schemaVersion", schemaVersion));
+                hasSchemaVersion(),
+                hasFilterResult());
+    }
+
+    /** Whether the receipts of a kind are filtered, or not, as wanted. */
+    boolean allows(Kind kind) {
+        return filtered == null || filtered == kind.filtered();
+    }
+
+    /** The event's row has the name as JSON. */
+    private Specification<StoredReceipt> hasSchemaVersion() {
+        if (schemaVersion == null) {
+            return Specification.unrestricted();
+        }
+        return schemaVersion.matches("-?\\d{1,18}")
+                ? Conditions.equal("schemaVersion", Long.valueOf(schemaVersion))
+                : Conditions.equal(
+                        "event.schemaVersion", StringNode.valueOf(schemaVersion).toString());
+    }
+
+    private Specification<StoredReceipt> hasFilterResult() {
+        if (filtered == null) {
+            return Specification.unrestricted();
+        }
+        Specification<StoredReceipt> isUnfiltered = Conditions.equal("filteredBy", "");
+        return filtered ? Specification.not(isUnfiltered) : isUnfiltered;
     }
 }

@@ -53,7 +53,8 @@ public class ReceiptSearch {
                         !event.dataRemoved() && previous.getAndSet(event.contentHash()) != event.contentHash());
     }
 
-    private Search<StoredReceipt> search(ReceiptFilter filter) {
+    /** The search for these receipts, to which conditions can be added. */
+    public Search<StoredReceipt> search(ReceiptFilter filter) {
         Search<StoredReceipt> search =
                 receipts.search().where(filter.conditionsWithoutTimes()).between(filter.from(), filter.to());
         return filter.hasOnlyTimes() ? search : search.inSlices(chooseSlices(filter));
@@ -66,7 +67,9 @@ public class ReceiptSearch {
             Slice ofTheseEvents = new Slice(ledger.findReceiptIds(events.get()), null);
             return (start, direction) -> ofTheseEvents;
         }
-        List<Traffic.Row> kinds = traffic.find(filter.kinds());
+        List<Traffic.Row> kinds = traffic.find(filter.kinds()).stream()
+                .filter(row -> filter.allows(row.kind()))
+                .toList();
         boolean areKindsKnown = kinds.stream().noneMatch(row -> row.kind().isOverflow());
         boolean doKindsDecide = areKindsKnown && filter.subject() == null;
         if (kinds.isEmpty() || (doKindsDecide && kinds.size() <= MAX_KINDS)) {

@@ -47,7 +47,7 @@ public class Usages {
         private static Usage fromRecorded(Traffic.Row row) {
             Kind kind = row.kind();
             String source = kind.isOverflow() ? "(other sources)" : kind.source();
-            String version = kind.isOverflow() ? null : Long.toString(kind.schemaVersion());
+            String version = kind.isOverflow() ? null : kind.version();
             return new Usage(source, version, null, row.events(), row.first(), row.last());
         }
 
@@ -86,7 +86,7 @@ public class Usages {
         var ofConsumer = new Traffic.Filter(consumer, null, source, null, null, null, null);
         for (Traffic.Row row : traffic.flushAndFind(ofConsumer)) {
             Usage usage = Usage.fromRecorded(row);
-            bySourceAndVersion.merge(List.of(usage.source(), row.kind().schemaVersion()), usage, Usage::plus);
+            bySourceAndVersion.merge(List.of(usage.source(), row.kind().version()), usage, Usage::plus);
         }
         return bySourceAndVersion.values().stream()
                 .sorted(Comparator.comparing(Usage::count).reversed())

@@ -114,7 +114,7 @@ public class DryRuns {
         List<Verdict> verdicts = valid.verdicts().stream()
                 .filter(verdict -> verdict instanceof Verdict.Accepted && accepting.contains(verdict.consumer()))
                 .toList();
-        return new Candidate.Valid(valid.event(), valid.delivery(), verdicts);
+        return new Candidate.Valid(valid.event(), valid.delivery(), verdicts, valid.contracts());
     }
 
     List<DryRun> run(List<StoredInput> inputs) {
@@ -153,7 +153,8 @@ public class DryRuns {
                 }
             }
             for (ReadResult.Item item : part.events()) {
-                validEvents.add(new Candidate.Valid(item.event(), item.delivery(), verdicts.apply(item.event())));
+                validEvents.add(
+                        new Candidate.Valid(item.event(), item.delivery(), verdicts.apply(item.event()), snapshot));
             }
         }
         return new StoredInput(rejection, whole, validEvents, invalidEvents);
@@ -186,7 +187,8 @@ public class DryRuns {
     }
 
     private static Verdict noLongerTaken(String consumer) {
-        String detail = consumer + " no longer takes this event type. Restore its contract, or dismiss the rejection.";
+        String detail = consumer
+                + " no longer takes this type from this producer. Restore its contract, or dismiss the rejection.";
         return new Verdict.Refused(consumer, List.of(new Violation(Reason.TYPE_NOT_IN_CONTRACT, detail)));
     }
 

@@ -48,8 +48,9 @@ class EventReplayer {
      * @param deliver whether the consumer's target gets the events
      */
     Replayed replay(List<RecordedEvent> events, ConsumerContract consumer, Contracts snapshot, boolean deliver) {
-        List<Candidate.Valid> candidates =
-                events.stream().map(event -> toCandidate(event, consumer)).toList();
+        List<Candidate.Valid> candidates = events.stream()
+                .map(event -> toCandidate(event, consumer, snapshot))
+                .toList();
         if (deliver) {
             ledger.resendToPresentTargets(candidates, targets.names());
         }
@@ -59,7 +60,7 @@ class EventReplayer {
             RecordedEvent event = events.get(i);
             for (Outcome.Refusal refusal : outcomes.get(i).refusals()) {
                 // The rejection names all consumers, so that its own replay reaches none of the others.
-                List<String> offeredTo = consumersOf(event.type(), snapshot);
+                List<String> offeredTo = consumersOf(event, snapshot);
                 refused.add(
                         NewRejection.fromValid(withInput(candidates.get(i)), refusal, offeredTo, event.receivedAt()));
             }
@@ -73,22 +74,22 @@ class EventReplayer {
     }
 
     /** Recording needs only the producer of a delivery, so its headers and body stay empty. */
-    private static Candidate.Valid toCandidate(RecordedEvent recorded, ConsumerContract consumer) {
+    private static Candidate.Valid toCandidate(RecordedEvent recorded, ConsumerContract consumer, Contracts snapshot) {
         ValidEvent event = recorded.toCloudEvent();
         Delivery empty = new Delivery(recorded.producer(), List.of(), new byte[0]);
-        return new Candidate.Valid(event, empty, List.of(consumer.verdict(event)));
+        return new Candidate.Valid(event, empty, List.of(consumer.verdict(event)), snapshot);
     }
 
     /** A rejection keeps an input, so a refused event is written as a delivery again. */
     private static Candidate.Valid withInput(Candidate.Valid refused) {
         Delivery input = CloudEventWriter.toReadableDelivery(
                 refused.event(), refused.delivery().producer());
-        return new Candidate.Valid(refused.event(), input, refused.verdicts());
+        return new Candidate.Valid(refused.event(), input, refused.verdicts(), refused.contracts());
     }
 
-    private static List<String> consumersOf(String type, Contracts snapshot) {
+    private static List<String> consumersOf(RecordedEvent event, Contracts snapshot) {
         return snapshot.all().stream()
-                .filter(contract -> contract.takes(type))
+                .filter(contract -> contract.takes(event.type(), event.producer()))
                 .map(ConsumerContract::id)
                 .toList();
     }

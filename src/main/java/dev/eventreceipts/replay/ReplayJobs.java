@@ -68,7 +68,8 @@ public class ReplayJobs {
 
     /**
      * How many inputs a replay would process. If the period has more recorded events than one statement may read, this
-     * is an upper estimate from the traffic of whole months and all schema versions.
+     * is an upper estimate from the traffic of whole months and all schema versions. So is the number of filtered
+     * events.
      *
      * @throws ProblemException with 400 if no contract declares the consumer
      */
@@ -82,12 +83,15 @@ public class ReplayJobs {
                 .find(filter.consumer())
                 .orElseThrow(
                         () -> new ProblemException(ProblemType.INVALID_PARAMETER, "consumer must have a contract."));
-        if (steps.findEndOfSlice(filter, filter.firstKey()).isEmpty()) {
+        if (!filter.isOnlyFiltered()
+                && steps.findEndOfSlice(filter, filter.firstKey()).isEmpty()) {
             return events.count(filter.conditions(consumer));
         }
         return Traffic.countEvents(traffic.flushAndFind(filter.kinds()).stream()
-                .filter(row ->
-                        row.kind().isOverflow() || consumer.takes(row.kind().type()))
+                .filter(row -> row.kind().isOverflow()
+                        || consumer.takes(row.kind().type(), row.kind().producer()))
+                .filter(row -> !filter.isOnlyFiltered()
+                        || (row.kind().filtered() && row.kind().consumer().equals(consumer.id())))
                 .toList());
     }
 

@@ -13,6 +13,8 @@ import dev.eventreceipts.ledger.Events;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
+import dev.eventreceipts.ledger.StoredReceipt;
+import dev.eventreceipts.query.ReceiptSearch;
 import dev.eventreceipts.replay.Selection.EventFilter;
 import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
@@ -53,6 +55,7 @@ class ReplaySteps implements JobKind<Selection> {
 
     private final Rejections rejections;
     private final Events events;
+    private final ReceiptSearch receipts;
     private final Replayer replayer;
     private final EventReplayer eventReplayer;
     private final ContractRegistry contracts;
@@ -61,12 +64,14 @@ class ReplaySteps implements JobKind<Selection> {
     ReplaySteps(
             Rejections rejections,
             Events events,
+            ReceiptSearch receipts,
             Replayer replayer,
             EventReplayer eventReplayer,
             ContractRegistry contracts,
             DatabaseClock clock) {
         this.rejections = rejections;
         this.events = events;
+        this.receipts = receipts;
         this.replayer = replayer;
         this.eventReplayer = eventReplayer;
         this.contracts = contracts;
@@ -106,11 +111,9 @@ class ReplaySteps implements JobKind<Selection> {
         if (consumer == null) {
             return waitForContract(job, paging);
         }
-        Search<RecordedEvent> search = events.search()
-                .where(filter.conditions(consumer))
-                .inSlices((start, direction) ->
-                        new Slice(null, findEndOfSlice(filter, start.id()).orElse(null)));
-        Page<RecordedEvent> page = readWithinMaxBytes(search, paging, RecordedEvent::data);
+        Page<RecordedEvent> page = filter.isOnlyFiltered()
+                ? readFilteredEvents(filter, consumer, paging)
+                : readEvents(filter, consumer, paging);
         return Step.fromPage(page, RecordedEvent::id, recorded -> {
             EventReplayer.Replayed replayed = eventReplayer.replay(recorded, consumer, snapshot, deliver);
             if (!replayed.isEachRefusalKept()) {
@@ -118,6 +121,23 @@ class ReplaySteps implements JobKind<Selection> {
             }
             return summaries(replayed.results());
         });
+    }
+
+    private Page<RecordedEvent> readEvents(EventFilter filter, ConsumerContract consumer, Paging paging) {
+        Search<RecordedEvent> search = events.search()
+                .where(filter.conditions(consumer))
+                .inSlices((start, direction) ->
+                        new Slice(null, findEndOfSlice(filter, start.id()).orElse(null)));
+        return readWithinMaxBytes(search, paging, RecordedEvent::data);
+    }
+
+    private Page<RecordedEvent> readFilteredEvents(EventFilter filter, ConsumerContract consumer, Paging paging) {
+        Search<StoredReceipt> search = receipts.search(filter.filteredReceipts())
+                .where(filter.conditionsOfReceipts(consumer))
+                .fetching("event");
+        Page<StoredReceipt> page =
+                readWithinMaxBytes(search, paging, receipt -> receipt.event().data());
+        return new Page<>(page.items().stream().map(StoredReceipt::event).toList(), page.next());
     }
 
     /** A step that does nothing, and stays where it is. */

@@ -5,12 +5,18 @@ import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
+import dev.eventreceipts.ledger.StoredReceipt;
+import dev.eventreceipts.query.ReceiptFilter;
 import dev.eventreceipts.query.RejectionFilter;
 import dev.eventreceipts.traffic.Traffic;
-import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Position;
 import dev.eventreceipts.web.ProblemType;
+import jakarta.persistence.criteria.CriteriaBuilder;
+import jakarta.persistence.criteria.Path;
+import jakarta.persistence.criteria.Predicate;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +37,9 @@ public record Selection(
     public Selection {
         ProblemType.INVALID_PARAMETER.throwIf(
                 (rejections == null) == (events == null), "Name either rejections or events.");
+        ProblemType.INVALID_PARAMETER.throwIf(
+                events != null && events.isOnlyFiltered() && !Boolean.TRUE.equals(deliver),
+                "Only a replay with delivery judges filtered events anew. Set deliver to true.");
     }
 
     public static Selection ofRejections(RejectionFilter filter) {
@@ -47,6 +56,7 @@ public record Selection(
      *
      * @param consumer who is to record them
      * @param schemaVersion what the data name as their schema version
+     * @param filtered true for only those events that the consumer has filtered
      * @param from received at this time or later
      * @param to received before this time
      */
@@ -56,13 +66,23 @@ public record Selection(
             @Nullable String source,
             @Nullable String type,
             @Nullable String schemaVersion,
+            @Nullable Boolean filtered,
             @Nullable Instant from,
             @Nullable Instant to) {
 
         /** The same events, but none that were received at this time or later. */
         EventFilter before(Instant end) {
             return new EventFilter(
-                    consumer, source, type, schemaVersion, from, to == null || to.isAfter(end) ? end : to);
+                    consumer, source, type, schemaVersion, filtered, from, to == null || to.isAfter(end) ? end : to);
+        }
+
+        boolean isOnlyFiltered() {
+            return Boolean.TRUE.equals(filtered);
+        }
+
+        /** Filtered events are found through their receipts. The other events are not read for that. */
+        ReceiptFilter filteredReceipts() {
+            return new ReceiptFilter(consumer, null, source, null, type, null, null, true, from, to);
         }
 
         Traffic.Filter kinds() {
@@ -77,21 +97,36 @@ public record Selection(
             return Ids.eventKey(Position.END.before(to).time(), 0);
         }
 
-        /** Leaves out types that the consumer does not take, and events whose data retention has removed. */
         Specification<RecordedEvent> conditions(ConsumerContract contract) {
-            return Specification.allOf(
-                    Conditions.equal("dataRemoved", false),
-                    Conditions.equal("source", source),
-                    Conditions.equal("type", type),
-                    (event, query, criteria) -> criteria.between(event.get("id"), firstKey(), lastKey()),
-                    (event, query, criteria) -> criteria.or(contract.types().stream()
-                            .map(taken -> taken.replaceAll("[!%_]", "!$0").replace('*', '%'))
-                            .map(pattern -> criteria.like(event.get("type"), pattern, '!'))
-                            .toList()),
-                    // The schema version is stored as JSON, so it is an integer or a quoted text.
-                    (event, query, criteria) -> schemaVersion == null
-                            ? null
-                            : event.get("schemaVersion").in(schemaVersion, '"' + schemaVersion + '"'));
+            return (event, query, criteria) -> criteria.and(
+                    criteria.between(event.get("id"), firstKey(), lastKey()), matches(event, contract, criteria));
+        }
+
+        Specification<StoredReceipt> conditionsOfReceipts(ConsumerContract contract) {
+            return (receipt, query, criteria) -> matches(receipt.get("event"), contract, criteria);
+        }
+
+        /** Leaves out events that the consumer does not take, and those whose data retention has removed. */
+        private Predicate matches(Path<RecordedEvent> event, ConsumerContract contract, CriteriaBuilder criteria) {
+            List<Predicate> all = new ArrayList<>();
+            all.add(criteria.equal(event.get("dataRemoved"), false));
+            all.add(criteria.or(contract.types().stream()
+                    .map(taken -> taken.replaceAll("[!%_]", "!$0").replace('*', '%'))
+                    .map(pattern -> criteria.like(event.get("type"), pattern, '!'))
+                    .toList()));
+            if (!contract.from().isEmpty()) {
+                all.add(event.get("producer").in(contract.from()));
+            }
+            if (source != null) {
+                all.add(criteria.equal(event.get("source"), source));
+            }
+            if (type != null) {
+                all.add(criteria.equal(event.get("type"), type));
+            }
+            if (schemaVersion != null) { // It is stored as JSON, so it is an integer or a quoted text.
+                all.add(event.get("schemaVersion").in(schemaVersion, '"' + schemaVersion + '"'));
+            }
+            return criteria.and(all);
         }
     }
 }

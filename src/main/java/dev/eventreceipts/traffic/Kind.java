@@ -20,6 +20,8 @@ import tools.jackson.databind.JsonNode;
  * @param period the first day of the month, in UTC
  * @param source empty, like the type, in an {@linkplain #isOverflow overflow} kind
  * @param schemaVersion the contract's integer for the version of the data
+ * @param versionName the text by which the producer has named the version; null if it has named it in another way
+ * @param filtered whether the consumer has filtered the events
  * @param shape see {@link #shapeOf}; 0 for all shapes beyond the limit
  */
 public record Kind(
@@ -27,16 +29,20 @@ public record Kind(
         String source,
         String type,
         long schemaVersion,
+        @Nullable String versionName,
         @Nullable String producer,
         String consumer,
+        boolean filtered,
         long shape) {
 
-    /** Bytes of source and type together. All kinds of a month are in memory, so longer ones count as overflow. */
+    /**
+     * Bytes of source, type and version together. All kinds of a month are in memory, so longer ones count as overflow.
+     */
     private static final int MAX_NAME_BYTES = 1_000;
 
     /** What {@link #fromRow} reads. Version 1.0.0 stored names of any length, and these must not be loaded. */
     static final String COLUMNS = """
-            period, schema_version, producer, consumer, shape,
+            period, schema_version, version_name, producer, consumer, filtered, shape,
             case when %1$s then source else '' end as short_source, case when %1$s then type else '' end as short_type""".formatted("octet_length(source) + octet_length(type) <= " + MAX_NAME_BYTES);
 
     static Kind fromRow(ResultSet row, int number) throws SQLException {
@@ -45,27 +51,37 @@ public record Kind(
                 row.getString("short_source"),
                 row.getString("short_type"),
                 row.getLong("schema_version"),
+                row.getString("version_name"),
                 row.getString("producer"),
                 row.getString("consumer"),
+                row.getBoolean("filtered"),
                 row.getLong("shape"));
         return kind.isOverflow() ? kind.toOverflow() : kind;
     }
 
     boolean hasLongNames() {
-        return (source + type).getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES;
+        return (source + type + Objects.toString(versionName, "")).getBytes(StandardCharsets.UTF_8).length
+                > MAX_NAME_BYTES;
     }
 
     /** The kind that counts all other events of its consumer and month. */
     Kind toOverflow() {
-        return new Kind(period, "", "", 0, null, consumer, 0);
+        return new Kind(period, "", "", 0, null, null, consumer, filtered, 0);
     }
 
     /** The key of its row. */
     public long id() {
         Fingerprint hash = new Fingerprint().text(period + " " + schemaVersion + " " + shape);
-        byte[] digest =
-                hash.text(source).text(type).text(producer).text(consumer).digest();
-        return ByteBuffer.wrap(digest).getLong();
+        hash.text(source).text(type).text(producer).text(consumer);
+        if (filtered || versionName != null) { // The other kinds keep the keys that version 1.0.0 gave them.
+            hash.text(Boolean.toString(filtered)).text(versionName);
+        }
+        return ByteBuffer.wrap(hash.digest()).getLong();
+    }
+
+    /** The schema version as it came: its name, or else its integer. */
+    public String version() {
+        return versionName != null ? versionName : Long.toString(schemaVersion);
     }
 
     /**
@@ -78,11 +94,12 @@ public record Kind(
 
     /** What the receipts of all consumers for the same events have in common. */
     public Kind withoutConsumer() {
-        return new Kind(period, source, type, schemaVersion, producer, "", shape);
+        return new Kind(
+                period, source, type, versionName == null ? schemaVersion : 0, versionName, producer, "", false, shape);
     }
 
     Kind withoutShape() {
-        return new Kind(period, source, type, schemaVersion, producer, consumer, 0);
+        return new Kind(period, source, type, schemaVersion, versionName, producer, consumer, filtered, 0);
     }
 
     public static LocalDate periodOf(Instant time) {

@@ -7,6 +7,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,7 @@ public class Traffic {
     /**
      * Selects receipts. A component that is null matches all.
      *
+     * @param schemaVersion the contract's integer, or the name that came
      * @param from recorded at this time or later
      * @param to recorded before this time
      */
@@ -61,13 +63,18 @@ public class Traffic {
     }
 
     /**
-     * About how many events these rows stand for. Each consumer counts the same events in a row of its own, so only the
-     * largest of such rows is taken.
+     * About how many events these rows stand for. Each consumer counts the same events in rows of its own, so only the
+     * consumer with the most is taken.
      */
     public static long countEvents(List<Row> rows) {
-        Map<Kind, Long> largest = new HashMap<>();
-        rows.forEach(row -> largest.merge(row.kind().withoutConsumer(), row.events(), Math::max));
-        return largest.values().stream().mapToLong(Long::longValue).sum();
+        Map<Kind, Map<String, Long>> counts = new HashMap<>();
+        for (Row row : rows) {
+            counts.computeIfAbsent(row.kind().withoutConsumer(), kind -> new HashMap<>())
+                    .merge(row.kind().consumer(), row.events(), Long::sum);
+        }
+        return counts.values().stream()
+                .mapToLong(byConsumer -> Collections.max(byConsumer.values()))
+                .sum();
     }
 
     /** The kinds that may have such receipts, the newest month first. */
@@ -79,7 +86,7 @@ public class Traffic {
                         where period between ? and ? and consumer = coalesce(?, consumer)
                             and (source = '' or producer is not distinct from coalesce(?, producer)
                                 and source = coalesce(?, source) and type = coalesce(?, type)
-                                and coalesce(cast(schema_version as varchar) = ?, true))
+                                and coalesce(cast(? as varchar) in (cast(schema_version as varchar), coalesce(version_name, '')), true))
                             and (events > 0 or %s)
                         order by period desc, events desc, id""".formatted(Kind.COLUMNS, usage.hasReceiptsSql("t.id")))
                 .params(firstMonth, lastMonth)

@@ -44,8 +44,9 @@ public class TrafficCounter implements AutoCloseable {
     private static final int FLUSH_TIMEOUT_SECONDS = 2;
 
     private static final String INSERT_KIND = """
-            insert into event_receipts_traffic (id, first_at, last_at, period, source, type, schema_version, producer, consumer, shape)
-            values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)""";
+            insert into event_receipts_traffic (id, first_at, last_at, period, source, type, schema_version, version_name,
+                producer, consumer, filtered, shape)
+            values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)""";
 
     private static final Logger log = LoggerFactory.getLogger(TrafficCounter.class);
 
@@ -117,6 +118,18 @@ public class TrafficCounter implements AutoCloseable {
             tallies.computeIfAbsent(kind.id(), id -> new Tally(kind, now)).add(receipt, now);
         });
         minutes.merge(now.getEpochSecond() / 60, deliveries, Deliveries::plus);
+    }
+
+    /**
+     * Takes receipts out of the counts, because they now belong to another kind. Works in the caller's transaction.
+     *
+     * @param kinds for each receipt, the id of the row that has counted it
+     */
+    public void uncount(SqlWriter writer, Collection<Long> kinds) {
+        Map<Long, Integer> counts = new TreeMap<>();
+        kinds.forEach(kind -> counts.merge(kind, 1, Integer::sum));
+        counts.forEach((kind, count) -> writer.jdbc()
+                .update("update event_receipts_traffic set events = events - ? where id = ?", count, kind));
     }
 
     /**
@@ -214,8 +227,10 @@ public class TrafficCounter implements AutoCloseable {
             kind.source(),
             kind.type(),
             kind.schemaVersion(),
+            kind.versionName(),
             kind.producer(),
             kind.consumer(),
+            kind.filtered(),
             kind.shape()
         };
     }

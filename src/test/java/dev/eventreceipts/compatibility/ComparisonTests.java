@@ -55,7 +55,7 @@ class ComparisonTests {
             String data, String text, @Nullable String replacement, String expected) {
         Comparison comparison = new Comparison(contract(text, replacement), contract());
 
-        comparison.addAccepted(event("evt-1", 1, data), "/events");
+        comparison.addAccepted(event("evt-1", 1, data), null, "/events");
 
         CompatibilityReport report = comparison.report();
         assertThat(report.newlyRefused().count()).isEqualTo(expected.equals("refused") ? 1 : 0);
@@ -65,11 +65,35 @@ class ComparisonTests {
     }
 
     @Test
+    void eventsOfAProducerThatTheCandidateLeavesOutWouldBeRefused() {
+        Comparison comparison = new Comparison(contract("types:", "from: [shop]\ntypes:"), contract());
+
+        comparison.addAccepted(event("evt-1", 1, "{\"status\":\"paid\"}"), "shop", "/events");
+        comparison.addAccepted(event("evt-2", 1, "{\"status\":\"paid\"}"), "till", "/events");
+
+        assertThat(comparison.report().stillAccepted()).isOne();
+        assertThat(comparison.report().newlyRefused().count()).isOne();
+    }
+
+    @Test
+    void eventsThatOnlyTheCandidateFiltersWouldBeReadDifferently() {
+        ConsumerContract filtering = contract("types:", "when: [/status=sent]\ntypes:");
+        Comparison narrower = new Comparison(filtering, contract());
+        Comparison wider = new Comparison(contract(), filtering);
+
+        narrower.addAccepted(event("evt-1", 1, "{\"status\":\"paid\"}"), null, "/events");
+        wider.addAccepted(event("evt-1", 1, "{\"status\":\"paid\"}"), null, "/events");
+
+        assertThat(narrower.report().readDifferently().count()).isOne();
+        assertThat(wider.report().stillAccepted()).isOne();
+    }
+
+    @Test
     void higherResultVersionAllowsToReadDifferently() {
         ConsumerContract candidate = read(ORDERS.replace("result-version: 1", "result-version: 2")
                 .replace("type: string }", "type: string, pointer: /state }"));
         Comparison comparison = new Comparison(candidate, contract());
-        comparison.addAccepted(event("evt-1", 1, "{\"status\":\"paid\",\"state\":\"PAID\"}"), "/events");
+        comparison.addAccepted(event("evt-1", 1, "{\"status\":\"paid\",\"state\":\"PAID\"}"), null, "/events");
 
         assertThat(comparison.report().readDifferently().count()).isEqualTo(1);
         assertThat(comparison.report().verdict()).isEqualTo(Result.COMPATIBLE);
@@ -97,8 +121,8 @@ class ComparisonTests {
     @Test
     void newConsumerIsBreakingIfItRefusesWhatOthersAccept() {
         Comparison comparison = new Comparison(read(ORDERS.replace("status", "total")), null);
-        comparison.addAccepted(event("evt-1", 1, "{\"status\":\"paid\"}"), "/events");
-        comparison.addAccepted(event("evt-2", 1, "{\"total\":\"1\"}"), "/events");
+        comparison.addAccepted(event("evt-1", 1, "{\"status\":\"paid\"}"), null, "/events");
+        comparison.addAccepted(event("evt-2", 1, "{\"total\":\"1\"}"), null, "/events");
 
         CompatibilityReport report = comparison.report();
 
@@ -114,6 +138,7 @@ class ComparisonTests {
         comparison.addRefused(
                 new ReadResult.Invalid(
                         List.of(new Violation(reason, "", null)), new EventSummary("urn:shop", "evt-1", type, null)),
+                null,
                 "/rejections/1");
 
         assertThat(comparison.report().stillRefused().count()).isEqualTo(refused);
@@ -124,8 +149,8 @@ class ComparisonTests {
         Comparison comparison = new Comparison(contract(), null);
         comparison.markAsSampleOf(2_000_000);
 
-        comparison.addAccepted(event("evt-1", 1, "{\"status\":\"paid\"}"), "/events");
-        comparison.addAccepted(event("evt-2", 1, "{}"), "/events");
+        comparison.addAccepted(event("evt-1", 1, "{\"status\":\"paid\"}"), null, "/events");
+        comparison.addAccepted(event("evt-2", 1, "{}"), null, "/events");
 
         assertThat(comparison.report().summary())
                 .contains("Of 2 accepted events, 1 would be refused")
@@ -135,7 +160,7 @@ class ComparisonTests {
     @Test
     void eventsOfOtherTypesLeaveTheContractUntested() {
         Comparison comparison = new Comparison(contract("[order]", "[payment]"), contract("[order]", "[payment]"));
-        comparison.addAccepted(event("evt-1", 1, "{}"), "/events");
+        comparison.addAccepted(event("evt-1", 1, "{}"), null, "/events");
 
         assertThat(comparison.report().verdict()).isEqualTo(Result.UNTESTED);
     }

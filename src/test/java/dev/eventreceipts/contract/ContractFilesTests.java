@@ -44,6 +44,16 @@ class ContractFilesTests {
     private Path directory;
 
     @Test
+    void unknownProducerIsRefusedWithTheCure() throws IOException {
+        ContractFiles files =
+                new ContractFiles(new ContractProperties(null, null), Set::of, () -> Set.of("shop"), PROGRAM);
+
+        assertThatExceptionOfType(InvalidContractException.class)
+                .isThrownBy(() -> files.parse("{ id: a, from: [shop, strip], types: [paid] }"))
+                .withMessageContaining("Configure event-receipts.producers.strip, or name one of [shop]");
+    }
+
+    @Test
     void eachFileIsAContractInTheOrderOfTheNames() throws IOException {
         write("2.yml", ORDERS);
         write("1.yaml", ORDERS.replace("orders", "billing"));
@@ -85,13 +95,14 @@ class ContractFilesTests {
                 new ContractProperties(directory.resolve(name).toString(), null);
 
         assertThatExceptionOfType(InvalidContractException.class)
-                .isThrownBy(() -> new ContractFiles(properties, Set::of, PROGRAM).declarations())
+                .isThrownBy(() -> new ContractFiles(properties, Set::of, () -> Set.of("shop"), PROGRAM).declarations())
                 .withMessageContaining("there is no .yaml file with a contract");
     }
 
     @Test
     void refusedContractLeavesNoFile() throws IOException {
-        ContractFiles files = new ContractFiles(new ContractProperties(null, null), Set::of, PROGRAM);
+        ContractFiles files =
+                new ContractFiles(new ContractProperties(null, null), Set::of, () -> Set.of("shop"), PROGRAM);
         String yaml = ORDERS.replace("orders@1", "orders-projection"); // needs the name of the sample's file
 
         assertThatExceptionOfType(InvalidContractException.class)
@@ -241,8 +252,8 @@ class ContractFilesTests {
 
     @Test
     void sampleContractIsInForceWithoutADirectory() throws IOException {
-        var contracts =
-                new ContractRegistry(List.of(new ContractFiles(new ContractProperties(null, null), Set::of, PROGRAM)));
+        var contracts = new ContractRegistry(
+                List.of(new ContractFiles(new ContractProperties(null, null), Set::of, () -> Set.of("shop"), PROGRAM)));
 
         assertThat(contracts.current().all()).extracting(ConsumerContract::id).containsExactly("orders-projection@1");
         assertThat(contracts.origin()).startsWith("the sample contract, because there is no directory ");
@@ -296,7 +307,8 @@ class ContractFilesTests {
     }
 
     private ContractFiles files() throws IOException {
-        return new ContractFiles(new ContractProperties(directory.toString(), null), Set::of, PROGRAM);
+        return new ContractFiles(
+                new ContractProperties(directory.toString(), null), Set::of, () -> Set.of("shop"), PROGRAM);
     }
 
     private static void reload(ContractRegistry contracts, int times) {

@@ -184,13 +184,15 @@ class VerdictTests {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            ["*.clover"]         | "2025-09-30.clover" | 1
+            ["*.clover"]         | "2025-09-30.clover" | 0
             ["*.clover"]         | "2025-03-31.basil"  |
             ["*.clover"]         | 1                   |
-            ["*"]                | "2025-03-31.basil"  | 1
+            ["*"]                | "2025-03-31.basil"  | 0
             ["*"]                | 7                   | 7
-            ["*", "2025-10"]     | "2025-10"           | 2
-            ["*.basil", 1, 3]    | "2025-03-31.basil"  | 2
+            ["*", "2025-10"]     | "2025-10"           | 0
+            ["2025-10", "v2"]    | 1                   |
+            ["2025-10", "v2"]    | 0                   |
+            ["*.basil", 1, 3]    | "2025-03-31.basil"  | 0
             ["*.basil", 1, 3]    | 3                   | 3
             ["*.basil", 1, 3]    | 2                   |
             """)

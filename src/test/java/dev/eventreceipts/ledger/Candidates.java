@@ -6,6 +6,7 @@ import dev.eventreceipts.cloudevent.Header;
 import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.cloudevent.Violation;
+import dev.eventreceipts.contract.Contracts;
 import dev.eventreceipts.contract.Verdict;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -15,6 +16,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Events with the verdicts of their consumers. Unless a test says otherwise, {@code orders@1} reads the status. */
 final class Candidates {
+
+    static final Contracts NO_CONTRACTS = new Contracts(List.of());
 
     private static final Violation NOT_ACCEPTED = new Violation(Reason.SCHEMA_VERSION_NOT_ACCEPTED, "Accepted: 1, 2.");
 
@@ -34,14 +37,16 @@ final class Candidates {
         return new Candidate.Valid(
                 event(id, "{\"schemaVersion\":1,\"status\":\"paid\",\"unread\":1}"),
                 delivery(),
-                List.of(accepted("orders@1", "paid")));
+                List.of(accepted("orders@1", "paid")),
+                NO_CONTRACTS);
     }
 
     static Candidate.Valid request(String id, String status) {
         return new Candidate.Valid(
                 event(id, "{\"schemaVersion\":1,\"status\":\"" + status + "\"}"),
                 delivery(),
-                List.of(accepted("orders@1", status)));
+                List.of(accepted("orders@1", status)),
+                NO_CONTRACTS);
     }
 
     static Candidate.Valid refused(String id, String status) {
@@ -49,7 +54,7 @@ final class Candidates {
     }
 
     static Candidate.Valid with(Candidate.Valid request, Verdict... verdicts) {
-        return new Candidate.Valid(request.event(), request.delivery(), List.of(verdicts));
+        return new Candidate.Valid(request.event(), request.delivery(), List.of(verdicts), NO_CONTRACTS);
     }
 
     static Verdict accepted(String consumer, String status) {

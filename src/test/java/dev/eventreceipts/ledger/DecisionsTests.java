@@ -18,6 +18,7 @@ import dev.eventreceipts.ledger.Outcome.State;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -90,7 +91,7 @@ class DecisionsTests {
     private static Decisions decisions(Mode mode, List<Candidate.Valid> group) {
         NewEvent row = new NewEvent(Ids.eventKey(NOW, RECORDED.contentHash()), RECORDED.event(), null);
         Verdict.Accepted verdict = RECORDED.acceptances().get(0);
-        KnownReceipts known = new KnownReceipts(group);
+        KnownReceipts known = new KnownReceipts(group, key -> Optional.empty());
         known.addStored(new NewReceipt(RECEIPT, row, verdict, RECORDED).asRecorded(NOW, null));
         return new Decisions(known, Map.of(RECEIPT, RECORDED), mode, NOW);
     }

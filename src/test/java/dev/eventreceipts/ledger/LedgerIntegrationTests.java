@@ -460,7 +460,8 @@ class LedgerIntegrationTests {
                     MissingNode.getInstance(),
                     null,
                     null);
-            record(new Candidate.Valid(avro, delivery(), List.of(reading("{\"at\":\"2026-01-15T10:00:00Z\"}"))));
+            record(new Candidate.Valid(
+                    avro, delivery(), List.of(reading("{\"at\":\"2026-01-15T10:00:00Z\"}")), Candidates.NO_CONTRACTS));
 
             assertThat(record(with(paid(id), reading("{\"at\":\"2026-01-15T10:00:00.000Z\"}")))
                             .state())

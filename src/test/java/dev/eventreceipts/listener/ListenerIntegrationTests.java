@@ -2,8 +2,10 @@ package dev.eventreceipts.listener;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import dev.eventreceipts.EventReceipts;
 import dev.eventreceipts.EventRefusedException;
 import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.Receipt;
@@ -174,14 +176,30 @@ class ListenerIntegrationTests {
     }
 
     @Test
-    void filteredEventIsRecordedWithoutAMessage() {
+    void filteredEventIsRecordedWithoutAMessage(@Autowired EventReceipts receipts) {
         String id = Receiver.newId();
 
         assertThat(send(invoicePaid(id, "cus_1", "1200", false))).isFilteredBy("book");
 
-        assertThat(operator.get("/receipts?consumer=book&subject=" + id).body().path("items"))
-                .hasSize(1);
+        Receiver.Response filtered =
+                operator.get("/receipts?filtered=true&schemaVersion=2025-09-30.clover&subject=" + id);
+        assertThat(filtered.body().findValuesAsString("filteredBy")).containsExactly("/livemode=true");
+        assertThat(filtered.at("/items/0/inputSchemaVersionName")).isEqualTo("2025-09-30.clover");
+        assertThat(receipts.findByEvent(filtered.at("/items/0/event/source"), "evt_" + id))
+                .extracting(Receipt::consumer, Receipt::schemaVersionName)
+                .containsExactly(tuple("archive", "2025-09-30.clover"));
         assertThat(stateOf(id, "book")).isEmpty();
+    }
+
+    @Test
+    void versionIsShownAsItCame() {
+        send(invoicePaid(Receiver.newId(), "cus_1", "1", true));
+
+        assertThat(operator.get("/types?type=invoice.paid").body().findValuesAsString("schemaVersion"))
+                .contains("2025-09-30.clover")
+                .doesNotContain("0", "1", "*.clover");
+        assertThat(operator.get("/types/versions?type=invoice.paid").text()).contains("\"readBy\":[\"book\"]");
+        assertThat(operator.get("/consumers/book/usage").text()).contains("2025-09-30.clover");
     }
 
     @Test
@@ -213,7 +231,10 @@ class ListenerIntegrationTests {
         String data = "{\"schemaVersion\":1,\"orderId\":\"%s\"}".formatted(id);
 
         headers.put("ce-type", "invoice.paid");
-        assertThat(producer.post("/events", headers, data).reason()).isEqualTo("type-not-in-contract");
+        Receiver.Response refused = producer.post("/events", headers, data);
+        assertThat(refused.reason()).isEqualTo("type-not-in-contract");
+        assertThat(refused.at("/detail")).endsWith("takes this event type, but not from this producer.");
+        assertThat(operator.get("/incidents").text()).contains(" takes invoice.paid, but not from shop");
 
         headers.put("ce-type", "order.placed");
         assertThat(producer.post("/events", headers, data).status()).isEqualTo(201);

@@ -66,7 +66,7 @@ class ListenersTests {
                   - /livemode=true
                 result-version: 1
                 accepts:
-                  - version: 1
+                  - version: 0
                     name: '*.clover'
                 reads:
                   - field: id
@@ -112,8 +112,8 @@ class ListenersTests {
         var event = new ValidEvent(
                 "evt_1", "urn:a", "invoice.paid", null, null, null, null, Map.of(), null, body, named, null);
         Receipt old = new Receipt("book", Map.of("total", 1));
-        var receipt =
-                new Receipt(old.id(), "book", "urn:a", "evt_1", "stripe", 1, 1, old.projection(), old.recordedAt());
+        var receipt = new Receipt(
+                old.id(), "book", "urn:a", "evt_1", "stripe", 1, null, 1, old.projection(), old.recordedAt());
         find(books)
                 .handlers()
                 .get(0)

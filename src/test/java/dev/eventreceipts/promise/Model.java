@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** What the receiver owes to whom. Knows nothing of how the receiver works. */
 final class Model {
@@ -16,10 +17,23 @@ final class Model {
     /** Stands for the consumer where an input is invalid, or no consumer takes its type. */
     static final String NOBODY = "";
 
-    /** An event's id and type always go together. Its version and status may differ from one delivery to the next. */
+    /**
+     * An event's id, type and producer always go together. Its version and status may differ from one delivery to the
+     * next.
+     */
     record Event(String id, String type, int version, String status) {}
 
-    record Contract(Set<String> types, Set<Integer> versions) {}
+    static String producerOf(String id) {
+        return id.hashCode() % 4 == 0 ? "partner" : "shop";
+    }
+
+    /**
+     * @param from empty for all producers
+     * @param status the only one that its {@code when} lets through; null for any
+     * @param versions numbers, or the pattern {@code *}
+     */
+    record Contract(
+            Set<String> from, Set<String> types, @Nullable String status, Set<String> versions) {}
 
     /** One event for one consumer. */
     record Debt(String id, String consumer) {}
@@ -31,44 +45,70 @@ final class Model {
 
     private final Set<Event> sent = new HashSet<>();
     private final Map<Debt, Event> receipts = new HashMap<>();
+    private final Set<Debt> filtered = new HashSet<>();
+
+    /** The receipts that were there when retention removed data. A replay may have stored the data again. */
+    private final Set<Debt> mayLackData = new HashSet<>();
+
     private final Set<Event> storedWithData = new HashSet<>();
     private final Set<Debt> owed = new HashSet<>();
 
     /** Ended by a person's decision or by retention. Only a new delivery revives such a debt. */
     private final Set<Debt> ended = new HashSet<>();
 
-    /** Delivers a valid event, and returns the status that the receiver must answer. */
-    int deliver(Event event) {
+    /** Delivers a valid event, and returns the statuses that the receiver may answer. That is nearly always one. */
+    Set<Integer> deliver(Event event) {
         sent.add(event);
-        List<String> consumers = consumersOf(event.type);
+        List<String> consumers = consumersOf(event.type, event.id);
         if (consumers.isEmpty()) {
             owe(new Debt(event.id, NOBODY));
-            return receipts.containsValue(event) ? 200 : 422;
+            return Set.of(receipts.containsValue(event) ? 200 : 422);
         }
-        Set<Integer> statuses = new HashSet<>();
-        consumers.forEach(consumer -> statuses.add(deliver(event, consumer)));
-        return List.of(422, 409, 201, 200).stream()
-                .filter(statuses::contains)
-                .findFirst()
-                .orElseThrow();
+        List<Integer> worstFirst = List.of(422, 409, 201, 200);
+        Set<Integer> statuses = Set.of(200);
+        for (String consumer : consumers) {
+            Set<Integer> own = deliver(event, consumer);
+            statuses = statuses.stream()
+                    .flatMap(one -> own.stream()
+                            .map(other -> worstFirst.indexOf(one) < worstFirst.indexOf(other) ? one : other))
+                    .collect(Collectors.toSet());
+        }
+        return statuses;
     }
 
-    private int deliver(Event event, String consumer) {
+    private Set<Integer> deliver(Event event, String consumer) {
         Debt debt = new Debt(event.id, consumer);
         owe(debt);
         Event recorded = receipts.get(debt);
         if (event.equals(recorded)) {
-            return 200;
+            return Set.of(200);
         }
-        if (!accepts(consumer, event)) {
-            return 422;
+        if (!filters(consumer, event) && !accepts(consumer, event)) {
+            return Set.of(422);
         }
-        if (recorded != null) {
-            return recorded.status.equals(event.status) ? 200 : 409;
+        if (recorded == null) {
+            record(debt, event);
+            return Set.of(201);
         }
+        if (!recorded.status.equals(event.status)) {
+            return Set.of(409);
+        }
+        if (!filtered.contains(debt) && !filters(consumer, event)) {
+            return Set.of(200);
+        }
+        // There is no projection to compare, so the present contract must be able to read both events.
+        if (!accepts(consumer, recorded) || !accepts(consumer, event)) {
+            return Set.of(409);
+        }
+        return mayLackData.contains(debt) ? Set.of(200, 409) : Set.of(200);
+    }
+
+    private void record(Debt debt, Event event) {
         receipts.put(debt, event);
         storedWithData.add(event);
-        return 201;
+        if (filters(debt.consumer, event)) {
+            filtered.add(debt);
+        }
     }
 
     /** Delivers an event in an input that is refused as a whole. */
@@ -82,7 +122,7 @@ final class Model {
             return;
         }
         String id = rejection.ids.iterator().next();
-        List<String> consumers = consumersOf(rejection.type);
+        List<String> consumers = consumersOf(rejection.type, id);
         consumers.forEach(consumer -> oweUnlessEnded(new Debt(id, consumer)));
         if (!rejection.consumer.equals(NOBODY) && !consumers.isEmpty() && !consumers.contains(rejection.consumer)) {
             end(new Debt(id, rejection.consumer)); // the operator replays it to the consumer's successors
@@ -93,19 +133,44 @@ final class Model {
     Set<Debt> replayEvents(String consumer) {
         Set<Debt> expected = new HashSet<>();
         for (Event event : storedWithData) {
-            if (consumersOf(event.type).contains(consumer)) {
+            if (consumersOf(event.type, event.id).contains(consumer)) {
                 oweUnlessEnded(new Debt(event.id, consumer));
-                if (accepts(consumer, event)) {
+                if (accepts(consumer, event) || filters(consumer, event)) {
                     expected.add(new Debt(event.id, consumer));
                 }
-                // the operator has left the other consumers out, also of later replays of what is refused now
-                consumersOf(event.type).stream()
-                        .map(other -> new Debt(event.id, other))
-                        .filter(debt -> !owed.contains(debt))
-                        .forEach(ended::add);
+                leaveOthersOut(event);
             }
         }
         return expected;
+    }
+
+    void replayFilteredEvents(String consumer) {
+        receipts.forEach((debt, event) -> {
+            if (debt.consumer.equals(consumer) && filtered.contains(debt)) {
+                leaveOthersOut(event);
+            }
+        });
+    }
+
+    /** A replay into one consumer leaves the others out, also of later replays of what is refused now. */
+    private void leaveOthersOut(Event event) {
+        consumersOf(event.type, event.id).stream()
+                .map(other -> new Debt(event.id, other))
+                .filter(debt -> !owed.contains(debt))
+                .forEach(ended::add);
+    }
+
+    /** The filtered events that a replay with delivery must give to a consumer. */
+    Set<Debt> findDeliverable(String consumer) {
+        Set<Debt> deliverable = new HashSet<>();
+        receipts.forEach((debt, event) -> {
+            boolean isWaiting =
+                    debt.consumer.equals(consumer) && filtered.contains(debt) && !mayLackData.contains(debt);
+            if (isWaiting && reads(consumer, event)) {
+                deliverable.add(debt);
+            }
+        });
+        return deliverable;
     }
 
     void dismiss(Rejection rejection) {
@@ -117,6 +182,7 @@ final class Model {
 
     void removeData() {
         storedWithData.clear();
+        mayLackData.addAll(receipts.keySet());
     }
 
     void removeReceipts() {
@@ -125,16 +191,24 @@ final class Model {
             end(new Debt(debt.id, NOBODY));
         }
         receipts.clear();
+        filtered.clear();
+        mayLackData.clear();
         removeData();
     }
 
-    /** Takes over the receipts that a replay has added. Each must be for an event as it was once sent. */
-    void learnFromReplay(Map<Debt, Event> actual) {
+    /** Takes over the receipts that a replay has added or changed. Each must be for an event as it was once sent. */
+    void learnFromReplay(Map<Debt, Event> actual, Set<Debt> actuallyFiltered) {
         actual.forEach((debt, event) -> {
-            if (receipts.putIfAbsent(debt, event) == null) {
+            if (!receipts.containsKey(debt)) {
                 assertThat(sent).as("a replay changes no event").contains(event);
-                assertThat(accepts(debt.consumer, event))
-                        .as("%s accepts %s", debt.consumer, event)
+                assertThat(consumersOf(event.type, event.id)).contains(debt.consumer);
+                assertThat(accepts(debt.consumer, event) || filters(debt.consumer, event))
+                        .as("%s accepts or filters %s", debt.consumer, event)
+                        .isTrue();
+                record(debt, event);
+            } else if (!actuallyFiltered.contains(debt) && filtered.remove(debt)) {
+                assertThat(reads(debt.consumer, event))
+                        .as("%s reads %s", debt.consumer, event)
                         .isTrue();
                 storedWithData.add(event);
             }
@@ -142,8 +216,9 @@ final class Model {
     }
 
     /** Checks the promise against what the receiver shows. */
-    void check(Map<Debt, Event> actual, List<Rejection> open) {
+    void check(Map<Debt, Event> actual, Set<Debt> actuallyFiltered, List<Rejection> open) {
         assertThat(actual).as("receipts").isEqualTo(receipts);
+        assertThat(actuallyFiltered).as("filtered receipts").isEqualTo(filtered);
         Set<Debt> covered = new HashSet<>(actual.keySet());
         for (Rejection rejection : open) {
             rejection.ids.forEach(id -> covered.add(new Debt(id, rejection.consumer)));
@@ -156,14 +231,28 @@ final class Model {
                 .isEmpty();
     }
 
-    private List<String> consumersOf(String type) {
+    private List<String> consumersOf(String type, String id) {
         return contracts.keySet().stream()
                 .filter(consumer -> contracts.get(consumer).types.contains(type))
+                .filter(consumer -> contracts.get(consumer).from.isEmpty()
+                        || contracts.get(consumer).from.contains(producerOf(id)))
                 .toList();
     }
 
     private boolean accepts(String consumer, Event event) {
-        return contracts.get(consumer).versions.contains(event.version);
+        Set<String> versions = contracts.get(consumer).versions;
+        return versions.contains("*") || versions.contains(Integer.toString(event.version));
+    }
+
+    private boolean filters(String consumer, Event event) {
+        String wanted = contracts.get(consumer).status;
+        return wanted != null && !wanted.equals(event.status);
+    }
+
+    private boolean reads(String consumer, Event event) {
+        return consumersOf(event.type, event.id).contains(consumer)
+                && accepts(consumer, event)
+                && !filters(consumer, event);
     }
 
     private void owe(Debt debt) {

@@ -1,11 +1,13 @@
 package dev.eventreceipts.promise;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.cloudevent.Fingerprint;
 import dev.eventreceipts.contract.ContractDirectory;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.promise.Model.Contract;
@@ -26,7 +28,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.springframework.http.HttpHeaders;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
+import org.springframework.security.crypto.bcrypt.BCrypt;
 import tools.jackson.databind.JsonNode;
 
 /** The things that producers and operators do. Each is done to a real receiver and to the {@link Model}. */
@@ -35,6 +39,8 @@ final class Scenario implements AutoCloseable {
     private static final List<String> CONSUMERS = List.of("billing", "mail", "shipping");
     private static final List<String> TYPES = List.of("order.paid", "order.sent", "order.lost");
     private static final List<Integer> VERSIONS = List.of(1, 2, 3);
+    private static final List<String> PRODUCERS = List.of("shop", "partner");
+    private static final List<String> STATUSES = List.of("first", "changed");
     private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
 
     /** With the object around it, this is as deep as data may be. It fits only into binary mode. */
@@ -51,6 +57,7 @@ final class Scenario implements AutoCloseable {
             new Operation(22, this::replayRejection),
             new Operation(2, this::replayAllRejections),
             new Operation(3, this::replayEvents),
+            new Operation(4, this::replayFilteredEvents),
             new Operation(5, this::dismiss),
             new Operation(10, this::resolve),
             new Operation(1, this::removeOldData));
@@ -73,7 +80,7 @@ final class Scenario implements AutoCloseable {
         this.database = database;
         this.random = random;
         // a directory without any contract is refused
-        contracts.write("other", yaml("other", new Contract(Set.of("other"), Set.of(1))));
+        contracts.write("other", yaml("other", new Contract(Set.of(), Set.of("other"), null, Set.of("1"))));
         start();
     }
 
@@ -88,7 +95,7 @@ final class Scenario implements AutoCloseable {
                 break;
             }
         }
-        model.check(receipts(), openRejections());
+        model.check(receipts(), filtered(), openRejections());
     }
 
     /** Restarts the receiver with another default schema version. */
@@ -110,11 +117,18 @@ final class Scenario implements AutoCloseable {
 
     /** The jobs that are steps here must not also run by themselves, or a seed would not repeat a run. */
     private void start() {
-        running = RunningReceiver.start(
-                database,
+        List<String> settings = new ArrayList<>(List.of(
                 "--event-receipts.contracts=" + contracts.path(),
-                "--event-receipts.schema-version.default=" + defaultVersion);
-        receiver = running.client();
+                "--event-receipts.schema-version.default=" + defaultVersion,
+                "--event-receipts.operators.ada.role=act",
+                "--event-receipts.operators.ada.password=" + BCrypt.hashpw("secret", BCrypt.gensalt(4))));
+        for (String producer : PRODUCERS) { // Its name is its token.
+            String prefix = "--event-receipts.producers." + producer;
+            settings.add(prefix + ".sources=" + Receiver.SOURCE);
+            settings.add(prefix + ".tokens=" + Fingerprint.sha256(producer.getBytes(UTF_8)));
+        }
+        running = RunningReceiver.start(database, settings.toArray(String[]::new));
+        receiver = running.client().as("Basic " + HttpHeaders.encodeBasicAuth("ada", "secret", UTF_8));
         running.bean(ScheduledTaskHolder.class).getScheduledTasks().stream()
                 .filter(task -> task.toString().matches(".*(RetentionJob|RejectionResolver).*"))
                 .forEach(task -> task.cancel(false));
@@ -124,20 +138,20 @@ final class Scenario implements AutoCloseable {
         Event event = randomEvent();
         history.add("deliver " + event);
 
-        Response response = receiver.post("/events", headers(event), data(event));
+        Response response = producerOf(event).post("/events", headers(event), data(event));
 
-        assertThat(response.status()).as(response.text()).isEqualTo(model.deliver(event));
+        assertThat(response.status()).as(response.text()).isIn(model.deliver(event));
     }
 
     private void deliverBatch() {
         List<Event> events = randomBatch();
         history.add("deliver the batch " + events);
 
-        Response response = postBatch(events.stream().map(event -> json(event, "order")));
+        Response response = postBatch(events.get(0), events.stream().map(event -> json(event, "order")));
 
-        assertThat(response.body().path("items"))
-                .extracting(item -> item.path("status").intValue())
-                .containsExactlyElementsOf(events.stream().map(model::deliver).toList());
+        for (int i = 0; i < events.size(); i++) {
+            assertThat(response.body().at("/items/" + i + "/status").intValue()).isIn(model.deliver(events.get(i)));
+        }
     }
 
     private void deliverInvalidEvent() {
@@ -146,7 +160,8 @@ final class Scenario implements AutoCloseable {
         Map<String, String> headers = headers(event);
         headers.remove("ce-subject");
 
-        assertThat(receiver.post("/events", headers, data(event)).reason()).isEqualTo("missing-subject");
+        assertThat(producerOf(event).post("/events", headers, data(event)).reason())
+                .isEqualTo("missing-subject");
 
         model.keepInvalid(event);
     }
@@ -156,7 +171,8 @@ final class Scenario implements AutoCloseable {
         Event invalid = pick(events);
         history.add("deliver the batch %s without a subject in %s".formatted(events, invalid));
 
-        Response response = postBatch(events.stream().map(event -> json(event, event == invalid ? "" : "order")));
+        Response response =
+                postBatch(events.get(0), events.stream().map(event -> json(event, event == invalid ? "" : "order")));
 
         assertThat(response.reason()).isEqualTo("missing-subject");
         invalidBatches.put(
@@ -171,7 +187,11 @@ final class Scenario implements AutoCloseable {
             model.contracts.remove(consumer);
             contracts.delete(consumer);
         } else {
-            Contract contract = new Contract(pickSome(TYPES), pickSome(VERSIONS));
+            Contract contract = new Contract(
+                    random.nextInt(3) == 0 ? Set.of(pick(PRODUCERS)) : Set.of(),
+                    pickSome(TYPES),
+                    random.nextInt(3) == 0 ? pick(STATUSES) : null,
+                    pickSome(List.of("1", "2", "3", "*")));
             history.add("give %s the %s".formatted(consumer, contract));
             model.contracts.put(consumer, contract);
             contracts.write(consumer, yaml(consumer, contract));
@@ -187,7 +207,7 @@ final class Scenario implements AutoCloseable {
 
             assertThat(response.state()).as(response.text()).isNotEmpty();
             model.replay(rejection);
-            model.learnFromReplay(receipts());
+            model.learnFromReplay(receipts(), filtered());
         });
     }
 
@@ -198,7 +218,7 @@ final class Scenario implements AutoCloseable {
         runReplay("{\"rejections\":{},\"rate\":10000}");
 
         open.forEach(model::replay);
-        model.learnFromReplay(receipts());
+        model.learnFromReplay(receipts(), filtered());
     }
 
     private void replayEvents() {
@@ -210,7 +230,21 @@ final class Scenario implements AutoCloseable {
             runReplay("{\"events\":{\"consumer\":\"%s\"},\"rate\":10000}".formatted(consumer));
 
             assertThat(receipts().keySet()).containsAll(expected);
-            model.learnFromReplay(receipts());
+            model.learnFromReplay(receipts(), filtered());
+        }
+    }
+
+    private void replayFilteredEvents() {
+        String consumer = pick(CONSUMERS);
+        if (model.contracts.containsKey(consumer)) {
+            history.add("replay the filtered events of " + consumer);
+            Set<Debt> deliverable = model.findDeliverable(consumer);
+            model.replayFilteredEvents(consumer);
+
+            runReplay("{\"events\":{\"consumer\":\"%s\",\"filtered\":true},\"deliver\":true}".formatted(consumer));
+
+            assertThat(filtered()).noneMatch(deliverable::contains);
+            model.learnFromReplay(receipts(), filtered());
         }
     }
 
@@ -258,7 +292,9 @@ final class Scenario implements AutoCloseable {
     }
 
     private List<Event> randomBatch() {
+        String producer = Model.producerOf(randomEvent().id());
         return Stream.generate(this::randomEvent)
+                .filter(event -> Model.producerOf(event.id()).equals(producer))
                 .filter(event -> !isDeep(number(event)))
                 .limit(2 + random.nextInt(2))
                 .toList();
@@ -297,21 +333,44 @@ final class Scenario implements AutoCloseable {
 
     private static String yaml(String consumer, Contract contract) {
         List<String> versions =
-                contract.versions().stream().map("{ version: %d }"::formatted).toList();
+                contract.versions().stream().map("'%s'"::formatted).toList();
+        String when = contract.status() == null ? "" : "/status=" + contract.status();
         return """
                 id: %s
+                from: %s
                 types: %s
-                result-version: 1
-                accepts: %s
+                when: [%s]
+                versions: %s
                 reads: [{ field: status, type: string }]
-                """.formatted(consumer, contract.types(), versions);
+                """.formatted(consumer, contract.from(), contract.types(), when, versions);
     }
 
-    private Response postBatch(Stream<String> events) {
-        return receiver.post(
-                "/events",
-                Map.of("Content-Type", "application/cloudevents-batch+json"),
-                events.collect(Collectors.joining(",", "[", "]")));
+    private Receiver producerOf(Event event) {
+        return receiver.as("Bearer " + Model.producerOf(event.id()));
+    }
+
+    private Response postBatch(Event first, Stream<String> events) {
+        return producerOf(first)
+                .post(
+                        "/events",
+                        Map.of("Content-Type", "application/cloudevents-batch+json"),
+                        events.collect(Collectors.joining(",", "[", "]")));
+    }
+
+    private Set<Debt> filtered() {
+        return readAll("/receipts?filtered=true&limit=200").stream()
+                .map(receipt -> new Debt(
+                        receipt.at("/event/id").stringValue(),
+                        receipt.at("/consumer").stringValue()))
+                .collect(Collectors.toSet());
+    }
+
+    /** A filtered event has the status that the condition does not name. */
+    private static String statusOf(JsonNode receipt) {
+        if (!receipt.has("filteredBy")) {
+            return receipt.at("/projection/status").stringValue();
+        }
+        return receipt.at("/filteredBy").stringValue().equals("/status=first") ? "changed" : "first";
     }
 
     private Map<Debt, Event> receipts() {
@@ -321,7 +380,7 @@ final class Scenario implements AutoCloseable {
                     receipt.at("/event/id").stringValue(),
                     receipt.at("/event/type").stringValue(),
                     receipt.at("/inputSchemaVersion").intValue(),
-                    receipt.at("/projection/status").stringValue());
+                    statusOf(receipt));
             receipts.put(new Debt(event.id(), receipt.at("/consumer").stringValue()), event);
         }
         return receipts;

@@ -176,6 +176,7 @@ class ReplayIntegrationTests {
     abstract static class Replays {
 
         private static final ContractDirectory CONTRACTS = new ContractDirectory();
+        private static final String READS_STATUS = "reads: [{ field: status, type: string }]";
 
         @LocalServerPort
         private int port;
@@ -208,6 +209,8 @@ class ReplayIntegrationTests {
         static void settings(DynamicPropertyRegistry registry) {
             writeContract("orders", 1, 2);
             registry.add("event-receipts.contracts", CONTRACTS::path);
+            registry.add("event-receipts.targets.nowhere.url", () -> "http://127.0.0.1:9/");
+            registry.add("event-receipts.targets.nowhere.idempotent", () -> true);
         }
 
         @BeforeEach
@@ -238,6 +241,97 @@ class ReplayIntegrationTests {
             assertThat(after.at("/receipts/0").stringValue()).isEqualTo(replayed.at("/receipts/0/href"));
             assertThat(after.path("input")).isEqualTo(before.path("input"));
             assertThat(act(rejection + "/replay", "").line()).isEqualTo("409  rejection-closed");
+        }
+
+        @Test
+        void filteredEventsAreFoundAndDeliveredOnceAfterTheConditionHasChanged() {
+            changeOrders("when: [/status=paid], " + READS_STATUS);
+            deliverAttempt("a", "paid", 1);
+            assertThat(deliverAttempt("b", "sent", 1).at("/receipts/0/filteredBy"))
+                    .isEqualTo("/status=paid");
+            deliverAttempt("c", "lost", 1);
+            assertThat(filteredIds()).containsExactly("c", "b");
+            assertThat(receiver.get("/console/events?filtered=true&source=" + source)
+                            .text())
+                    .contains("title=\"/status=paid\">filtered");
+            assertThat(receiver.get("/console/event?id=b&source=" + source).text())
+                    .contains("filtered it, because it does not meet /status=paid");
+
+            changeOrders("when: [/status!=lost], " + READS_STATUS);
+            assertThat(deliverAttempt("b", "sent", 1).status()).isEqualTo(200);
+            assertThat(deliverAttempt("b", "sent", 2).status()).isEqualTo(200);
+            assertThat(replayEvents(false, false)).isEqualTo("{\"duplicate-or-replay-suppressed\":3}");
+            assertThat(filteredIds()).containsExactly("c", "b");
+
+            assertThat(replayEvents(true, true))
+                    .contains("\"effect-recorded\":1", "\"duplicate-or-replay-suppressed\":1");
+            assertThat(replayEvents(false, true)).isEqualTo("{\"duplicate-or-replay-suppressed\":3}");
+
+            assertThat(filteredIds()).containsExactly("c");
+            assertThat(receiptOf("b").at("/projection/status").asString()).isEqualTo("sent");
+            assertThat(receiptOf("b").has("messageState")).isTrue();
+            assertThat(receiptOf("c").has("messageState")).isFalse();
+            assertThat(receiver.get("/consumers/orders/usage?source=" + source)
+                            .body()
+                            .findValuesAsString("count"))
+                    .containsExactly("3");
+        }
+
+        @Test
+        void replayOfFilteredEventsNeedsDelivery() {
+            assertThat(act("/replays", "{\"events\":{\"consumer\":\"orders\",\"filtered\":true}}")
+                            .at("/detail"))
+                    .contains("Set deliver to true");
+        }
+
+        @ParameterizedTest
+        @ValueSource(booleans = {false, true})
+        void filteredEventThatIsRefusedNowGetsARejectionWhoseReplayDeliversIt(boolean isDataRemoved) {
+            changeOrders("when: [/status=paid], " + READS_STATUS);
+            deliverAttempt("a", "sent", 1);
+            changeOrders("reads: [{ field: total, type: number }]");
+
+            assertThat(replayEvents(true, true)).isEqualTo("{\"missing-data-total\":1}");
+            resolver.run();
+            String rejection = openRejections().at("/0/href").stringValue();
+            if (isDataRemoved) {
+                jdbc.update(
+                        "update event_receipts_event set data = null, data_removed = true where source = ?", source);
+            }
+            changeOrders(READS_STATUS);
+            resolver.run();
+
+            assertThat(act(rejection + "/replay", "").line()).isEqualTo("201 effect-recorded");
+            assertThat(openRejections()).isEmpty();
+            assertThat(filteredIds()).isEmpty();
+            assertThat(receiptOf("a").has("messageState")).isTrue();
+            assertThat(receiver.get("/events?id=a&source=" + source).text()).contains("\"attempt\":1");
+        }
+
+        @ParameterizedTest
+        @ValueSource(
+                strings = {
+                    "reads: [{ field: state, type: string, pointer: /status }]",
+                    "reads: [{ field: status, type: string, pointer: /moved }]",
+                    "versions: [2], " + READS_STATUS,
+                    "when: [/status=sent], " + READS_STATUS
+                })
+        void retryStaysADuplicateAfterTheContractHasChanged(String change) {
+            deliverAttempt("a", "paid", 1);
+            changeOrders(change);
+
+            assertThat(deliverAttempt("a", "paid", 2).status()).isEqualTo(200);
+            assertThat(openRejections()).isEmpty();
+            assertThat(deliverAttempt("a", "lost", 2).status()).isIn(409, 422);
+        }
+
+        @Test
+        void otherEventWithTheIdOfAFilteredOneIsAConflict() {
+            changeOrders("when: [/status=paid], " + READS_STATUS);
+            deliverAttempt("a", "sent", 1);
+
+            assertThat(deliverAttempt("a", "paid", 1).reason()).isEqualTo("identity-conflict");
+            assertThat(deliverAttempt("a", "lost", 1).reason()).isEqualTo("identity-conflict");
         }
 
         @Test
@@ -328,7 +422,7 @@ class ReplayIntegrationTests {
 
             assertThat(act(rejection + "/replay", "").at("/detail"))
                     .isEqualTo(
-                            "invoices no longer takes this event type. Restore its contract, or dismiss the rejection.");
+                            "invoices no longer takes this type from this producer. Restore its contract, or dismiss the rejection.");
             assertThat(receiver.get(rejection).at("/resolution")).isEqualTo("open");
 
             writeContract("mail", 3);
@@ -736,6 +830,42 @@ class ReplayIntegrationTests {
             headers.put("ce-source", source);
             headers.put("ce-type", type);
             return receiver.post("/events", headers, data);
+        }
+
+        /** Like a provider's retry, each attempt differs in a field that nobody reads. */
+        private Response deliverAttempt(String id, String status, int attempt) {
+            String data = "{\"schemaVersion\":1,\"status\":\"%s\",\"attempt\":%d}";
+            return deliver(id, Receiver.TYPE, data.formatted(status, attempt));
+        }
+
+        private void changeOrders(String keys) {
+            CONTRACTS.write(
+                    "orders", "{ id: orders, types: [%s], deliver-to: nowhere, %s }".formatted(Receiver.TYPE, keys));
+            ContractDirectory.reload(contracts);
+        }
+
+        /** Returns the replay's results. */
+        private String replayEvents(boolean filtered, boolean deliver) {
+            String request = """
+                    {"events":{"consumer":"orders","source":"%s","filtered":%s},"deliver":%s}""";
+            return awaitState(start(request.formatted(source, filtered, deliver)), "finished")
+                    .path("results")
+                    .toString();
+        }
+
+        private List<String> filteredIds() {
+            JsonNode receipts = receiver.get("/receipts?filtered=true&source=" + source)
+                    .body()
+                    .path("items");
+            return receipts.valueStream()
+                    .map(receipt -> receipt.at("/event/id").stringValue())
+                    .toList();
+        }
+
+        private JsonNode receiptOf(String id) {
+            return receiver.get("/receipts?source=" + source + "&id=" + id)
+                    .body()
+                    .at("/items/0");
         }
 
         /** The events have the ids 0, 1 and so on. */

@@ -519,7 +519,7 @@ class WebhookIntegrationTests {
                 "whsec_new-secret",
                 subscription("2025-02-24.acacia", "{\"total\":1}").replace("customer.subscription", "invoice"));
 
-        assertThat(running.bean(ContractDraft.class).create(refusedEvents()))
+        assertThat(running.bean(ContractDraft.class).create(refusedEvents(), null))
                 .contains("field: dataObjectTotal")
                 .doesNotContain("field: pending_webhooks");
     }

@@ -1,0 +1,10 @@
+package dev.eventreceipts.contract;
+
+import java.util.Set;
+
+/** The names that contracts may use in {@code from}. */
+@FunctionalInterface
+public interface ProducerNames {
+
+    Set<String> names();
+}
