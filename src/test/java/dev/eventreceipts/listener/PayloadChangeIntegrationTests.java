@@ -16,6 +16,8 @@ import dev.eventreceipts.replay.DeploymentReplay;
 import dev.eventreceipts.replay.RejectionResolver;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -77,7 +80,7 @@ class PayloadChangeIntegrationTests {
 
         Rows(JdbcTemplate jdbc) {
             this.jdbc = jdbc;
-            jdbc.execute("create table if not exists effect (number serial, text varchar)");
+            jdbc.execute("create table if not exists effect (number int generated always as identity, text varchar)");
         }
 
         void add(String listener, String id, Object value) {
@@ -186,6 +189,45 @@ class PayloadChangeIntegrationTests {
                 .contains(
                         "@WebhookListener(id = \"odd-type\", from = \"stripe\", type = \"odd\\u2028\\\"type\", versions = \"*.basil\")");
         assertThat(log).doesNotContain("cus_secret");
+    }
+
+    @Test
+    void floodOfIncidentsIsNotLoggedWhole(CapturedOutput log) throws GeneralSecurityException {
+        for (int version = 0; version < 30; version++) {
+            shared.send(subscription("customer.subscription.paused", "sub_flood" + version, "v" + version));
+        }
+
+        eventually(() -> log.getOut().contains("more new incidents than this log lists"));
+        assertThat(log.getOut().lines().filter(line -> line.contains("evt_sub_flood")))
+                .hasSizeLessThanOrEqualTo(20);
+    }
+
+    @Test
+    @Tag("slow")
+    void warningForAContractFileIsYamlAndItsEventsWaitForAPerson(CapturedOutput log, @TempDir Path directory)
+            throws IOException, GeneralSecurityException {
+        Path contracts = Files.createDirectory(directory.resolve("contracts"));
+        Files.writeString(contracts.resolve("report.yaml"), """
+                id: report
+                types: [%s]
+                versions: ["*.acacia"]
+                reads: [{ field: end, type: integer, pointer: %s }]
+                """.formatted(UPDATED, OLD_PLACE));
+        String h2 = "jdbc:h2:file:" + directory.resolve("database") + ";WRITE_DELAY=0";
+
+        try (Deployment old = new Deployment(h2, Before.class, "event-receipts.contracts=" + contracts)) {
+            old.send(subscription(UPDATED, "sub_file", BASIL));
+            eventually(() -> log.getOut().contains("report refuses"));
+        }
+        assertThat(log)
+                .contains("report.yaml, write { version: 2, name: \"*.basil\" } under accepts")
+                .contains("adapt: [{ field: end, pointer: " + NEW_PLACE + " }]");
+
+        try (Deployment next = new Deployment(h2, After.class, "event-receipts.contracts=" + contracts)) {
+            eventually(() -> rows(next).size() == 1);
+            assertThat(next.operator().get("/rejections?resolution=open").body().findValuesAsString("consumer"))
+                    .containsExactly("report");
+        }
     }
 
     @Test
