@@ -151,6 +151,14 @@ class PayloadChangeIntegrationTests {
     }
 
     @Test
+    void startNamesTheListenersAndOnlyTheProvidersAddress(CapturedOutput log) {
+        assertThat(log)
+                .containsPattern("Contracts: .*renew.* from the listeners")
+                .containsPattern("Producers send to [^ ]+/event-receipts/webhooks/stripe\\. Console")
+                .doesNotContain("Boundary");
+    }
+
+    @Test
     void firstEventOfAnIncidentIsOneWarningWithWhatToWrite(CapturedOutput log) throws GeneralSecurityException {
         String version = "2025-09-30.clover";
         shared.send(subscription(UPDATED, "sub_first", version));
