@@ -132,11 +132,11 @@ class QueryController {
     record Filter(
             @Nullable String source,
             @Nullable String type,
-            @Nullable String schemaVersion,
+            @Nullable Long schemaVersion,
             @Nullable Instant from,
             @Nullable Instant to) {
         ReceiptFilter receipts() {
-            return new ReceiptFilter(null, null, source, null, type, null, schemaVersion, null, from, to);
+            return new ReceiptFilter(null, null, source, null, type, null, schemaVersion, null, null, from, to);
         }
     }
 

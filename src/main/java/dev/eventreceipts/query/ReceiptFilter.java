@@ -16,7 +16,8 @@ import tools.jackson.databind.node.StringNode;
  * Which receipts to list.
  *
  * @param id the event's id
- * @param schemaVersion the contract's integer for the version of the data, or the name that came
+ * @param schemaVersion the contract's integer for the version of the data
+ * @param schemaVersionName the text by which the producer has named the version
  * @param filtered whether the consumer has filtered the event
  * @param from recorded at this time or later
  * @param to recorded before this time
@@ -28,26 +29,28 @@ public record ReceiptFilter(
         @Nullable String id,
         @Nullable String type,
         @Nullable String subject,
-        @Nullable String schemaVersion,
+        @Nullable Long schemaVersion,
+        @Nullable String schemaVersionName,
         @Nullable Boolean filtered,
         @Nullable Instant from,
         @Nullable Instant to) {
 
     public static ReceiptFilter byEventId(String id) {
-        return new ReceiptFilter(null, null, null, id, null, null, null, null, null, null);
+        return new ReceiptFilter(null, null, null, id, null, null, null, null, null, null, null);
     }
 
     public static ReceiptFilter bySubject(String subject) {
-        return new ReceiptFilter(null, null, null, null, null, subject, null, null, null, null);
+        return new ReceiptFilter(null, null, null, null, null, subject, null, null, null, null, null);
     }
 
     boolean hasOnlyTimes() {
-        return Stream.of(consumer, producer, source, id, type, subject, schemaVersion, filtered)
+        return Stream.of(consumer, producer, source, id, type, subject, schemaVersion, schemaVersionName, filtered)
                 .allMatch(Objects::isNull);
     }
 
     Traffic.Filter kinds() {
-        return new Traffic.Filter(consumer, producer, source, type, schemaVersion, from, to);
+        String version = Objects.toString(schemaVersion, schemaVersionName);
+        return new Traffic.Filter(consumer, producer, source, type, version, from, to);
     }
 
     Specification<StoredReceipt> conditionsWithoutTimes() {
@@ -57,7 +60,8 @@ public record ReceiptFilter(
                 Conditions.equal("event.subject", subject),
                 Conditions.equal("event.producer", producer),
                 Conditions.equal("consumer", consumer),
-                hasSchemaVersion(),
+                Conditions.equal("schemaVersion", schemaVersion),
+                Conditions.equal("event.schemaVersion", nameAsJson()),
                 hasFilterResult());
     }
 
@@ -67,14 +71,10 @@ public record ReceiptFilter(
     }
 
     /** The event's row has the name as JSON. */
-    private Specification<StoredReceipt> hasSchemaVersion() {
-        if (schemaVersion == null) {
-            return Specification.unrestricted();
-        }
-        return schemaVersion.matches("-?\\d{1,18}")
-                ? Conditions.equal("schemaVersion", Long.valueOf(schemaVersion))
-                : Conditions.equal(
-                        "event.schemaVersion", StringNode.valueOf(schemaVersion).toString());
+    private @Nullable String nameAsJson() {
+        return schemaVersionName == null
+                ? null
+                : StringNode.valueOf(schemaVersionName).toString();
     }
 
     private Specification<StoredReceipt> hasFilterResult() {

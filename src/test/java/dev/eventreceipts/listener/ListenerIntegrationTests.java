@@ -182,7 +182,7 @@ class ListenerIntegrationTests {
         assertThat(send(invoicePaid(id, "cus_1", "1200", false))).isFilteredBy("book");
 
         Receiver.Response filtered =
-                operator.get("/receipts?filtered=true&schemaVersion=2025-09-30.clover&subject=" + id);
+                operator.get("/receipts?filtered=true&schemaVersionName=2025-09-30.clover&subject=" + id);
         assertThat(filtered.body().findValuesAsString("filteredBy")).containsExactly("/livemode=true");
         assertThat(filtered.at("/items/0/inputSchemaVersionName")).isEqualTo("2025-09-30.clover");
         assertThat(receipts.findByEvent(filtered.at("/items/0/event/source"), "evt_" + id))

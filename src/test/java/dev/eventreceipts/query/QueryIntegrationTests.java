@@ -140,13 +140,13 @@ class QueryIntegrationTests {
 
         @ParameterizedTest
         @CsvSource(delimiter = '|', textBlock = """
-                /receipts?Source=x             | Unknown parameter; allowed are consumer, cursor, filtered, from, id, limit, producer, schemaVersion, source, subject, to, type.
+                /receipts?Source=x             | Unknown parameter; allowed are consumer, cursor, filtered, from, id, limit, producer, schemaVersion, schemaVersionName, source, subject, to, type.
                 /rejections?size=5             | Unknown parameter; allowed are consumer, cursor, from, id, limit, producer, reason, resolution, schemaVersion, source, state, subject, to, type.
                 /events?source=x&id=x&limit=1  | Unknown parameter; allowed are id, source.
                 /events.jsonl?limit=1          | Unknown parameter; allowed are from, schemaVersion, source, to, type.
                 /consumers?id=x                | This address takes no parameters.
                 /events?source=x               | id is required.
-                /receipts?filtered=maybe       | filtered must be true or false.
+                /receipts?schemaVersion=one    | schemaVersion must be an integer.
                 /receipts?limit=201            | limit must be an integer from 1 to 200.
                 /rejections?state=open         | state must be rejected or contract-update-required. For open rejections, use resolution.
                 /rejections?resolution=closed  | resolution must be open, resolved or dismissed.
