@@ -30,9 +30,7 @@ class Listeners implements ContractSource, Handler.Source {
         var beans = (ConfigurableListableBeanFactory) host.context().getAutowireCapableBeanFactory();
         for (String name : beans.getBeanNamesForType(Object.class)) {
             Class<?> type = AutoProxyUtils.determineTargetClass(beans, name);
-            if (type != null
-                    && !type.getName().startsWith("org.springframework.")
-                    && !ScopedProxyUtils.isScopedTarget(name)) {
+            if (type != null && !ScopedProxyUtils.isScopedTarget(name)) {
                 findAnnotations(type)
                         .forEach((method, annotation) ->
                                 add(new Listener(beans.getBean(name), method, annotation, security.producers())));
@@ -45,7 +43,8 @@ class Listeners implements ContractSource, Handler.Source {
                 method -> AnnotatedElementUtils.findMergedAnnotation(method, WebhookListener.class);
         try {
             return MethodIntrospector.selectMethods(type, lookup);
-        } catch (IllegalStateException e) { // A library's bean may have methods whose types are not on the class path.
+        } catch (IllegalStateException | LinkageError e) {
+            // A library's bean may have methods whose types are not on the class path.
             return Map.of();
         }
     }

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.mock.env.MockEnvironment;
+import org.springframework.samples.petclinic.Visits;
 
 /** How annotated methods become contracts, and what stops the start. */
 @SuppressWarnings("unused") // The listeners are found by their annotations.
@@ -49,6 +50,11 @@ class ListenersTests {
         void book(Invoice invoice, Receipt receipt) {
             received.addAll(List.of(invoice, receipt.projection().toString()));
         }
+    }
+
+    @Test
+    void listenerIsFoundInEveryPackage() {
+        assertThat(find(new Visits()).handlers()).extracting(Listener::name).containsExactly("pay-visits");
     }
 
     @Test
