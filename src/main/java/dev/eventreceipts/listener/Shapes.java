@@ -12,6 +12,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
 import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
 import org.springframework.core.KotlinDetector;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
@@ -71,6 +73,7 @@ final class Shapes {
             return known;
         }
         Class<?> recordClass = type.toClass();
+        initialise(recordClass);
         Constructor<?> constructor = BeanUtils.getResolvableConstructor(recordClass);
         Assert.isTrue( // Kotlin hides a constructor that takes a value class behind a synthetic one.
                 !constructor.isSynthetic(),
@@ -90,12 +93,28 @@ final class Shapes {
         return shape;
     }
 
+    /** Otherwise a failure would come with the first event, which would be neither recorded nor kept. */
+    private static void initialise(Class<?> type) {
+        try {
+            Class.forName(type.getName(), true, type.getClassLoader());
+        } catch (ClassNotFoundException | LinkageError e) {
+            throw new IllegalArgumentException(
+                    "the static initialisation of %s fails with %s"
+                            .formatted(type.getSimpleName(), NestedExceptionUtils.getMostSpecificCause(e)),
+                    e);
+        }
+    }
+
     /** Java puts a component's annotations on its field. Kotlin puts them on the parameter, the field or the getter. */
     private Component component(ResolvableType owner, String name, Constructor<?> constructor, int index) {
         Parameter parameter = constructor.getParameters()[index];
         String label = owner.toClass().getSimpleName() + "." + name;
         Field field = ReflectionUtils.findField(owner.toClass(), name);
-        ResolvableType type = ResolvableType.forType(parameter.getParameterizedType(), owner);
+        // Java 17 finds no type arguments on the parameters of a compact constructor that a newer javac has compiled.
+        Type written = owner.toClass().isRecord()
+                ? owner.toClass().getRecordComponents()[index].getGenericType()
+                : parameter.getParameterizedType();
+        ResolvableType type = ResolvableType.forType(written, owner);
         Nullability nullability = Nullability.forComponent(constructor, index, field);
         Shape shape = forType(type, nullability, label);
         boolean isNullable = nullability.isNullable();

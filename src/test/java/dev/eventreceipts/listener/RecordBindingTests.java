@@ -249,6 +249,30 @@ class RecordBindingTests {
                 .withMessageStartingWith("@At on WithName.id must have JSON Pointers");
     }
 
+    record Basket(List<Payment> payments) {
+        Basket {
+            Assert.notEmpty(payments, "a basket needs a payment");
+        }
+    }
+
+    /** This is at risk on Java 17, if javac 21 or newer has compiled the record. */
+    @Test
+    void recordWithACompactConstructorKeepsItsTypeArguments() {
+        assertThat(accept(Basket.class, "{\"payments\":[{\"amount\":1}]}").value())
+                .isEqualTo(new Basket(List.of(new Payment(1, null))));
+    }
+
+    record Priced(long amount) {
+        static final long LIMIT = Long.parseLong("no number");
+    }
+
+    @Test
+    void recordWhoseClassCannotBeInitialisedIsNamedAtTheStart() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> verdict(Priced.class, STRIPE, body("{\"amount\":1}")))
+                .withMessageContainingAll("the static initialisation of Priced fails", "NumberFormatException");
+    }
+
     private static Verdict.Accepted accept(Class<?> type, String object) {
         Verdict verdict = verdict(type, STRIPE, body(object));
         assertThat(verdict).isInstanceOf(Verdict.Accepted.class);
