@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import org.apache.hc.client5.http.utils.DateUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -98,11 +99,12 @@ record Attempt(Outcome outcome, Availability availability, String result, String
     }
 
     static Throwable findRootCause(Throwable failure) {
-        Throwable root = failure;
-        for (int i = 0; i < MAX_CAUSES && root.getCause() != null; i++) {
-            root = root.getCause();
-        }
-        return root;
+        return withCauses(failure).reduce(failure, (outer, inner) -> inner);
+    }
+
+    /** The exception and its causes, from the outermost to the root. */
+    static Stream<Throwable> withCauses(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES);
     }
 
     /**

@@ -90,10 +90,13 @@ final class HandlerSender implements Sender {
         } catch (EventRefusedException e) {
             return refuse(AttemptResult.NO_LONGER_FITS, message, e);
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof EventRefusedException refusal) {
-                return refuse(AttemptResult.HANDLER_REFUSED, message, refusal);
-            }
-            throw e;
+            // An aspect or a future of the application may have wrapped the refusal.
+            return Attempt.withCauses(e)
+                    .filter(EventRefusedException.class::isInstance)
+                    .map(EventRefusedException.class::cast)
+                    .findFirst()
+                    .map(refusal -> refuse(AttemptResult.HANDLER_REFUSED, message, refusal))
+                    .orElseThrow(() -> e);
         }
     }
 

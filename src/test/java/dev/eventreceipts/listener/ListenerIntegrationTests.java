@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,6 +102,9 @@ class ListenerIntegrationTests {
             jdbc.update("insert into effect values (?, 'book', ?)", invoice.id(), "" + invoice.amountPaid());
             if (invoice.customer().equals("unknown")) {
                 throw new EventRefusedException("no such customer");
+            }
+            if (invoice.customer().equals("closed")) {
+                throw new CompletionException(new EventRefusedException("the account is closed"));
             }
             if (invoice.customer().equals("flaky") && failedOnce.add(invoice.id())) {
                 throw new IOException("the first attempt fails");
@@ -211,6 +215,15 @@ class ListenerIntegrationTests {
         assertThat(stateOf(id, "book")).isEqualTo("refused");
         assertThat(effects(id, "book")).isEmpty();
         assertThat(operator.get("/outbox?target=book&state=refused").text()).contains("no such customer");
+    }
+
+    @Test
+    void refusalInsideAnotherExceptionWaitsForAPersonToo() {
+        String id = Receiver.newId();
+
+        assertThat(send(invoicePaid(id, "closed", "1", true))).isRefusedBy("book", "the account is closed");
+
+        assertThat(effects(id, "book")).isEmpty();
     }
 
     @Test
