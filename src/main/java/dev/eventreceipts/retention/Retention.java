@@ -93,9 +93,7 @@ class Retention {
         if (!batch.isEmpty()) {
             OldReceipt last = batch.get(batch.size() - 1);
             ledger.saveProgress(new Position(last.recordedAt(), last.id()));
-            List<UUID> ofAllConsumers = ledger.findReceiptsOfSameEvents(batch);
-            messages.holdDataIfUnfinished(ofAllConsumers);
-            removeDataUnlessHeld(batch, ofAllConsumers);
+            removeDataUnlessHeld(batch);
         }
         return batch.size();
     }
@@ -103,12 +101,14 @@ class Retention {
     /** Comes back to the events whose data were held by a message that has finished since. */
     private int removeReleasedData() {
         List<OldReceipt> batch = ledger.findByIds(messages.releaseFinished(BATCH_SIZE));
-        removeDataUnlessHeld(batch, ledger.findReceiptsOfSameEvents(batch));
+        removeDataUnlessHeld(batch);
         return batch.size();
     }
 
-    /** @param ofAllConsumers the receipts of these events; the message of any of them can hold an event's data */
-    private void removeDataUnlessHeld(List<OldReceipt> batch, List<UUID> ofAllConsumers) {
+    /** The message of any consumer can hold an event's data, also one that a replay has added after they expired. */
+    private void removeDataUnlessHeld(List<OldReceipt> batch) {
+        List<UUID> ofAllConsumers = ledger.findReceiptsOfSameEvents(batch);
+        messages.holdDataIfUnfinished(ofAllConsumers);
         messages.removeAttempts(batch.stream().map(OldReceipt::id).toList());
         Set<UUID> heldEvents =
                 messages.findHolding(ofAllConsumers).stream().map(Ids::lowest).collect(Collectors.toSet());

@@ -220,6 +220,33 @@ class RetentionIntegrationTests {
         }
 
         @Test
+        void expiredDataStayForAMessageThatAReplayHasAddedSince() {
+            String receipt =
+                    receiver.binary(Receiver.newId(), Receiver.data(1, "paid")).at("/receipts/0/href");
+            UUID first = jdbc.queryForList("select id from event_receipts_receipt", UUID.class)
+                    .get(0);
+            String addMessage =
+                    "insert into event_receipts_outbox (receipt, target, state) values (?, 'billing', 'uncertain')";
+            jdbc.update(addMessage, first);
+            removeAfter(11);
+
+            UUID replayed = new UUID(first.getMostSignificantBits(), first.getLeastSignificantBits() ^ 1);
+            jdbc.update("""
+                    insert into event_receipts_receipt (id, kind, event, recorded_at, schema_version, result_version, consumer, projection)
+                    select ?, kind, event, current_timestamp + interval '11' day, 1, 1, 'later', '{}'
+                    from event_receipts_receipt""", replayed);
+            jdbc.update(addMessage, replayed);
+            jdbc.update("update event_receipts_outbox set state = 'confirmed' where receipt = ?", first);
+            removeAfter(11);
+            assertThat(receiver.get(receipt).at("/event/data/status")).isEqualTo("paid");
+
+            jdbc.update("update event_receipts_outbox set state = 'confirmed'");
+            removeAfter(11);
+            assertThat(receiver.get(receipt).at("/event/dataRemoved")).isEqualTo("true");
+            jdbc.update("delete from event_receipts_outbox");
+        }
+
+        @Test
         void manyEventsAreRemovedInSmallBatches() {
             String events = IntStream.range(0, 250)
                     .mapToObj("""
