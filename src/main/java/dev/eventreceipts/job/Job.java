@@ -160,6 +160,11 @@ public class Job {
         return results;
     }
 
+    /** Whether it has left out an item that always ended in an error. */
+    public boolean hasSkippedItems() {
+        return results.containsKey(SKIPPED);
+    }
+
     /** How many items were processed. */
     public long done() {
         return results.values().stream().mapToLong(Long::longValue).sum();

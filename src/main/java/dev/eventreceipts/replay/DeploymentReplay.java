@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -156,7 +157,9 @@ public class DeploymentReplay {
                         .toList()))
                 .inSlices(queries::findSliceAfter)
                 .fetching("input");
-        List<Found> found = inRejections.look(search, this::findAccepted, MAX_REJECTIONS, clock.instant());
+        Set<UUID> postponed = lastJob.map(this::findPostponed).orElse(Set.of());
+        List<Found> found =
+                inRejections.look(search, page -> findAccepted(page, postponed), MAX_REJECTIONS, clock.instant());
         if (!found.isEmpty()) {
             database.runInWriteTransaction(() -> {
                 listeners.lock();
@@ -172,8 +175,16 @@ public class DeploymentReplay {
         return jobs.findLatest(steps, Limit.of(1)).stream().findFirst();
     }
 
-    private List<Found> findAccepted(List<Rejection> page) {
+    /** What a job has skipped would fail again at once. It waits until this receiver starts over. */
+    private Set<UUID> findPostponed(Job job) {
+        return job.hasSkippedItems() && !job.createdAt().isBefore(startedOverAt)
+                ? Set.copyOf(job.selection(steps).rejections())
+                : Set.of();
+    }
+
+    private List<Found> findAccepted(List<Rejection> page, Set<UUID> postponed) {
         List<StoredInput> accepted = dryRuns.readForListeners(page, listeners.deployed()).stream()
+                .filter(input -> !postponed.contains(input.rejection().id()))
                 .filter(input -> !input.validEvents().isEmpty())
                 .toList();
         return dryRuns.run(accepted).stream()

@@ -429,6 +429,26 @@ class PayloadChangeIntegrationTests {
         }
     }
 
+    @Test
+    @Tag("slow")
+    void eventThatAlwaysFailsDoesNotStartOneReplayAfterAnother() throws GeneralSecurityException {
+        String database = PostgresServer.newDatabase();
+        try (Deployment old = new Deployment(database, Before.class)) {
+            old.send(subscription(UPDATED, "sub_bad", BASIL));
+            old.send(subscription(UPDATED, "sub_good", BASIL));
+            old.database().execute("alter table event_receipts_event add check (subject <> 'sub_bad')");
+        }
+        try (Deployment next = new Deployment(database, After.class)) {
+            eventually(() -> rows(next).size() == 1);
+
+            next.bean(DeploymentReplay.class).run();
+
+            assertThat(deploymentsInAuditLog(next)).containsExactly("replay-start");
+            assertThat(next.operator().get("/rejections?resolution=open").body().findValuesAsString("subject"))
+                    .containsExactly("sub_bad");
+        }
+    }
+
     private static void eventually(Callable<Boolean> condition) {
         await().atMost(Duration.ofSeconds(40)).until(condition);
     }
