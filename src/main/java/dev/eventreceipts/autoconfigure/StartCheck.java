@@ -1,5 +1,6 @@
 package dev.eventreceipts.autoconfigure;
 
+import dev.eventreceipts.host.Host;
 import dev.eventreceipts.host.InvalidSetupException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,7 +48,7 @@ final class StartCheck implements BeanFactoryPostProcessor {
         }
         if (beans.getRegisteredScope(WebApplicationContext.SCOPE_REQUEST) == null) {
             log.info("Event Receipts is off, because this is not a servlet application");
-        } else if (hasSettings(environment)) {
+        } else if (hasSettings(environment) && !Host.isTest(environment)) { // A test may leave its database out.
             throw new InvalidSetupException(
                     "The application has settings below event-receipts, but no DataSource.",
                     "Add the dependency org.postgresql:postgresql and set spring.datasource.url,"

@@ -52,7 +52,8 @@ public class Database implements AutoCloseable {
         this.transactions = transactions;
         this.schema = quote(Objects.requireNonNull(jdbc.queryForObject("select current_schema", String.class)));
         this.dialect = product.equals("H2")
-                ? new H2Dialect(settings.allowInMemory() || host.isTest())
+                ? new H2Dialect(
+                        settings.allowInMemory() || Host.isTest(host.context().getEnvironment()))
                 : choosePostgresDialect(jdbc, schema, settings.allowFsyncOff());
         dialect.ensureDurability(jdbc);
 

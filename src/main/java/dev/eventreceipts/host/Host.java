@@ -3,6 +3,7 @@ package dev.eventreceipts.host;
 import java.util.Optional;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
 
 /**
  * The application that the receiver runs in. Its beans and settings reach the receiver only where they are asked for.
@@ -15,9 +16,9 @@ public record Host(ApplicationContext context) {
     }
 
     /** Whether {@code @SpringBootTest} has started the application. It always adds a property source of this name. */
-    public boolean isTest() {
-        return context.getEnvironment() instanceof ConfigurableEnvironment environment
-                && environment.getPropertySources().contains("Inlined Test Properties");
+    public static boolean isTest(Environment environment) {
+        return environment instanceof ConfigurableEnvironment configurable
+                && configurable.getPropertySources().contains("Inlined Test Properties");
     }
 
     /** The primary bean of a type, or else the first. */
