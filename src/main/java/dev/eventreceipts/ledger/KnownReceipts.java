@@ -69,7 +69,7 @@ final class KnownReceipts {
      */
     private Set<Candidate.Valid> findRepeats(KnownReceipt receipt, Supplier<Optional<ValidEvent>> recorded) {
         Set<Candidate.Valid> repeating = Collections.newSetFromMap(new IdentityHashMap<>(1));
-        Map<ConsumerContract, List<Candidate.Valid>> doubtful = new IdentityHashMap<>(1);
+        var doubtful = new IdentityHashMap<ConsumerContract, List<Candidate.Valid>>(1);
         for (Candidate.Valid event : events.getOrDefault(Ids.lowest(receipt.id()), List.of())) {
             if (receipt.hasContentOf(event) || (receipt.resembles(event) && receipt.hasProjectionOf(event))) {
                 repeating.add(event);

@@ -248,7 +248,7 @@ public class RecordedEvent implements Sized {
     }
 
     static Map<String, Object> parseExtensions(@Nullable String column) {
-        return column == null ? Map.of() : JSON.treeToValue(JsonValues.parse(column), new TypeReference<>() {});
+        return column == null ? Map.of() : JSON.convertValue(JsonValues.parse(column), new TypeReference<>() {});
     }
 
     static JsonNode parseData(byte @Nullable [] column, boolean isJson) {

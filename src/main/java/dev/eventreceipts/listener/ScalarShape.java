@@ -74,7 +74,7 @@ record ScalarShape(Field.Type jsonType, String expectation, Function<JsonNode, @
                     Object.class,
                     Field.Type.ANY,
                     "a value",
-                    json -> JsonMapper.shared().treeToValue(json, Object.class)));
+                    json -> JsonMapper.shared().convertValue(json, Object.class)));
 
     private static Map.Entry<Class<?>, ScalarShape> entry(
             Class<?> type, Field.Type jsonType, String expectation, Function<JsonNode, @Nullable Object> converter) {
