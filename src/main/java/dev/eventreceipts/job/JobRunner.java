@@ -112,7 +112,7 @@ class JobRunner implements SmartInitializingSingleton, SchedulingConfigurer {
     private void runStepIf(UUID id, Predicate<Job> mayRun) {
         try {
             changeLocked(id, mayRun, this::runStep);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) { // An item may overflow the stack, and must not stop all jobs.
             // The exception's message may quote an event.
             log.warn("A step of job {} has failed: {}", id, e.getClass().getSimpleName());
             log.debug("The step has failed", e);
