@@ -62,7 +62,7 @@ final class StartupLog {
                 contracts.current().all().stream().map(ConsumerContract::id).toList();
         String address = server() + environment.getProperty("server.servlet.context-path", "") + path;
         LOG.info(
-                "Event Receipts {} listens on {} {}. Database: {}.{} Contracts: {} from {}",
+                "Event Receipts {} listens on {} {}. Database: {}.{} Contracts: {}",
                 beans.getEnvironment().getProperty("spring.application.version"),
                 address,
                 isOpen ? "for this machine only, because no credentials are configured" : "with credentials",
@@ -70,8 +70,7 @@ final class StartupLog {
                 hasOnlyProviders()
                         ? ""
                         : " Boundary %s: %s.".formatted(boundary.name(), String.join(", ", boundary.sources())),
-                consumers.isEmpty() ? "none" : String.join(", ", consumers),
-                contracts.origin());
+                consumers.isEmpty() ? "none" : String.join(", ", consumers) + " from " + contracts.origin());
         LOG.info("Producers send to {}. Console: {}", String.join(", ", deliveryAddresses(address)), console(address));
         settings.findSettingOfVersion1().ifPresent(mistake -> LOG.warn("This is ignored: {}", mistake.problem()));
         warnAboutAccess();

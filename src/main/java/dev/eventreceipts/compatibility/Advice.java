@@ -171,7 +171,9 @@ public class Advice {
     private static List<String> changesInYaml(ConsumerContract contract, ValidEvent event, List<Question> questions) {
         List<String> changes = new ArrayList<>();
         if (contract.findVersion(event) == null) {
-            changes.add(ContractDraft.version(event, ContractDraft.nextNumber(contract)) + " under accepts");
+            long number = ContractDraft.nextNumber(contract);
+            String key = number == 0 ? "accepts (the long form of versions)" : "accepts";
+            changes.add(ContractDraft.version(event, number) + " under " + key);
         }
         for (Question question : questions) {
             String field = question.field().name();

@@ -148,7 +148,7 @@ public class OutboxMessage implements Sized {
     /** Names the event in a line of the log. A sender may have made its id and source very long. */
     String describeEvent() {
         RecordedEvent event = receipt.event();
-        return "the event %s of %s (/outbox/%s)"
+        return "the event %s of %s (message %s)"
                 .formatted(StringUtils.truncate(event.eventId()), StringUtils.truncate(event.source()), id);
     }
 

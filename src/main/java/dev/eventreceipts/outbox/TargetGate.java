@@ -129,7 +129,7 @@ final class TargetGate {
         newProbes = 0;
         scheduleProbe(Queue.NEW);
         scheduleProbe(Queue.RETRIES);
-        log.warn("The target {} is paused, because it is unavailable; GET /outbox shows the results", target);
+        log.warn("The target {} is paused, because it is unavailable. The console shows the results", target);
     }
 
     private void resume() {

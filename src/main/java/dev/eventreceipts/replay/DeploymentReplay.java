@@ -15,6 +15,7 @@ import dev.eventreceipts.job.Jobs;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.RejectionQueries;
 import dev.eventreceipts.ledger.Rejections;
+import dev.eventreceipts.ledger.Resolution;
 import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Search;
 import java.time.Duration;
@@ -131,14 +132,13 @@ public class DeploymentReplay {
 
     private void logOlderEvents(Deployed listener) {
         long count = queries.count(Specification.allOf(
-                Conditions.equal("resolution", "open"),
+                Conditions.equal("resolution", Resolution.OPEN),
                 reachedNobodyButIsFor(listener.declared()),
                 Conditions.between("firstSeenAt", null, listener.since())));
         if (count > 0) {
             log.info(
                     "The listener {} could have {} kept event(s) from before it existed, and gets them only if you ask."
-                            + " Open their incident in the console and replay it, or POST /replays with"
-                            + " {\"rejections\": {\"reason\": \"type-not-in-contract\"}}",
+                            + " Open their incident in the console and replay it",
                     listener.declared().id(),
                     count);
         }
@@ -151,7 +151,7 @@ public class DeploymentReplay {
         }
         Search<Rejection> search = rejections
                 .search()
-                .where(Conditions.equal("resolution", "open"))
+                .where(Conditions.equal("resolution", Resolution.OPEN))
                 .where(Specification.anyOf(listeners.deployed().stream()
                         .map(DeploymentReplay::waitsFor)
                         .toList()))

@@ -228,7 +228,8 @@ class PayloadChangeIntegrationTests {
             eventually(() -> log.getOut().contains("report refuses"));
         }
         assertThat(log)
-                .contains("report.yaml, write { version: 2, name: \"*.basil\" } under accepts")
+                .contains(
+                        "report.yaml, write { version: 0, name: \"*.basil\" } under accepts (the long form of versions)")
                 .contains("adapt: [{ field: end, pointer: " + NEW_PLACE + " }]");
 
         try (Deployment next = new Deployment(h2, After.class, "event-receipts.contracts=" + contracts)) {
