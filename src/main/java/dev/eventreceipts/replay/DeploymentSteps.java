@@ -99,7 +99,7 @@ class DeploymentSteps implements JobKind<DeploymentSteps.Accepted> {
     }
 
     private List<String> replay(List<StoredInput> inputs) {
-        return replayer.replayForListeners(inputs).stream()
+        return replayer.replayForListeners(inputs, listeners.deployed()).stream()
                 .map(DeliveryService.Result::summary)
                 .toList();
     }

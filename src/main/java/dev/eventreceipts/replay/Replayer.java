@@ -1,9 +1,11 @@
 package dev.eventreceipts.replay;
 
 import dev.eventreceipts.audit.AuditLog;
+import dev.eventreceipts.compatibility.ListenerRevisions.Deployed;
 import dev.eventreceipts.database.Database;
 import dev.eventreceipts.delivery.DeliveryService.Result;
 import dev.eventreceipts.ledger.Ledger;
+import dev.eventreceipts.ledger.NewRejection;
 import dev.eventreceipts.ledger.OpenRejections;
 import dev.eventreceipts.ledger.Outcome;
 import dev.eventreceipts.ledger.Rejection;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Service;
 
@@ -95,13 +98,14 @@ public class Replayer {
     }
 
     /**
-     * Replays inputs for the listeners that accept them, in the caller's transaction. A rejection stays open and
-     * unchanged if another consumer still waits for its event, such as a new listener.
+     * Replays inputs for the listeners that accept them, in the caller's transaction. Another listener that refuses the
+     * event gets a rejection of its own. The rejection stays open and unchanged if a consumer still waits for its
+     * event, such as a new listener.
      *
      * @param inputs from {@link DryRuns#readForListeners}; their rejections are locked
      * @return a result for each input, in their order
      */
-    List<Result> replayForListeners(List<StoredInput> inputs) {
+    List<Result> replayForListeners(List<StoredInput> inputs, List<Deployed> listeners) {
         List<Result> results = new ArrayList<>();
         Iterator<Outcome> outcomes = ledger.replay(
                         inputs.stream()
@@ -115,10 +119,25 @@ public class Replayer {
             results.add(new Result(own, false));
         }
         List<Rejection> replayed = inputs.stream().map(StoredInput::rejection).toList();
+        // Otherwise an old receiver, whose listeners do not take the type, would find the rejection settled.
+        keeper.keepFromReplay(dryRuns.run(dryRuns.readForOwnConsumer(replayed)).stream()
+                .flatMap(run -> findRefusalsOfListeners(run, listeners))
+                .toList());
         openRejections.resolve(dryRuns.run(dryRuns.readForOwnConsumer(replayed)).stream()
                 .filter(DryRun::isSettled)
                 .collect(Collectors.toMap(run -> run.input().rejection(), DryRun::receipts)));
         return results;
+    }
+
+    /** A listener that is newer than the event has not asked for it, so its refusal does not count. */
+    private static Stream<NewRejection> findRefusalsOfListeners(DryRun run, List<Deployed> listeners) {
+        List<String> existing = listeners.stream()
+                .filter(listener ->
+                        listener.since().isBefore(run.input().rejection().firstSeenAt()))
+                .map(listener -> listener.declared().id())
+                .toList();
+        return run.refusedByOthers().stream()
+                .filter(refused -> existing.contains(refused.refusal().consumer()));
     }
 
     /** Writes the receipts and the rejections that are missing. Returns the ids of the new receipts. */

@@ -140,6 +140,24 @@ class PayloadChangeIntegrationTests {
         }
     }
 
+    /** Two listeners of {@link Before} take another type now, and one of them reads a field that has moved. */
+    static class Wider extends Rows {
+
+        Wider(JdbcTemplate jdbc) {
+            super(jdbc);
+        }
+
+        @WebhookListener(id = "greet", from = "stripe", type = CREATED, versions = "*")
+        void greet(Any subscription) {
+            add("greet", subscription.id(), subscription.status());
+        }
+
+        @WebhookListener(id = "pause", from = "stripe", type = CREATED, versions = "*")
+        void pause(Subscription subscription) {
+            add("pause", subscription.id(), subscription.currentPeriodEnd());
+        }
+    }
+
     @BeforeAll
     static void start() {
         shared = new Deployment(PostgresServer.newDatabase(), Before.class);
@@ -312,6 +330,25 @@ class PayloadChangeIntegrationTests {
             assertThat(text(shared.open(browser, incident("type-not-in-contract", "", DELETED)), "#listener"))
                     .contains("type = \"" + DELETED + "\", versions = \"*.basil\"")
                     .contains(" String customer,", "@Nullable String latestInvoice,", " Instant startDate,");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void listenerThatRefusesWhatADeploymentReplaysGetsARejectionOfItsOwn() throws GeneralSecurityException {
+        String database = PostgresServer.newDatabase();
+        try (Deployment old = new Deployment(database, Before.class)) {
+            old.send(subscription(CREATED, "sub_both", BASIL));
+
+            try (Deployment next = new Deployment(database, Wider.class)) {
+                eventually(() -> rows(next).contains("greet sub_both active"));
+                old.bean(RejectionResolver.class).run();
+
+                JsonNode open =
+                        next.operator().get("/rejections?resolution=open").body();
+                assertThat(open.findValuesAsString("consumer")).containsExactly("pause");
+                assertThat(open.at("/items/0/reason").asString()).isEqualTo("missing-data-currentPeriodEnd");
+            }
         }
     }
 
