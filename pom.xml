@@ -183,6 +183,19 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- the program exports traces; a host has a tracer of its own, or none -->
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-opentelemetry</artifactId>
+      <optional>true</optional>
+      <exclusions>
+        <!-- would send metrics to localhost without being asked -->
+        <exclusion>
+          <groupId>io.micrometer</groupId>
+          <artifactId>micrometer-registry-otlp</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <!-- not the starter, which would take over the schema of a host that has no Flyway -->
       <groupId>org.flywaydb</groupId>
       <artifactId>flyway-core</artifactId>
@@ -676,8 +689,11 @@
           <classifier>exec</classifier>
           <includeOptional>true</includeOptional>
           <!-- Spring Boot would add the provided dependencies, which the program does not need -->
-          <excludeGroupIds>org.jetbrains.kotlin,org.jetbrains</excludeGroupIds>
           <excludes>
+            <exclude>
+              <groupId>org.jetbrains.kotlin</groupId>
+              <artifactId>kotlin-reflect</artifactId>
+            </exclude>
             <exclude>
               <groupId>org.springframework</groupId>
               <artifactId>spring-test</artifactId>

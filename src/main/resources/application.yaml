@@ -102,6 +102,8 @@ management:
           include: readinessState, ledger, outbox, topics, event-receipts-ledger, event-receipts-outbox, event-receipts-topics
 
 logging:
+  pattern:
+    correlation: "%esb(%X){}" # the logging context, if there is one: event, consumer and trace
   level:
     root: warn
     dev.eventreceipts: info

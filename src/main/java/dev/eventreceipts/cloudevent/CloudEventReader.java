@@ -157,9 +157,12 @@ public final class CloudEventReader {
         List<Item> items = new ArrayList<>();
         List<Violation> violations = new ArrayList<>();
         EventSummary firstInvalid = UNREADABLE;
+        TraceContext trace = delivery.trace();
         for (int i = 0; i < batch.size() && violations.size() < EventValidator.MAX_VIOLATIONS; i++) {
             BatchItem item = batch.get(i);
-            ReadResult read = readSingle(item.event(), Delivery.structured(delivery.producer(), item.json()), versions);
+            Delivery single =
+                    Delivery.structured(delivery.producer(), item.json()).withTrace(trace);
+            ReadResult read = readSingle(item.event(), single, versions);
             items.addAll(read.events());
             if (read instanceof Invalid invalid) {
                 firstInvalid = violations.isEmpty() ? invalid.event() : firstInvalid;

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param producer the name of the authenticated producer; null where no producers are configured
  * @param headers only those that say something about the event: {@code Content-Type}, {@code Content-Encoding},
- *     {@code ce-*} and, of a provider's webhook, those that attributes come from
+ *     {@code ce-*} and, of a provider's webhook, those that attributes come from. Also those of its
+ *     {@link TraceContext}
  */
 public record Delivery(@Nullable String producer, List<Header> headers, byte[] body) {
 
@@ -25,6 +26,25 @@ public record Delivery(@Nullable String producer, List<Header> headers, byte[] b
     /** One event in structured mode. */
     static Delivery structured(@Nullable String producer, byte[] event) {
         return new Delivery(producer, STRUCTURED, event);
+    }
+
+    /** The trace context in its headers; null if there is none. */
+    public @Nullable TraceContext trace() {
+        return TraceContext.read(name -> {
+            List<String> values = headers(name);
+            return values.isEmpty() ? null : values.get(0);
+        });
+    }
+
+    /** This delivery with another trace context; unchanged for null. */
+    public Delivery withTrace(@Nullable TraceContext trace) {
+        if (trace == null) {
+            return this;
+        }
+        List<Header> all = new ArrayList<>(headers);
+        all.removeIf(header -> TraceContext.isHeader(header.name()));
+        trace.toHeaders().forEach((name, value) -> all.add(new Header(name, value)));
+        return new Delivery(producer, all, body);
     }
 
     /** The bytes of its headers and body. */

@@ -69,7 +69,7 @@ public final class Ids {
             boolean binary = true;
             for (Header header : delivery.headers()) {
                 String name = header.name().toLowerCase(Locale.ROOT);
-                if (!name.startsWith("ce-") || !renewed.test(name.substring(3))) {
+                if (!(name.startsWith("ce-") ? renewed.test(name.substring(3)) : TraceContext.isHeader(name))) {
                     parts.text(name).text(header.value());
                 }
                 binary &= !name.equals("content-type") || !CloudEventReader.isEventFormat(header.value());

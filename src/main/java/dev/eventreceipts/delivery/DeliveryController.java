@@ -2,6 +2,7 @@ package dev.eventreceipts.delivery;
 
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.Header;
+import dev.eventreceipts.cloudevent.TraceContext;
 import dev.eventreceipts.security.ProducerAuthentication;
 import dev.eventreceipts.security.SecurityProperties.Producer;
 import io.swagger.v3.oas.annotations.Operation;
@@ -51,7 +52,8 @@ class DeliveryController {
         Function<byte[], @Nullable String> findProducer = producers.authenticate(request);
         DeliveryService.Result result = bodies.read(request, body -> {
             String producer = findProducer.apply(body); // a signature can be checked only with the body
-            var delivery = new Delivery(producer, eventHeaders(request), body);
+            var delivery = new Delivery(producer, eventHeaders(request), body)
+                    .withTrace(TraceContext.read(request::getHeader));
             return deliveries.process(delivery, events -> producers.countEvents(producer, events));
         });
         return respond(DeliveryResponses.respond(result), Preferences.from(request));

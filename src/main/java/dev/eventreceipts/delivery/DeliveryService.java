@@ -6,10 +6,12 @@ import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Contracts;
 import dev.eventreceipts.database.DatabaseUnavailableException;
+import dev.eventreceipts.host.Host;
 import dev.eventreceipts.ledger.Candidate;
 import dev.eventreceipts.ledger.InputKept;
 import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.ledger.Outcome;
+import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,18 +33,21 @@ public class DeliveryService {
     private final Ledger ledger;
     private final DeliveryMetrics metrics;
     private final ApplicationEventPublisher publisher;
+    private final ObservationRegistry observations;
 
     DeliveryService(
             ValidationService validation,
             ContractRegistry contracts,
             Ledger ledger,
             DeliveryMetrics metrics,
-            ApplicationEventPublisher publisher) {
+            ApplicationEventPublisher publisher,
+            Host host) {
         this.validation = validation;
         this.contracts = contracts;
         this.ledger = ledger;
         this.metrics = metrics;
         this.publisher = publisher;
+        this.observations = host.observations();
     }
 
     /**
@@ -108,9 +113,12 @@ public class DeliveryService {
         return outcomes;
     }
 
-    private List<Outcome> record(List<? extends Candidate> candidates, Duration timeout) {
+    private List<Outcome> record(List<? extends Candidate> untraced, Duration timeout) {
+        DeliverySpans spans = new DeliverySpans(observations);
+        List<Candidate> candidates = untraced.stream().map(spans::start).toList();
+        List<Outcome> outcomes = List.of();
         try {
-            List<Outcome> outcomes = ledger.record(candidates, timeout);
+            outcomes = ledger.record(candidates, timeout);
             outcomes.forEach(metrics::count);
             for (int i = 0; i < outcomes.size(); i++) {
                 InputKept.fromOutcome(candidates.get(i), outcomes.get(i)).forEach(publisher::publishEvent);
@@ -120,6 +128,8 @@ public class DeliveryService {
             candidates.forEach(each -> metrics.countUnavailable(
                     each instanceof Candidate.Valid request ? request.verdicts() : List.of(), e));
             throw e;
+        } finally {
+            spans.end(outcomes);
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.eventreceipts.delivery;
 
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.Header;
+import dev.eventreceipts.cloudevent.TraceContext;
 import dev.eventreceipts.database.DatabaseUnavailableException;
 import dev.eventreceipts.host.Host;
 import dev.eventreceipts.ledger.Ledger;
@@ -143,7 +144,12 @@ class TopicDeliveries implements SmartLifecycle, HealthIndicator {
                 headers.add(new Header("Content-Type", new String(value, StandardCharsets.UTF_8)));
             }
         }
-        return new Delivery(topic.producer(), headers, record.value() == null ? new byte[0] : record.value());
+        TraceContext trace = TraceContext.read(name -> {
+            var header = record.headers().lastHeader(name);
+            return header == null || header.value() == null ? null : new String(header.value(), StandardCharsets.UTF_8);
+        });
+        return new Delivery(topic.producer(), headers, record.value() == null ? new byte[0] : record.value())
+                .withTrace(trace);
     }
 
     /**

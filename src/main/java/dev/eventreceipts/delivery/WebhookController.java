@@ -1,8 +1,8 @@
 package dev.eventreceipts.delivery;
 
 import dev.eventreceipts.cloudevent.Delivery;
+import dev.eventreceipts.cloudevent.TraceContext;
 import dev.eventreceipts.security.ProducerAuthentication;
-import dev.eventreceipts.security.SecurityProperties;
 import dev.eventreceipts.security.SecurityProperties.Producer;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
@@ -33,7 +33,6 @@ class WebhookController {
     /** Slack and Zoom wait three seconds for the answer. */
     private static final Duration TIMEOUT = Duration.ofMillis(2_500);
 
-    private final SecurityProperties security;
     private final ProducerAuthentication authentication;
     private final DeliveryService deliveries;
     private final BodyReader bodies;
@@ -41,13 +40,11 @@ class WebhookController {
     private final Clock clock;
 
     WebhookController(
-            SecurityProperties security,
             ProducerAuthentication authentication,
             DeliveryService deliveries,
             BodyReader bodies,
             OversizedWebhooks oversized,
             Clock clock) {
-        this.security = security;
         this.authentication = authentication;
         this.deliveries = deliveries;
         this.bodies = bodies;
@@ -63,7 +60,7 @@ class WebhookController {
             path = "/webhooks/{producer}",
             method = {RequestMethod.POST, RequestMethod.GET})
     ResponseEntity<Object> receiveWebhook(@PathVariable("producer") String name, HttpServletRequest request) {
-        Producer producer = security.producers().get(name);
+        Producer producer = authentication.findByName(name);
         Webhook webhook = producer == null ? null : producer.webhook();
         if (producer == null || webhook == null) {
             String detail = "The path must end in the name of a producer that is configured with a webhook.";
@@ -100,8 +97,11 @@ class WebhookController {
                 webhook.isVerification("POST", received),
                 "This verification request has a wrong token, or lacks a value that its answer needs.");
         bodies.checkNumberOfEvents(webhook.countEvents(received));
+        TraceContext trace = TraceContext.read(request::getHeader);
         List<Delivery> events =
-                webhook.toDeliveries(producer.name(), received, Collections.list(request.getHeaderNames()));
+                webhook.toDeliveries(producer.name(), received, Collections.list(request.getHeaderNames())).stream()
+                        .map(event -> event.withTrace(trace))
+                        .toList();
         authentication.countEvents(producer.name(), events.size());
         try {
             return DeliveryResponses.respondToWebhook(deliveries.keepAll(events, TIMEOUT));

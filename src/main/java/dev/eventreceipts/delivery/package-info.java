@@ -1,7 +1,17 @@
 /** Receives deliveries: POST /events with its limits, responses and metrics. */
 @NullMarked
 @ApplicationModule(
-        allowedDependencies = {"cloudevent", "database", "host", "contract", "ledger", "security", "web", "webhook"})
+        allowedDependencies = {
+            "cloudevent",
+            "database",
+            "host",
+            "contract",
+            "ledger",
+            "security",
+            "trace",
+            "web",
+            "webhook"
+        })
 package dev.eventreceipts.delivery;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,6 @@
 package dev.eventreceipts.host;
 
+import io.micrometer.observation.ObservationRegistry;
 import java.util.Optional;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -19,6 +20,11 @@ public record Host(ApplicationContext context) {
     public static boolean isTest(Environment environment) {
         return environment instanceof ConfigurableEnvironment configurable
                 && configurable.getPropertySources().contains("Inlined Test Properties");
+    }
+
+    /** The registry is no bean of the receiver, because Spring would then observe each of its scheduled methods. */
+    public ObservationRegistry observations() {
+        return find(ObservationRegistry.class).orElse(ObservationRegistry.NOOP);
     }
 
     /** The primary bean of a type, or else the first. */

@@ -178,8 +178,8 @@ final class GroupRecorder {
             for (Verdict.Accepted verdict : event.acceptances()) {
                 KnownReceipt old = known.find(event.receiptId(verdict));
                 if (old != null && old.hasFiltered(event) && !verdict.isFiltered()) {
-                    NewEvent row = new NewEvent(
-                            old.eventKey(), event.event(), old.view().producer());
+                    NewEvent row =
+                            new NewEvent(old.eventKey(), event, old.view().producer());
                     proposed.putIfAbsent(old.id(), new NewReceipt(old.id(), row, verdict, event));
                 }
             }
@@ -224,10 +224,10 @@ final class GroupRecorder {
             // Retention pauses while a replay runs, so a replay can share an event of any age.
             boolean isAvailable = !other.dataRemoved() && (isRecent || mode != Mode.DELIVERY);
             if (isAvailable && Objects.equals(producer, other.view().producer())) {
-                return new NewEvent(other.eventKey(), event.event(), producer);
+                return new NewEvent(other.eventKey(), event, producer);
             }
         }
-        return new NewEvent(Ids.eventKey(now, event.contentHash()), event.event(), producer);
+        return new NewEvent(Ids.eventKey(now, event.contentHash()), event, producer);
     }
 
     /** One round is enough, unless retention removes a receipt between the lost claim and the search for it. */

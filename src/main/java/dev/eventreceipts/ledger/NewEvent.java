@@ -1,6 +1,7 @@
 package dev.eventreceipts.ledger;
 
 import dev.eventreceipts.cloudevent.Ids;
+import dev.eventreceipts.cloudevent.TraceContext;
 import dev.eventreceipts.cloudevent.ValidEvent;
 import java.util.Objects;
 import java.util.UUID;
@@ -12,8 +13,27 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * @param key see {@link Ids#eventKey}
  * @param producer who delivered the event first; null where no producers are configured
+ * @param trace where the attempts to send it continue its trace; null if it has none
  */
-record NewEvent(UUID key, ValidEvent event, @Nullable String producer) {
+record NewEvent(
+        UUID key,
+        ValidEvent event,
+        @Nullable String producer,
+        @Nullable TraceContext trace) {
+
+    NewEvent(UUID key, Candidate.Valid candidate, @Nullable String producer) {
+        this(key, candidate.event(), producer, TraceContext.find(candidate.event(), candidate.delivery()));
+    }
+
+    @Nullable
+    String traceparent() {
+        return trace == null ? null : trace.traceparent();
+    }
+
+    @Nullable
+    String tracestate() {
+        return trace == null ? null : trace.tracestate();
+    }
 
     boolean dataIsJson() {
         return !event.json().isMissingNode();

@@ -83,6 +83,8 @@ class ReceiptTable {
                 .column("extensions", String.class, NewEvent::extensionsAsJson)
                 .column("schema_version", String.class, NewEvent::schemaVersionAsJson)
                 .column("producer", String.class, NewEvent::producer)
+                .column("traceparent", String.class, NewEvent::traceparent)
+                .column("tracestate", String.class, NewEvent::tracestate)
                 .column("data", byte[].class, row -> row.event().data());
         return writer.claim(
                 receiptRows,

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonRawValue;
 import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.cloudevent.StrictJson;
+import dev.eventreceipts.cloudevent.TraceContext;
 import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.contract.JsonValues;
 import dev.eventreceipts.web.Conditions;
@@ -69,6 +70,8 @@ public class RecordedEvent implements Sized {
     private @Nullable String extensions;
     private @Nullable String schemaVersion;
     private @Nullable String producer;
+    private @Nullable String traceparent;
+    private @Nullable String tracestate;
 
     @OneToOne(fetch = FetchType.LAZY, optional = false)
     @JoinColumn(name = "id", insertable = false, updatable = false)
@@ -210,6 +213,11 @@ public class RecordedEvent implements Sized {
     /** Who delivered the event first; null where no producers are configured. */
     public @Nullable String producer() {
         return producer;
+    }
+
+    /** Where the attempts to send it continue its trace; null if it has none. */
+    public @Nullable TraceContext trace() {
+        return traceparent == null ? null : new TraceContext(traceparent, tracestate);
     }
 
     @JsonProperty

@@ -8,6 +8,7 @@ import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.outbox.HandlerTransactions.Transaction;
 import dev.eventreceipts.outbox.TargetProperties.Target;
+import dev.eventreceipts.trace.EventSpan;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.time.Instant;
@@ -78,7 +79,7 @@ final class HandlerSender implements Sender {
     }
 
     @Override
-    public Attempt send(OutboxMessage message) throws InterruptedException, ExecutionException {
+    public Attempt send(OutboxMessage message, EventSpan span) throws InterruptedException, ExecutionException {
         if (hanging.containsKey(message.id())) {
             return AttemptResult.HANDLER_TIMED_OUT
                     .toAttempt(target.timeout())
@@ -86,7 +87,10 @@ final class HandlerSender implements Sender {
         }
         StoredReceipt stored = message.receipt();
         try {
-            return run(handler.prepare(toReceipt(stored), stored.event().toCloudEvent(), contracts.current()), message);
+            return run(
+                    handler.prepare(toReceipt(stored), stored.event().toCloudEvent(), contracts.current()),
+                    message,
+                    span);
         } catch (EventRefusedException e) {
             return refuse(AttemptResult.NO_LONGER_FITS, message, e);
         } catch (ExecutionException e) {
@@ -110,11 +114,12 @@ final class HandlerSender implements Sender {
         return attempt;
     }
 
-    private Attempt run(Handler.Call prepared, OutboxMessage message) throws InterruptedException, ExecutionException {
+    private Attempt run(Handler.Call prepared, OutboxMessage message, EventSpan span)
+            throws InterruptedException, ExecutionException {
         Transaction transaction = transactions.newTransaction(target.timeout());
         Instant start = Instant.now();
-        Future<?> call = threads.submit(
-                () -> transaction.run(() -> runUnchecked(prepared), () -> store.confirm(target, message, start)));
+        Future<?> call = threads.submit(() -> span.run(
+                () -> transaction.run(() -> runUnchecked(prepared), () -> store.confirm(target, message, start))));
         try {
             call.get(target.timeout().plus(ABORT_DELAY).toMillis(), TimeUnit.MILLISECONDS);
             return AttemptResult.HANDLED.toAttempt();

@@ -10,7 +10,9 @@ import dev.eventreceipts.ledger.ReceiptView;
 import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.outbox.TargetProperties.Body;
 import dev.eventreceipts.outbox.TargetProperties.Target;
+import dev.eventreceipts.trace.EventSpan;
 import dev.eventreceipts.webhook.StandardWebhooks;
+import io.micrometer.observation.transport.Kind;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.UnknownHostException;
@@ -65,6 +67,7 @@ final class HttpSender implements Sender {
     private final JsonMapper json;
     private final Clock clock;
     private final CloseableHttpClient client;
+    private volatile @Nullable String signingKey;
 
     /** Hides the members of a receipt that change, so that all requests for a message have the same body. */
     @JsonIgnoreProperties({"messageState", "repeats", "lastRepeatedAt", "inputDiffered"})
@@ -85,6 +88,7 @@ final class HttpSender implements Sender {
         this.target = target;
         this.json = json.rebuild().addMixIn(ReceiptView.class, Unchanging.class).build();
         this.clock = clock;
+        this.signingKey = target.signingKey();
         Timeout timeout = Timeout.of(target.timeout());
         HttpClientBuilder builder = HttpClientBuilder.create()
                 .useSystemProperties()
@@ -128,10 +132,18 @@ final class HttpSender implements Sender {
                 new DefaultHostnameVerifier());
     }
 
+    /** Whether requests are signed does not change: a retry must have the same body as the request before it. */
+    void changeSigningKey(@Nullable String changed) {
+        if (signingKey != null && changed != null) {
+            signingKey = changed;
+        }
+    }
+
     @Override
-    public Attempt send(OutboxMessage message) {
+    public Attempt send(OutboxMessage message, EventSpan span) {
         Delivery delivery = toDelivery(message.receipt());
         HttpPost request = toRequest(delivery, message.id());
+        span.handOver("send", Kind.CLIENT).forEach(request::addHeader);
         // Until the client writes the body, the target cannot have processed the message.
         AtomicBoolean isSent = new AtomicBoolean();
         request.setEntity(new EntityTemplate(delivery.body().length, null, null, stream -> {
@@ -162,10 +174,10 @@ final class HttpSender implements Sender {
         HttpPost request = new HttpPost(target.url());
         delivery.headers().forEach(header -> request.addHeader(header.name(), header.value()));
         request.addHeader("Idempotency-Key", "\"" + message + "\"");
-        String signingKey = target.signingKey();
-        if (signingKey != null) { // Standard Webhooks 1.0.0, "Signature scheme"
+        String key = signingKey;
+        if (key != null) { // Standard Webhooks 1.0.0, "Signature scheme"
             long timestamp = clock.instant().getEpochSecond();
-            String signature = StandardWebhooks.sign(signingKey, message + "." + timestamp + ".", delivery.body());
+            String signature = StandardWebhooks.sign(key, message + "." + timestamp + ".", delivery.body());
             request.addHeader("webhook-id", message);
             request.addHeader("webhook-timestamp", timestamp);
             request.addHeader("webhook-signature", signature);

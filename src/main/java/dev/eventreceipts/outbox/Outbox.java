@@ -1,8 +1,10 @@
 package dev.eventreceipts.outbox;
 
+import dev.eventreceipts.host.Host;
 import dev.eventreceipts.host.VitalThreads;
 import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.outbox.TargetProperties.Target;
+import io.micrometer.observation.ObservationRegistry;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,6 +25,7 @@ public class Outbox implements SmartLifecycle, HealthIndicator {
     private final OutboxStore store;
     private final VitalThreads vitalThreads;
     private final ApplicationEventPublisher publisher;
+    private final ObservationRegistry observations;
 
     /** By the name of their target. There are none before the application is ready, and while it is paused. */
     private final Map<String, TargetWorker> workers = new ConcurrentHashMap<>();
@@ -30,11 +33,17 @@ public class Outbox implements SmartLifecycle, HealthIndicator {
     private boolean isApplicationReady;
     private volatile boolean running;
 
-    Outbox(Senders senders, OutboxStore store, VitalThreads vitalThreads, ApplicationEventPublisher publisher) {
+    Outbox(
+            Senders senders,
+            OutboxStore store,
+            VitalThreads vitalThreads,
+            ApplicationEventPublisher publisher,
+            Host host) {
         this.senders = senders;
         this.store = store;
         this.vitalThreads = vitalThreads;
         this.publisher = publisher;
+        this.observations = host.observations();
     }
 
     @Override
@@ -53,7 +62,8 @@ public class Outbox implements SmartLifecycle, HealthIndicator {
     private void startWorkers() {
         if (running && isApplicationReady && workers.isEmpty()) {
             senders.byTarget().forEach((target, sender) -> {
-                TargetWorker worker = new TargetWorker(target, sender, store, senders.threads(), publisher);
+                TargetWorker worker =
+                        new TargetWorker(target, sender, store, senders.threads(), publisher, observations);
                 workers.put(target.name(), worker);
                 worker.start(vitalThreads);
             });

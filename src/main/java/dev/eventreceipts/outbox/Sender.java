@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbox;
 
+import dev.eventreceipts.trace.EventSpan;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 
@@ -9,8 +10,10 @@ interface Sender {
     /**
      * Makes one attempt, and returns after the target's timeout at the latest. It may throw an exception only if the
      * target has not processed the message.
+     *
+     * @param span of this attempt; the target continues its trace
      */
-    Attempt send(OutboxMessage message) throws InterruptedException, ExecutionException;
+    Attempt send(OutboxMessage message, EventSpan span) throws InterruptedException, ExecutionException;
 
     /** The result of an attempt in which {@link #send} has thrown an exception. */
     default AttemptResult resultOfException() {

@@ -3,6 +3,8 @@ package dev.eventreceipts.outbox;
 import dev.eventreceipts.host.VitalThreads;
 import dev.eventreceipts.outbox.ClaimQuota.Queue;
 import dev.eventreceipts.outbox.TargetProperties.Target;
+import dev.eventreceipts.trace.EventSpan;
+import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -17,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.dao.DataAccessException;
@@ -53,6 +56,7 @@ final class TargetWorker {
     private final OutboxStore store;
     private final Executor senderThreads;
     private final ApplicationEventPublisher publisher;
+    private final ObservationRegistry observations;
     private final TargetGate gate;
     private final Thread thread;
 
@@ -86,8 +90,10 @@ final class TargetWorker {
             Sender sender,
             OutboxStore store,
             Executor senderThreads,
-            ApplicationEventPublisher publisher) {
+            ApplicationEventPublisher publisher,
+            ObservationRegistry observations) {
         this.publisher = publisher;
+        this.observations = observations;
         this.target = target;
         this.sender = sender;
         this.store = store;
@@ -214,7 +220,8 @@ final class TargetWorker {
         try {
             for (OutboxMessage message : claimed) {
                 if (!gate.isSending(message.id())) { // An earlier attempt may have outlasted its claim.
-                    senderThreads.execute(() -> send(message, claim));
+                    EventSpan span = startSpan(message);
+                    senderThreads.execute(() -> span.run(() -> send(message, claim, span)));
                     gate.attemptStarted(message.id(), message.attempts() > 1 ? Queue.RETRIES : Queue.NEW);
                     unusedSlots--;
                 }
@@ -224,8 +231,19 @@ final class TargetWorker {
         }
     }
 
+    private EventSpan startSpan(OutboxMessage message) {
+        return new EventSpan(
+                        observations,
+                        "attempt",
+                        message.event(),
+                        message.consumer(),
+                        message.receipt().event().trace())
+                .with("target", target.name())
+                .with("attempt", String.valueOf(message.attempts()));
+    }
+
     /** Runs on a sender's thread. It always hands over a result, even if an exception cannot be described. */
-    private void send(OutboxMessage message, Claim claim) {
+    private void send(OutboxMessage message, Claim claim, EventSpan span) {
         Instant start = Instant.now();
         Attempt attempt = sender.resultOfException().toAttempt();
         Throwable failure = null;
@@ -235,7 +253,7 @@ final class TargetWorker {
             } else if (message.receipt().event().dataRemoved()) { // Somebody has retried an old, dismissed message.
                 attempt = AttemptResult.DATA_REMOVED.toAttempt();
             } else {
-                attempt = sender.send(message);
+                attempt = sender.send(message, span);
             }
         } catch (Throwable e) {
             failure = e;
@@ -245,6 +263,10 @@ final class TargetWorker {
             sender.release(1);
             finished.add(FinishedAttempt.endingNow(message, attempt, start, failure));
             wakeUp();
+            boolean isConfirmed = attempt.outcome() == Attempt.Outcome.CONFIRMED;
+            log.atLevel(isConfirmed || failure != null ? Level.DEBUG : Level.INFO)
+                    .log("Attempt {} to deliver to {}: {}", message.attempts(), target, attempt.result());
+            span.end(attempt.result(), isConfirmed);
         }
     }
 

@@ -5,6 +5,8 @@ import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.host.Host;
 import dev.eventreceipts.outbox.TargetProperties.Target;
 import dev.eventreceipts.security.SecurityProperties.Topic;
+import dev.eventreceipts.trace.EventSpan;
+import io.micrometer.observation.transport.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Locale;
@@ -45,13 +47,15 @@ final class TopicSender implements Sender {
     }
 
     @Override
-    public Attempt send(OutboxMessage message) throws InterruptedException {
+    public Attempt send(OutboxMessage message, EventSpan span) throws InterruptedException {
         ValidEvent event = message.receipt().event().toCloudEvent();
         Object key = event.extensions().getOrDefault("partitionkey", event.subject());
         var record = new ProducerRecord<>(target.topic(), key == null ? null : utf8(key.toString()), event.data());
         CloudEventWriter.writeHeaders(event, (name, value) -> {
             record.headers().add(name.toLowerCase(Locale.ROOT).replaceFirst("^ce-", "ce_"), utf8(value));
         });
+        span.handOver("send", Kind.PRODUCER)
+                .forEach((name, value) -> record.headers().add(name, utf8(value)));
         try {
             // The factory returns one shared producer. It is created late, because that fails while DNS knows no
             // broker.

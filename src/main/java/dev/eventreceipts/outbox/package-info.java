@@ -48,6 +48,7 @@
             "job",
             "ledger",
             "security",
+            "trace",
             "traffic",
             "web",
             "webhook"

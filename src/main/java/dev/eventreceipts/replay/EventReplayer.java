@@ -73,17 +73,18 @@ class EventReplayer {
                 refused.stream().allMatch(input -> kept.contains(input.id())));
     }
 
-    /** Recording needs only the producer of a delivery, so its headers and body stay empty. */
+    /** Recording needs only the producer and the trace of a delivery, so the rest stays empty. */
     private static Candidate.Valid toCandidate(RecordedEvent recorded, ConsumerContract consumer, Contracts snapshot) {
         ValidEvent event = recorded.toCloudEvent();
-        Delivery empty = new Delivery(recorded.producer(), List.of(), new byte[0]);
+        Delivery empty = new Delivery(recorded.producer(), List.of(), new byte[0]).withTrace(recorded.trace());
         return new Candidate.Valid(event, empty, List.of(consumer.verdict(event)), snapshot);
     }
 
     /** A rejection keeps an input, so a refused event is written as a delivery again. */
     private static Candidate.Valid withInput(Candidate.Valid refused) {
         Delivery input = CloudEventWriter.toReadableDelivery(
-                refused.event(), refused.delivery().producer());
+                        refused.event(), refused.delivery().producer())
+                .withTrace(refused.delivery().trace());
         return new Candidate.Valid(refused.event(), input, refused.verdicts(), refused.contracts());
     }
 

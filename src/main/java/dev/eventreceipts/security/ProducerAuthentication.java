@@ -32,6 +32,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.springframework.context.event.EventListener;
 import org.springframework.http.HttpHeaders;
 import org.springframework.stereotype.Component;
 import org.springframework.util.StringUtils;
@@ -61,8 +62,8 @@ public class ProducerAuthentication {
     public record Failures(String detail, long count, Instant firstSeenAt, Instant lastSeenAt) {}
 
     private final Map<String, Failures> failures = new ConcurrentHashMap<>();
-    private final Map<String, Account> byName = new HashMap<>();
-    private final Map<String, Account> byToken = new HashMap<>();
+    private volatile Map<String, Account> byName = new HashMap<>();
+    private volatile Map<String, Account> byToken;
     private final boolean open;
     private final boolean isInHost;
     private final Clock clock;
@@ -81,8 +82,32 @@ public class ProducerAuthentication {
                     producer.jwt() == null ? null : new IdentityTokens(producer.jwt()),
                     producer.rate() == null ? null : bucket(producer.rate()));
             byName.put(producer.name(), account);
-            producer.tokens().forEach(token -> byToken.put(token, account));
         }
+        byToken = indexTokens(byName);
+    }
+
+    private static Map<String, Account> indexTokens(Map<String, Account> accounts) {
+        Map<String, Account> index = new HashMap<>();
+        accounts.values().forEach(account -> account.producer().tokens().forEach(token -> index.put(token, account)));
+        return index;
+    }
+
+    /** Called when secret files have changed. */
+    @EventListener
+    void changeSecrets(SecurityProperties changed) {
+        Map<String, Account> accounts = new HashMap<>(byName);
+        accounts.replaceAll((name, old) -> new Account(
+                old.producer().withSecretsOf(changed.producers().getOrDefault(name, old.producer())),
+                old.identityTokens(),
+                old.events()));
+        byToken = indexTokens(accounts);
+        byName = accounts;
+    }
+
+    /** The producer with its present secrets; null if there is none of this name. */
+    public @Nullable Producer findByName(String name) {
+        Account account = byName.get(name);
+        return account == null ? null : account.producer();
     }
 
     /**
@@ -173,7 +198,8 @@ public class ProducerAuthentication {
      * @throws ProblemException with 401 unless it has each credential that is configured for the producer
      */
     public void authenticate(Producer producer, HttpServletRequest request, WebhookRequest webhook) {
-        if ((producer.needsToken() || producer.secrets().isEmpty()) && findByToken(request, producer::equals) == null) {
+        if ((producer.needsToken() || producer.secrets().isEmpty())
+                && findByToken(request, owner -> owner.name().equals(producer.name())) == null) {
             throw unauthorized("no-credentials", "Send the token of " + producer.name() + ".");
         }
         Failure failure = producer.secrets().isEmpty()

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.annotation.Order;
@@ -16,7 +18,6 @@ import org.springframework.security.config.annotation.web.configuration.EnableWe
 import org.springframework.security.config.annotation.web.configurers.CsrfConfigurer;
 import org.springframework.security.config.annotation.web.configurers.RequestCacheConfigurer;
 import org.springframework.security.core.userdetails.User;
-import org.springframework.security.core.userdetails.UserDetailsService;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 import org.springframework.security.provisioning.InMemoryUserDetailsManager;
 import org.springframework.security.web.SecurityFilterChain;
@@ -132,7 +133,7 @@ class SecurityConfiguration {
     }
 
     @Bean
-    UserDetailsService users() {
+    InMemoryUserDetailsManager users() {
         Collection<Operator> operators = properties.operators().isEmpty() && !open
                 ? List.of(generateOperator())
                 : properties.operators().values();
@@ -142,6 +143,16 @@ class SecurityConfiguration {
                         .roles(Role.LOOK.name(), operator.role().name())
                         .build())
                 .toList());
+    }
+
+    /** Takes the operators' new passwords when secret files have changed. */
+    @Bean
+    ApplicationListener<PayloadApplicationEvent<SecurityProperties>> passwordChanges(InMemoryUserDetailsManager users) {
+        return changed -> changed.getPayload().operators().forEach((name, operator) -> {
+            if (properties.operators().containsKey(name)) {
+                users.updatePassword(users.loadUserByUsername(operator.name()), operator.password());
+            }
+        });
     }
 
     /** Lets whoever can read the log open the console, as Spring Boot does for an application without users. */

@@ -183,6 +183,21 @@ public record SecurityProperties(
                     name, sources, tokens, signingKeys, rate, origins, jwt, webhook, secrets, url, verifyToken);
         }
 
+        Producer withSecretsOf(Producer other) {
+            return new Producer(
+                    name,
+                    sources,
+                    other.tokens,
+                    other.signingKeys,
+                    rate,
+                    origins,
+                    jwt,
+                    webhook,
+                    other.secrets,
+                    url,
+                    other.verifyToken);
+        }
+
         /** Whether it may send deliveries over HTTP. */
         public boolean hasCredentials() {
             return needsToken() || !signingKeys.isEmpty() || !secrets.isEmpty();

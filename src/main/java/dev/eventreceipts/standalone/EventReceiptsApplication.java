@@ -6,13 +6,16 @@ import dev.eventreceipts.host.HostProperties;
 import dev.eventreceipts.host.VitalThreads;
 import dev.eventreceipts.security.ProducerAuthentication;
 import dev.eventreceipts.security.SecurityProperties;
+import dev.eventreceipts.trace.EventSpan;
 import io.micrometer.observation.ObservationPredicate;
+import io.opentelemetry.sdk.trace.export.SpanExporter;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -104,11 +107,26 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
                 .forEach(receiver.getObject().context().getBean(VitalThreads.class)::watch);
     }
 
-    /** Leaves deliveries out of Spring's metrics of requests, because they have metrics of their own. */
+    /**
+     * Leaves requests out of Spring's metrics and traces: deliveries, which have their own, and what polls, such as
+     * probes and pages that refresh themselves.
+     */
     @Bean
-    static ObservationPredicate unobservedDeliveries() {
+    static ObservationPredicate unobservedRequests() {
         return (name, context) -> !(context instanceof ServerRequestObservationContext server
                 && server.getCarrier() != null
-                && ProducerAuthentication.isDelivery(server.getCarrier()));
+                && (ProducerAuthentication.isDelivery(server.getCarrier()) || isPolling(server.getCarrier())));
+    }
+
+    private static boolean isPolling(HttpServletRequest request) {
+        return request.getRequestURI().startsWith(request.getContextPath() + "/actuator/")
+                || (request.getMethod().equals("GET") && request.getHeader("HX-Request") != null);
+    }
+
+    /** Without an exporter, events get no spans: they would cost time, and leave gaps in the producer's trace. */
+    @Bean
+    static ObservationPredicate spansOnlyIfExported(ListableBeanFactory beans) {
+        boolean isExported = beans.getBeanNamesForType(SpanExporter.class).length > 0;
+        return (name, context) -> isExported || !name.startsWith(EventSpan.PREFIX);
     }
 }

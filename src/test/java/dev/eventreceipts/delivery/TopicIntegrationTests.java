@@ -236,10 +236,13 @@ class TopicIntegrationTests {
     }
 
     @Test
-    void recordedEventGoesOnToItsTopicAsItCame() {
+    void recordedEventGoesOnToItsTopicAsItCameAndInItsTrace() {
         String id = Receiver.newId();
         CloudEvent event = event(id, SOURCE, 1);
-        send(event);
+        byte[] trace = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01".getBytes(StandardCharsets.UTF_8);
+        var traced = KafkaMessageFactory.createWriter("orders", new byte[0]).writeBinary(event);
+        traced.headers().add("traceparent", trace);
+        records.send(traced);
 
         Map<String, Object> settings = KafkaTestUtils.consumerProps(broker, "readers", true);
         settings.put("session.timeout.ms", "10000");
@@ -262,6 +265,7 @@ class TopicIntegrationTests {
                             },
                             each -> each != null);
             assertThat(record.key()).isEqualTo("customer-7");
+            assertThat(record.headers().lastHeader("traceparent").value()).isEqualTo(trace);
             assertThat(KafkaMessageFactory.createReader(record.headers(), record.value())
                             .toEvent())
                     .isEqualTo(event);

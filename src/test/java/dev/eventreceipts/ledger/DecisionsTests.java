@@ -89,7 +89,7 @@ class DecisionsTests {
     }
 
     private static Decisions decisions(Mode mode, List<Candidate.Valid> group) {
-        NewEvent row = new NewEvent(Ids.eventKey(NOW, RECORDED.contentHash()), RECORDED.event(), null);
+        NewEvent row = new NewEvent(Ids.eventKey(NOW, RECORDED.contentHash()), RECORDED, null);
         Verdict.Accepted verdict = RECORDED.acceptances().get(0);
         KnownReceipts known = new KnownReceipts(group, key -> Optional.empty());
         known.addStored(new NewReceipt(RECEIPT, row, verdict, RECORDED).asRecorded(NOW, null));
