@@ -320,6 +320,12 @@
       <artifactId>kotlin-reflect</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <!-- the exporter of traces needs it too, and would leave it to the runtime alone -->
+      <groupId>org.jetbrains.kotlin</groupId>
+      <artifactId>kotlin-stdlib</artifactId>
+      <optional>true</optional>
+    </dependency>
 
     <!-- the next three are for dev.eventreceipts.test; a host has them only in its tests -->
     <dependency>
