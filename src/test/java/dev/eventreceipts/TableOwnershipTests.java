@@ -21,7 +21,7 @@ class TableOwnershipTests {
 
     private static final Map<String, List<String>> TABLES_BY_PACKAGE = Map.of(
             "audit", List.of("audit_entry"),
-            "compatibility", List.of("revision"),
+            "contract", List.of("receiver", "revision"),
             "database", List.of("history", "turn"),
             "job", List.of("job"),
             "ledger", List.of("event", "receipt", "rejection", "retention"),

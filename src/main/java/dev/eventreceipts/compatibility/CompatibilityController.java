@@ -7,7 +7,9 @@ import dev.eventreceipts.cloudevent.StrictJson;
 import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
+import dev.eventreceipts.contract.Revision;
 import dev.eventreceipts.security.Operators;
+import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
 import io.swagger.v3.oas.annotations.media.Content;
@@ -24,6 +26,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.ETag;
 import org.springframework.http.HttpHeaders;
+import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
@@ -120,6 +123,29 @@ class CompatibilityController {
         Predicate<Optional<String>> preconditions = revision -> (ifMatch == null || matches(ifMatch, revision, true))
                 && (ifNoneMatch == null || !matches(ifNoneMatch, revision, false));
         return editor.apply(yaml, preconditions, Operators.actingAs(null), reason);
+    }
+
+    /** The revisions of a consumer's contract, oldest first. The last one is in force. */
+    @GetMapping("/consumers/{id}/revisions")
+    Page<Revision> listRevisions(@PathVariable String id) {
+        List<Revision> revisions = contracts.history(id).revisions();
+        if (revisions.isEmpty()) {
+            throw ProblemException.notFound("consumer");
+        }
+        return new Page<>(revisions, null);
+    }
+
+    /**
+     * Takes back an operator's last change of a contract. If that has added the consumer, it ends.
+     *
+     * @param reason for the audit log
+     */
+    @PostMapping("/consumers/{id}/undo")
+    Page<Revision> undoChange(@PathVariable String id, @RequestParam String reason) {
+        ProblemType.CONTRACT_CHANGED.throwIf(
+                !editor.undo(id, revision -> true, Operators.actingAs(null), reason),
+                "No operator's change of this consumer is in force.");
+        return listRevisions(id);
     }
 
     private static String readContract(InputStream body) throws IOException {

@@ -1,31 +1,24 @@
 package dev.eventreceipts.compatibility;
 
-import dev.eventreceipts.audit.AuditEntry;
-import dev.eventreceipts.audit.AuditLog;
 import dev.eventreceipts.contract.ConsumerContract;
-import dev.eventreceipts.contract.ContractFiles;
-import dev.eventreceipts.contract.ContractProperties;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Declaration;
+import dev.eventreceipts.contract.History;
 import dev.eventreceipts.contract.InvalidContractException;
-import dev.eventreceipts.host.Host;
+import dev.eventreceipts.contract.Revision;
 import dev.eventreceipts.web.OperatorTexts;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
-import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
-import org.springframework.data.domain.Limit;
 import org.springframework.stereotype.Component;
 
 /** Reads contracts that operators write, and puts them in force. */
 @Component
 public class ContractEditor {
 
-    /** The id becomes the name of a file, and a key in the audit log. */
+    /** The id becomes a key of revisions and in the audit log. */
     private static final int MAX_ID_LENGTH = 200;
 
     private static final String CHANGED_MEANWHILE = """
@@ -33,38 +26,9 @@ public class ContractEditor {
             force, and make your change in it.""";
 
     private final ContractRegistry contracts;
-    private final ContractFiles files;
-    private final ListenerRevisions listeners;
-    private final AuditLog audit;
-    private final ContractProperties properties;
-    private final Host host;
 
-    ContractEditor(
-            ContractRegistry contracts,
-            ContractFiles files,
-            ListenerRevisions listeners,
-            AuditLog audit,
-            ContractProperties properties,
-            Host host) {
+    ContractEditor(ContractRegistry contracts) {
         this.contracts = contracts;
-        this.files = files;
-        this.listeners = listeners;
-        this.audit = audit;
-        this.properties = properties;
-        this.host = host;
-    }
-
-    /**
-     * Whether operators can change a consumer's contract. Changes of listeners are in the database, so they always can.
-     */
-    public boolean isEditable(String consumer) {
-        return contracts.findListener(consumer).isPresent() || writesFiles();
-    }
-
-    private boolean writesFiles() {
-        String database = host.context().getEnvironment().getProperty("spring.datasource.url", "");
-        return !files.isPackaged()
-                && Objects.requireNonNullElse(properties.contractsEditable(), database.startsWith("jdbc:h2:"));
     }
 
     /**
@@ -74,15 +38,28 @@ public class ContractEditor {
      */
     public ConsumerContract parse(String yaml) {
         try {
-            ConsumerContract contract = files.parse(yaml);
+            ConsumerContract contract = contracts.parse(yaml);
             OperatorTexts.checkAllTexts("The contract", contract);
             return contracts
                     .findListener(contract.id())
-                    .map(listener -> ListenerRevisions.change(listener, contract))
+                    .map(listener -> changeVersions(listener, contract))
                     .orElse(contract);
         } catch (InvalidContractException e) {
-            throw invalid(e);
+            throw new ProblemException(ProblemType.INVALID_CONTRACT, String.valueOf(e.getMessage()));
         }
+    }
+
+    private static ConsumerContract changeVersions(Declaration listener, ConsumerContract written) {
+        ConsumerContract declared = listener.contract();
+        if (!written.schemas().isEmpty()
+                || !written.withAccepts(declared.accepts()).toYaml().equals(declared.toYaml())) {
+            throw new InvalidContractException(
+                    listener.origin(),
+                    "this method declares %s. Without a deployment, only the versions and adapters in accepts can change."
+                                    .formatted(written.id())
+                            + " Leave the other keys as they are, or change the method");
+        }
+        return declared.withAccepts(written.accepts());
     }
 
     /**
@@ -95,106 +72,60 @@ public class ContractEditor {
     }
 
     /**
-     * Puts a contract in force: that of a listener as a revision in the database, any other as its file.
+     * Puts a contract in force on all receivers, unless this text is in force already.
      *
      * @param mayReplace takes the {@link Declaration#revision} of the consumer's contract; empty if it has none
      * @param reason for the audit log
-     * @throws ProblemException with 400 if the contract is invalid, 412 if {@code mayReplace} is false, and 403 if this
-     *     receiver does not write contract files, or cannot
+     * @throws ProblemException with 400 if the contract is invalid, and 412 if {@code mayReplace} is false
      */
-    public synchronized ConsumerContract apply(
-            String yaml, Predicate<Optional<String>> mayReplace, String operator, String reason) {
-        if (writesFiles()) {
-            reloadFiles(); // a person or another receiver may just have written the file, or a schema
-        }
-        Declaration listener = contracts.findListener(parse(yaml).id()).orElse(null);
-        return listener == null
-                ? applyToFile(yaml, mayReplace, operator, reason)
-                : applyToListener(listener, yaml, mayReplace, operator, reason);
-    }
-
-    private ConsumerContract applyToListener(
-            Declaration listener, String yaml, Predicate<Optional<String>> mayReplace, String operator, String reason) {
-        listeners.reload(); // an operator may just have changed it on another receiver
+    public ConsumerContract apply(String yaml, Predicate<Optional<String>> mayReplace, String operator, String reason) {
+        contracts.reload(); // A person may just have written the file, or a schema.
         ConsumerContract contract = parse(yaml);
-        Declaration inForce = contracts.findDeclaration(contract.id()).orElseThrow();
-        if (!lines(inForce.text()).equals(lines(yaml))) {
-            String text = contract.equals(listener.contract()) ? listener.text() : yaml;
-            boolean isApplied = mayReplace.test(Optional.of(inForce.revision()))
-                    && listeners.apply(listener, inForce.text(), text, operator, reason);
-            ProblemType.CONTRACT_CHANGED.throwIf(!isApplied, CHANGED_MEANWHILE.formatted(contract.id()));
+        String id = contract.id();
+        History seen = contracts.history(id);
+        if (seen.inForce().filter(revision -> hasText(revision, yaml)).isPresent()) {
+            return contract;
         }
+        ProblemType.INVALID_CONTRACT.throwIf(
+                seen.inForce().isEmpty() && id.length() > MAX_ID_LENGTH,
+                "id must have at most " + MAX_ID_LENGTH + " characters.");
+        String text = contracts
+                .findListener(id)
+                .filter(listener -> listener.contract().equals(contract))
+                .map(Declaration::text)
+                .orElse(yaml);
+        boolean isApplied = mayReplace.test(contracts.findDeclaration(id).map(Declaration::revision))
+                && contracts.apply(seen, contract, text, operator, reason);
+        ProblemType.CONTRACT_CHANGED.throwIf(!isApplied, CHANGED_MEANWHILE.formatted(id));
         return contract;
     }
 
     /**
-     * A file cannot be part of a transaction, so the audit entry is committed first: there is no change without one. If
-     * the change fails after that, a second entry says so.
+     * Takes back an operator's last change.
+     *
+     * @param mayReplace as for {@link #apply}
+     * @return false if no operator's change is in force, or {@code mayReplace} is false
      */
-    private ConsumerContract applyToFile(
-            String yaml, Predicate<Optional<String>> mayReplace, String operator, String reason) {
-        ProblemType.FORBIDDEN.throwIf(
-                !writesFiles(), "This receiver does not write contract files (event-receipts.contracts-editable).");
-        ConsumerContract contract = parse(yaml);
-        if (findApplied(yaml).isPresent()) { // saving it again would replace the previous version
-            return contract;
-        }
-        Optional<String> revision = contracts.findDeclaration(contract.id()).map(Declaration::revision);
-        ProblemType.INVALID_CONTRACT.throwIf(
-                revision.isEmpty() && contract.id().length() > MAX_ID_LENGTH,
-                "id must have at most " + MAX_ID_LENGTH + " characters.");
-        ProblemType.CONTRACT_CHANGED.throwIf(!mayReplace.test(revision), CHANGED_MEANWHILE.formatted(contract.id()));
-        save(contract, yaml, operator, reason);
-        reloadFiles();
-        return contract;
+    public boolean undo(String consumer, Predicate<Optional<String>> mayReplace, String operator, String reason) {
+        History seen = contracts.history(consumer);
+        return seen.findChange().isPresent()
+                && mayReplace.test(contracts.findDeclaration(consumer).map(Declaration::revision))
+                && contracts.undo(seen, operator, reason);
     }
 
-    private void reloadFiles() {
-        contracts.reloadIf(files::refreshNow);
-    }
-
-    /** The text that the last change has replaced; empty if there is none. */
-    public Optional<String> previousText(ConsumerContract contract) {
+    /** The revision in force, if an operator has applied this text. */
+    public Optional<Revision> findApplied(String yaml) {
         return contracts
-                .findListener(contract.id())
-                .map(listeners::previousText)
-                .orElseGet(() -> files.previousText(contract));
+                .history(parse(yaml).id())
+                .inForce()
+                .filter(revision -> revision.operator() != null && hasText(revision, yaml));
     }
 
-    private void save(ConsumerContract contract, String yaml, String operator, String reason) {
-        String target = "/consumers/" + contract.id();
-        AtomicBoolean isAudited = new AtomicBoolean();
-        try {
-            files.save(contract, yaml, () -> {
-                audit.add(operator, "apply-contract", target, reason, "in force");
-                isAudited.set(true);
-            });
-        } catch (InvalidContractException e) {
-            throw invalid(e);
-        } catch (IOException e) {
-            if (isAudited.get()) {
-                audit.add(operator, "apply-contract", target, reason, "not in force: the file could not be written");
-            }
-            throw new ProblemException(
-                    ProblemType.FORBIDDEN, "This receiver cannot write the contract file: " + e.getMessage());
-        }
-    }
-
-    /** Who applied the contract last, if this text is in force. */
-    public Optional<AuditEntry> findApplied(String yaml) {
-        return contracts.current().find(parse(yaml).id()).stream()
-                .filter(inForce -> contracts.problem().isEmpty()
-                        && lines(contracts.text(inForce)).equals(lines(yaml)))
-                .flatMap(same ->
-                        audit.findByTargetInOrderByAtDesc(List.of("/consumers/" + same.id()), Limit.of(1)).stream())
-                .findFirst();
+    private static boolean hasText(Revision revision, String text) {
+        return lines(revision.text()).equals(lines(text));
     }
 
     private static List<String> lines(String text) {
         return text.strip().lines().toList();
-    }
-
-    private static ProblemException invalid(InvalidContractException e) {
-        return new ProblemException(ProblemType.INVALID_CONTRACT, String.valueOf(e.getMessage()));
     }
 }

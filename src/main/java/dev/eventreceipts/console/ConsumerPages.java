@@ -6,6 +6,8 @@ import dev.eventreceipts.contract.AcceptedVersion;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Field;
+import dev.eventreceipts.contract.History;
+import dev.eventreceipts.contract.Revision;
 import dev.eventreceipts.query.EventTypes;
 import dev.eventreceipts.query.Incidents;
 import dev.eventreceipts.query.Usages;
@@ -13,6 +15,7 @@ import dev.eventreceipts.query.Usages.Usage;
 import dev.eventreceipts.security.Operators;
 import dev.eventreceipts.web.ProblemException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -78,7 +81,19 @@ class ConsumerPages {
     /** @param usage whether to count what the consumer got, which takes a while in a large database */
     @GetMapping("/console/consumer")
     String contract(@RequestParam String id, @RequestParam(defaultValue = "false") boolean usage, Model model) {
-        var contract = contracts.current().find(id).orElseThrow(() -> ProblemException.notFound("consumer"));
+        History history = contracts.history(id);
+        if (history.revisions().isEmpty()) {
+            throw ProblemException.notFound("consumer");
+        }
+        List<Revision> newestFirst = new ArrayList<>(history.revisions());
+        Collections.reverse(newestFirst);
+        model.addAttribute("history", history)
+                .addAttribute("revisions", newestFirst)
+                .addAttribute("change", history.findChange().orElse(null));
+        ConsumerContract contract = contracts.current().find(id).orElse(null);
+        if (contract == null) {
+            return "revisions";
+        }
         Map<Field, List<Place>> fields = new LinkedHashMap<>();
         for (Field field : contract.reads()) {
             var places = contract.accepts().stream().map(version -> place(field, version));
@@ -89,7 +104,6 @@ class ConsumerPages {
                 .addAttribute("fields", fields)
                 .addAttribute("text", contracts.text(contract))
                 .addAttribute("revision", contracts.revision(contract))
-                .addAttribute("editable", editor.isEditable(id))
                 .addAttribute("incidents", incidents.findOpen(Limit.of(MAX_INCIDENTS)));
         if (usage) {
             addUsage(contract, model);
@@ -129,6 +143,14 @@ class ConsumerPages {
             model.addAttribute("isConflict", e.getStatusCode() == HttpStatus.PRECONDITION_FAILED);
             return contract(id, false, model);
         }
+    }
+
+    /** Does nothing if the contract has changed since the page was shown. */
+    @PostMapping("/console/consumer/undo")
+    String undo(@RequestParam String id, @RequestParam String shown, RedirectAttributes next) {
+        editor.undo(id, ContractEditor.unchangedSince(shown), Operators.actingAs(null), "undo the last change");
+        next.addAttribute("id", id);
+        return "redirect:/console/consumer";
     }
 
     /**

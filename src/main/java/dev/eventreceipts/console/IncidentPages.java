@@ -1,6 +1,5 @@
 package dev.eventreceipts.console;
 
-import dev.eventreceipts.audit.AuditEntry;
 import dev.eventreceipts.cloudevent.CloudEventReader;
 import dev.eventreceipts.cloudevent.KnownVersions;
 import dev.eventreceipts.cloudevent.ReadResult;
@@ -17,6 +16,7 @@ import dev.eventreceipts.contract.AcceptedVersion;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Field;
+import dev.eventreceipts.contract.Revision;
 import dev.eventreceipts.job.Job;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
@@ -44,9 +44,6 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.Limit;
-import org.springframework.http.ContentDisposition;
-import org.springframework.http.MediaType;
-import org.springframework.http.ResponseEntity;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -164,7 +161,7 @@ class IncidentPages {
             boolean anyway,
             Model model) {
         try {
-            AuditEntry applied = editor.findApplied(yaml).orElse(null);
+            Revision applied = editor.findApplied(yaml).orElse(null);
             if (applied == null && (anyway || acceptsAny(editor.parse(yaml), cause))) {
                 editor.apply(yaml, ContractEditor.unchangedSince(basedOn), Operators.actingAs(null), why);
                 return "redirect:" + cause.address("");
@@ -178,16 +175,6 @@ class IncidentPages {
 
     private boolean acceptsAny(ConsumerContract contract, Cause cause) {
         return preview(contract, cause).newlyAccepted().count() > 0;
-    }
-
-    @PostMapping("/file")
-    ResponseEntity<String> download(@RequestParam String yaml) {
-        String name = editor.parse(yaml).id() + ".yaml";
-        var attachment = ContentDisposition.attachment().filename(name).build();
-        return ResponseEntity.ok()
-                .headers(headers -> headers.setContentDisposition(attachment))
-                .contentType(MediaType.APPLICATION_YAML)
-                .body(yaml);
     }
 
     @PostMapping("/replay")
@@ -216,10 +203,11 @@ class IncidentPages {
     @PostMapping("/undo")
     String undo(Cause cause, @RequestParam String shown) {
         contract(cause)
-                .filter(contract -> contracts.revision(contract).equals(shown))
-                .flatMap(editor::previousText)
-                .ifPresent(yaml -> editor.apply(
-                        yaml, ContractEditor.unchangedSince(shown), Operators.actingAs(null), "undo the last change"));
+                .ifPresent(contract -> editor.undo(
+                        contract.id(),
+                        ContractEditor.unchangedSince(shown),
+                        Operators.actingAs(null),
+                        "undo the last change"));
         return "redirect:" + cause.address("");
     }
 
@@ -231,16 +219,14 @@ class IncidentPages {
         model.addAttribute("cause", cause)
                 .addAttribute("incident", incident)
                 .addAttribute("byProducer", incident.fixedBy().equals("producer"))
-                .addAttribute(
-                        "editable",
-                        editor.isEditable(
-                                contract(cause).map(ConsumerContract::id).orElse("")))
-                .addAttribute("origin", contracts.origin())
                 .addAttribute("shown", contract(cause).map(contracts::revision).orElse("none"))
                 .addAttribute("isFixed", false);
         contract(cause)
                 .flatMap(contract -> ListenerView.find(contract, contracts))
                 .ifPresent(listener -> model.addAttribute("listener", listener));
+        contract(cause)
+                .flatMap(contract -> contracts.history(contract.id()).findChange())
+                .ifPresent(change -> model.addAttribute("change", change));
         replays.findLatest().stream()
                 .filter(replay -> cause.filter().equals(replay.selection().rejections()))
                 .findFirst()
@@ -292,9 +278,7 @@ class IncidentPages {
         if (newest.stream().anyMatch(diagnosis::isFixed)) {
             model.addAttribute("isFixed", true).addAttribute("forecast", diagnosis.forecast(oldest(cause)));
             if (contract != null && !samples.isEmpty() && !isConflict) {
-                boolean mayUndo = editor.isEditable(contract.id())
-                        && editor.previousText(contract).isPresent();
-                model.addAttribute("mayUndo", mayUndo);
+                model.addAttribute("mayUndo", model.containsAttribute("change"));
             }
             return;
         }

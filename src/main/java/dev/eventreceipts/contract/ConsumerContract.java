@@ -9,8 +9,10 @@ import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.contract.AcceptedVersion.Adapter;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -236,6 +238,22 @@ public record ConsumerContract(
                 .filter(version -> dataschema.equals(version.dataschema()))
                 .toList();
         return found.size() == 1 ? found.get(0) : null;
+    }
+
+    /** The texts of the JSON and Avro schemas that it names, by these names. */
+    public Map<String, String> schemas() {
+        Map<String, String> texts = new TreeMap<>();
+        for (AcceptedVersion version : accepts) {
+            if (version.schema() != null) {
+                texts.put(version.schema().location(), version.schema().text());
+            }
+            AvroSchema avro = version.avro();
+            for (int i = 0; avro != null && i < avro.texts().size(); i++) {
+                JsonNode name = avro.location().isArray() ? avro.location().get(i) : avro.location();
+                texts.put(name.asString(""), avro.texts().get(i));
+            }
+        }
+        return texts;
     }
 
     /** The contract as the text of a YAML file. */

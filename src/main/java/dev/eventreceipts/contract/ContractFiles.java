@@ -9,11 +9,9 @@ import java.nio.file.FileSystemNotFoundException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.core.io.DefaultResourceLoader;
@@ -28,7 +26,6 @@ public class ContractFiles implements ContractSource {
 
     private final References references;
     private final Path directory;
-    private final boolean isPackaged;
 
     /**
      * What is declared until the first file appears: the sample contract in the program, and nothing in an application.
@@ -47,8 +44,7 @@ public class ContractFiles implements ContractSource {
         String configured = properties.contracts();
         String location = Objects.requireNonNullElse(configured, "contracts");
         this.references = new References(targets, producers);
-        this.isPackaged = location.startsWith("classpath:");
-        this.directory = (isPackaged ? findOnClassPath(location) : Path.of(location))
+        this.directory = (location.startsWith("classpath:") ? findOnClassPath(location) : Path.of(location))
                 .toAbsolutePath()
                 .normalize();
         this.lastSeen = DirectoryContent.read(directory);
@@ -90,17 +86,7 @@ public class ContractFiles implements ContractSource {
     public synchronized boolean refresh() {
         DirectoryContent before = lastSeen;
         lastSeen = DirectoryContent.read(directory);
-        return lastSeen.equals(before) && acceptLastSeen();
-    }
-
-    /** Like {@link #refresh}, but does not wait for a second look. */
-    public synchronized boolean refreshNow() {
-        lastSeen = DirectoryContent.read(directory);
-        return acceptLastSeen();
-    }
-
-    private boolean acceptLastSeen() {
-        if (lastSeen.equals(content)) {
+        if (!lastSeen.equals(before) || lastSeen.equals(content)) {
             return false;
         }
         content = lastSeen;
@@ -110,82 +96,14 @@ public class ContractFiles implements ContractSource {
 
     @Override
     public String origin() {
-        return sample().isPresent()
+        List<Declaration> initial = withoutFiles;
+        return initial != null && !initial.isEmpty()
                 ? "the sample contract, because there is no directory " + directory
                 : directory.toString();
     }
 
-    private Optional<Declaration> sample() {
-        return Optional.ofNullable(withoutFiles)
-                .flatMap(initial -> initial.stream().findFirst());
-    }
-
-    /** Whether the files are on the class path, where no change would outlast the next build. */
-    public boolean isPackaged() {
-        return isPackaged;
-    }
-
-    /**
-     * Reads a contract that is not in force. It may name the schemas of this directory.
-     *
-     * @throws InvalidContractException if it is invalid
-     */
-    public ConsumerContract parse(String yaml) {
-        return content.parse(new ContractYaml("", yaml), references);
-    }
-
-    /**
-     * Writes the file of a contract. The version before is kept beside it, as {@code <file>.previous}. The sample
-     * contract becomes a file, too, so that it stays in force.
-     *
-     * @param beforeChange runs when only the last step is left; if it throws, the contracts stay as they are
-     * @throws InvalidContractException if the files would be invalid; nothing is changed then
-     */
-    public synchronized void save(ConsumerContract contract, String yaml, Runnable beforeChange) throws IOException {
-        Optional<Declaration> sample = sample();
-        Path sampleFile = directory.resolve(SAMPLE_FILE);
-        DirectoryContent present = DirectoryContent.read(directory);
-        if (sample.isPresent()) {
-            present = present.with(sampleFile, sample.get().text());
-        }
-        Path file = chooseFile(contract.id(), present);
-        present.with(file, yaml).declarations(references); // throws before anything is written
-
-        Files.createDirectories(directory);
-        if (sample.isPresent()) {
-            Files.writeString(sampleFile, sample.get().text());
-        }
-        Path written = Files.writeString(file.resolveSibling("." + file.getFileName() + ".new"), yaml);
-        try {
-            beforeChange.run();
-            if (Files.exists(file)) {
-                Files.copy(file, previous(file), StandardCopyOption.REPLACE_EXISTING);
-            }
-            Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(written);
-        }
-    }
-
-    /** The consumer's own file, or else a new one that is named after it. */
-    private Path chooseFile(String consumer, DirectoryContent present) {
-        Optional<Path> own = present.findFile(consumer);
-        if (own.isPresent()) {
-            return own.get();
-        }
-        Path file = directory.resolve(consumer.replaceAll("[^\\w@-]+", "-") + ".yaml");
-        if (present.texts().containsKey(file) || Files.exists(file)) {
-            throw new InvalidContractException(file.toString(), "is the file of another consumer");
-        }
-        return file;
-    }
-
-    /** The text that {@link #save} has replaced; empty if there is none. */
-    public Optional<String> previousText(ConsumerContract contract) {
-        return content.findFile(contract.id()).flatMap(file -> DirectoryContent.readText(previous(file)));
-    }
-
-    private static Path previous(Path file) {
-        return file.resolveSibling(file.getFileName() + ".previous");
+    /** @throws InvalidContractException if the directory has no such schema */
+    String schema(String location) {
+        return content.schema(location);
     }
 }

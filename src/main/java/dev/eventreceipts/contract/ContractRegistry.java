@@ -1,101 +1,81 @@
 package dev.eventreceipts.contract;
 
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.binder.MeterBinder;
-import java.util.LinkedHashMap;
+import dev.eventreceipts.database.DatabaseUnavailableException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.StringJoiner;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.springframework.scheduling.annotation.Scheduled;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.springframework.stereotype.Component;
 
-/**
- * The contracts in force. They come from all {@link ContractSource}s, and the rest of the receiver sees them only as
- * snapshots. A change takes effect as a whole, or not at all if any contract is invalid.
- */
+/** The contracts in force, which are the same on all receivers. The rest of the receiver sees them as snapshots. */
 @Component
-public class ContractRegistry implements MeterBinder {
+public class ContractRegistry {
 
-    private static final Logger log = LoggerFactory.getLogger(ContractRegistry.class);
+    private final OwnContracts own;
+    private final ContractFiles files;
+    private final SharedRevisions shared;
+    private final RevisionRules rules;
+    private final RunningReceivers receivers;
+
+    ContractRegistry(
+            OwnContracts own,
+            ContractFiles files,
+            SharedRevisions shared,
+            RevisionRules rules,
+            RunningReceivers receivers) {
+        this.own = own;
+        this.files = files;
+        this.shared = shared;
+        this.rules = rules;
+        this.receivers = receivers;
+    }
 
     /**
-     * @param declarations by the id of their consumer
-     * @param origin the sources that declare any
+     * The snapshot in force, for verdicts that are recorded.
+     *
+     * @throws DatabaseUnavailableException if this receiver is cut off, so that another one may be in force
      */
-    private record InForce(Contracts snapshot, Map<String, Declaration> declarations, String origin) {
-
-        InForce(Map<String, Declaration> declarations, String origin) {
-            this(
-                    new Contracts(declarations.values().stream()
-                            .map(Declaration::contract)
-                            .toList()),
-                    declarations,
-                    origin);
-        }
-
-        InForce with(List<Declaration> changes) {
-            Map<String, Declaration> changed = new LinkedHashMap<>(declarations);
-            changes.forEach(change -> changed.put(change.contract().id(), change));
-            return new InForce(changed, origin);
-        }
+    public Contracts confirmed() {
+        return shared.confirmed().snapshot;
     }
 
-    private final List<ContractSource> sources;
-
-    private final List<Declaration> listeners;
-
-    /** What operators have made of listeners' contracts. */
-    private List<Declaration> changes = List.of();
-
-    private volatile InForce inForce;
-    private volatile @Nullable String problem;
-
-    /** @throws InvalidContractException if a contract is invalid, which stops the start */
-    ContractRegistry(List<ContractSource> sources) {
-        this.sources = sources;
-        this.inForce = read(sources);
-        this.listeners = inForce.declarations().values().stream()
-                .filter(Declaration::isListener)
-                .toList();
-    }
-
-    /** The snapshot in force. */
+    /** The snapshot in force; without the database, the last one that is known. */
     public Contracts current() {
-        return inForce.snapshot();
+        return shared.lastKnown().snapshot;
     }
 
     /** The contract in force for a consumer, with its text; empty if there is no such consumer. */
     public Optional<Declaration> findDeclaration(String consumer) {
-        return Optional.ofNullable(inForce.declarations().get(consumer));
+        return Optional.ofNullable(shared.lastKnown().declarations.get(consumer));
     }
 
-    /** The listeners as their methods declare them, without operators' changes. */
-    public List<Declaration> listeners() {
-        return listeners;
+    /** The revisions of a consumer, also of one that has ended. */
+    public History history(String consumer) {
+        return shared.lastKnown().history(consumer);
     }
 
-    /** One of the {@link #listeners}; empty if the consumer is no listener. */
+    /** The listeners in force, whichever receivers have them. */
+    public List<DeployedListener> listeners() {
+        return shared.lastKnown().listeners;
+    }
+
+    /** One of the {@link #listeners}, without an operator's change; empty if the consumer is no listener. */
     public Optional<Declaration> findListener(String consumer) {
-        return listeners.stream()
+        return listeners().stream()
+                .map(DeployedListener::declaration)
                 .filter(listener -> listener.contract().id().equals(consumer))
                 .findFirst();
     }
 
-    /** Puts operators' changes of listeners in force. The other listeners have their own contracts again. */
-    public synchronized void putOnTop(List<Declaration> changed) {
-        if (!changed.equals(changes)) {
-            InForce next = inForce.with(listeners).with(changed);
-            log.info("Operators' changes of listeners are in force: {}", describeChanges(current(), next.snapshot()));
-            changes = changed;
-            inForce = next;
-        }
+    /** Whether this receiver has the consumer as a listener, while another receiver's declaration is in force. */
+    public boolean hasOtherListener(String consumer) {
+        Declaration declared = own.declarations().get(consumer);
+        return declared != null
+                && declared.isListener()
+                && findListener(consumer).filter(declared::equals).isEmpty();
     }
 
     /** The text of a contract as its author wrote it. One that is no longer in force is written out anew. */
@@ -114,96 +94,84 @@ public class ContractRegistry implements MeterBinder {
                 .orElseGet(() -> new Declaration(contract, contract.toYaml(), "an earlier snapshot"));
     }
 
-    /** Where the contracts come from, for people. */
+    /** Where this receiver's own contracts come from, for people. */
     public String origin() {
-        return inForce.origin();
+        return own.origin();
     }
 
     /** Whether the program still has its sample contract, because it has not got any other. */
     public boolean isSample() {
-        return inForce.declarations().values().stream()
+        return own.declarations().values().stream()
                 .anyMatch(declaration -> declaration.origin().equals(Declaration.SAMPLE));
     }
 
-    /** Why the last change has not taken effect; empty if it has. */
+    /** Why the last change of this receiver's files has not taken effect; empty if it has. */
     public Optional<String> problem() {
-        return Optional.ofNullable(problem);
+        return own.problem();
     }
 
-    @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS)
-    synchronized void reloadIfChanged() {
-        boolean hasChanged = false;
-        for (ContractSource source : sources) {
-            hasChanged |= source.refresh();
-        }
-        if (hasChanged) {
-            reload();
-        }
+    /** Takes changed files now. That needs two looks, see {@link ContractFiles#refresh}. */
+    public void reload() {
+        shared.reloadIfChanged();
+        shared.reloadIfChanged();
     }
 
     /**
-     * Lets a source look for changes, and puts them in force before it returns. If they are invalid, they become the
-     * {@link #problem}.
+     * Reads a contract that an operator has written. It may name what the contract in force names, the schemas of this
+     * receiver's directory, and the targets and producers of any running receiver.
      *
-     * @param refresh returns whether the source has changed
+     * @throws InvalidContractException if it is invalid
      */
-    public synchronized void reloadIf(BooleanSupplier refresh) {
-        if (refresh.getAsBoolean()) {
-            reload();
+    public ConsumerContract parse(String text) {
+        var yaml = new ContractYaml("", text);
+        Optional<ConsumerContract> inForce = current().find(yaml.id());
+        Map<String, String> schemas = inForce.map(ConsumerContract::schemas).orElse(Map.of());
+        ConsumerContract contract =
+                yaml.read(name -> schemas.containsKey(name) ? schemas.get(name) : files.schema(name));
+
+        Set<String> targets = new TreeSet<>();
+        Set<String> producers = new TreeSet<>();
+        inForce.map(ConsumerContract::deliverTo).ifPresent(targets::add);
+        inForce.map(ConsumerContract::from).ifPresent(producers::addAll);
+        for (RunningReceivers.Receiver receiver : receivers.list()) {
+            targets.addAll(receiver.has().targets());
+            producers.addAll(receiver.has().producers());
         }
+        new References(() -> targets, () -> producers).check(contract, yaml);
+        return contract;
     }
 
-    private void reload() {
-        try {
-            InForce next = read(sources).with(changes);
-            log.info("Contracts reloaded from {}: {}", next.origin(), describeChanges(current(), next.snapshot()));
-            inForce = next;
-            problem = null;
-        } catch (InvalidContractException e) {
-            problem = e.getMessage();
-            log.warn("The contracts in force stay as they are, because the new ones are invalid: {}", problem);
-        }
+    /**
+     * Puts an operator's contract in force on all receivers.
+     *
+     * @param seen what the operator means to change
+     * @return false if another change has come first
+     */
+    public boolean apply(History seen, ConsumerContract contract, String text, String operator, String reason) {
+        return changeIfSame(seen, history -> rules.apply(history, text, contract.schemas(), operator, reason));
     }
 
-    private static InForce read(List<ContractSource> sources) {
-        Map<String, Declaration> declarations = new LinkedHashMap<>();
-        StringJoiner origin = new StringJoiner(" and ").setEmptyValue("no listener and no file");
-        for (ContractSource source : sources) {
-            List<Declaration> declared = source.declarations();
-            if (!declared.isEmpty()) {
-                origin.add(source.origin());
-            }
-            for (Declaration declaration : declared) {
-                String id = declaration.contract().id();
-                Declaration other = declarations.put(id, declaration);
-                if (other != null) {
-                    throw new InvalidContractException(
-                            declaration.origin(), "the id %s is already used in %s".formatted(id, other.origin()));
-                }
-            }
-        }
-        return new InForce(declarations, origin.toString());
+    /**
+     * Takes back {@linkplain History#findChange an operator's last change}. If that has added the consumer, it ends.
+     *
+     * @return false if another change has come first
+     */
+    public boolean undo(History seen, String operator, String reason) {
+        Optional<Revision> before = seen.findBeforeChange();
+        String text = before.map(Revision::text).orElse("");
+        Map<String, String> schemas = before.map(Revision::schemas).orElse(Map.of());
+        return changeIfSame(seen, history -> rules.apply(history, text, schemas, operator, reason));
     }
 
-    private static String describeChanges(Contracts before, Contracts after) {
-        StringJoiner changes = new StringJoiner(", ").setEmptyValue("no contract differs");
-        for (ConsumerContract contract : after.all()) {
-            if (!before.all().contains(contract)) {
-                changes.add(contract.id() + (before.find(contract.id()).isEmpty() ? " added" : " changed"));
+    private boolean changeIfSame(History seen, Consumer<History> change) {
+        AtomicBoolean isSame = new AtomicBoolean();
+        shared.change(histories -> {
+            History now = histories.getOrDefault(seen.consumer(), seen);
+            isSame.set(now.revisions().size() == seen.revisions().size());
+            if (isSame.get()) {
+                change.accept(now);
             }
-        }
-        for (ConsumerContract contract : before.all()) {
-            if (after.find(contract.id()).isEmpty()) {
-                changes.add(contract.id() + " removed");
-            }
-        }
-        return changes.toString();
-    }
-
-    @Override
-    public void bindTo(MeterRegistry registry) {
-        Gauge.builder("event_receipts.contracts.invalid", () -> problem == null ? 0 : 1)
-                .description("1 if a changed contract is invalid, so that the previous contracts stay in force")
-                .register(registry);
+        });
+        return isSame.get();
     }
 }

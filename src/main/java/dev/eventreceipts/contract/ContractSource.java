@@ -2,7 +2,7 @@ package dev.eventreceipts.contract;
 
 import java.util.List;
 
-/** A place where contracts are declared. The {@link ContractRegistry} combines all beans of this type. */
+/** A place where contracts are declared. {@link OwnContracts} combines all beans of this type. */
 public interface ContractSource {
 
     /**
@@ -13,7 +13,7 @@ public interface ContractSource {
     List<Declaration> declarations();
 
     /**
-     * Looks for changes. The registry calls this every second.
+     * Looks for changes. It is called every second.
      *
      * @return whether {@link #declarations} may now return something else
      */

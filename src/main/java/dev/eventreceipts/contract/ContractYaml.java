@@ -143,6 +143,22 @@ final class ContractYaml {
         }
     }
 
+    /** The consumer's id; empty if there is none. */
+    String id() {
+        try {
+            return MAPPER.readTree(yaml).path("id").asString("");
+        } catch (JacksonException e) {
+            return ""; // Reading the contract tells what is wrong.
+        }
+    }
+
+    /** Stands in for a contract that only another receiver can read: it takes the same events, and refuses them all. */
+    static ConsumerContract readRefusingAll(String text) {
+        ObjectNode tree = ((ObjectNode) MAPPER.readTree(text)).retain("id", "from", "types");
+        tree.putArray("versions").add("(none: one receiver cannot read this contract)");
+        return MAPPER.treeToValue(tree, ConsumerContract.class);
+    }
+
     private String problem(JacksonException e, String pointer) {
         if (!places.containsKey(pointer)) {
             return "is missing";

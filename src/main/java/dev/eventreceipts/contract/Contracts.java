@@ -5,6 +5,7 @@ import dev.eventreceipts.cloudevent.ValidEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,22 @@ public record Contracts(List<ConsumerContract> all) implements KnownVersions {
             return Optional.empty();
         }
         return all.stream().filter(contract -> contract.takes(type)).findFirst();
+    }
+
+    /** For the log: {@code orders@1 changed, billing@1 removed}. */
+    String describeChangesSince(Contracts before) {
+        StringJoiner changes = new StringJoiner(", ").setEmptyValue("no contract differs");
+        for (ConsumerContract contract : all) {
+            if (!before.all().contains(contract)) {
+                changes.add(contract.id() + (before.find(contract.id()).isEmpty() ? " added" : " changed"));
+            }
+        }
+        for (ConsumerContract contract : before.all()) {
+            if (find(contract.id()).isEmpty()) {
+                changes.add(contract.id() + " removed");
+            }
+        }
+        return changes.toString();
     }
 
     @Override

@@ -4,24 +4,30 @@ import dev.eventreceipts.cloudevent.Fingerprint;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A contract as its {@link ContractSource} declares it.
+ * A contract with its text, as a {@link ContractSource} declares it or a {@link Revision} keeps it.
  *
  * @param text the contract in YAML, with its author's comments
  * @param origin where it is declared, for people: the path of a file, for example
  * @param isListener whether a method declares it, which is then the origin
+ * @param revision a hash of the contract, its text and its schemas. Receivers and editors compare contracts by it
  */
-public record Declaration(ConsumerContract contract, String text, String origin, boolean isListener) {
+public record Declaration(ConsumerContract contract, String text, String origin, boolean isListener, String revision) {
 
     /** The origin of the contract that the program has until it gets others. */
     static final String SAMPLE = "the sample";
+
+    public Declaration(ConsumerContract contract, String text, String origin, boolean isListener) {
+        this(contract, text, origin, isListener, hash(contract, text));
+    }
 
     /** The declaration of a consumer that is no listener. */
     public Declaration(ConsumerContract contract, String text, String origin) {
         this(contract, text, origin, false);
     }
 
-    /** A hash that changes with the contract and with its text, so that an editor notices the changes of others. */
-    public String revision() {
-        return Fingerprint.sha256((contract.toYaml() + text).getBytes(StandardCharsets.UTF_8));
+    private static String hash(ConsumerContract contract, String text) {
+        String all =
+                contract.toYaml() + text + String.join("", contract.schemas().values());
+        return Fingerprint.sha256(all.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -49,7 +49,7 @@ record DirectoryContent(Path directory, Map<Path, Optional<String>> texts) {
     }
 
     /** The text of a file; empty if it cannot be read. */
-    static Optional<String> readText(Path file) {
+    private static Optional<String> readText(Path file) {
         try {
             return Optional.of(Files.readString(file));
         } catch (IOException e) {
@@ -59,13 +59,6 @@ record DirectoryContent(Path directory, Map<Path, Optional<String>> texts) {
 
     private static boolean isContract(Path file) {
         return file.toString().matches(".*\\.ya?ml");
-    }
-
-    /** This content with one file replaced or added. */
-    DirectoryContent with(Path file, String text) {
-        Map<Path, Optional<String>> changed = new TreeMap<>(texts);
-        changed.put(file, Optional.of(text));
-        return new DirectoryContent(directory, changed);
     }
 
     /**
@@ -90,19 +83,6 @@ record DirectoryContent(Path directory, Map<Path, Optional<String>> texts) {
         return declarations;
     }
 
-    /** The file that declares a consumer. Invalid files declare none. */
-    Optional<Path> findFile(String consumer) {
-        return contractFiles().stream().filter(file -> declares(file, consumer)).findFirst();
-    }
-
-    private boolean declares(Path file, String consumer) {
-        try {
-            return new ContractYaml("", text(file)).read(this::schema).id().equals(consumer);
-        } catch (InvalidContractException e) {
-            return false;
-        }
-    }
-
     /** @throws InvalidContractException if the contract is invalid, or names an unknown schema, target or producer */
     ConsumerContract parse(ContractYaml yaml, References references) {
         ConsumerContract contract = yaml.read(this::schema);
@@ -120,7 +100,7 @@ record DirectoryContent(Path directory, Map<Path, Optional<String>> texts) {
     }
 
     /** Finds only files of this directory: whoever sends a contract to be checked may not read others. */
-    private String schema(String location) {
+    String schema(String location) {
         return texts.getOrDefault(directory.resolve(location).normalize(), Optional.empty())
                 .orElseThrow(() ->
                         new InvalidContractException("", "must be the name of a .json or .avsc file in " + directory));

@@ -16,6 +16,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.jdbc.support.MetaDataAccessException;
 import org.springframework.stereotype.Component;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.Assert;
 
@@ -96,6 +97,14 @@ public class Database implements AutoCloseable {
     /** Writes on the application's connections, in the caller's transaction if there is one. */
     public SqlWriter shared() {
         return shared;
+    }
+
+    /**
+     * For small reads that deliveries wait for. It reads in the caller's transaction if there is one, and otherwise on
+     * the connections of deliveries.
+     */
+    public JdbcTemplate reader() {
+        return (TransactionSynchronizationManager.isSynchronizationActive() ? shared : deliveries).jdbc();
     }
 
     public Dialect dialect() {

@@ -79,7 +79,7 @@ public class DeliveryService {
      * @throws DatabaseUnavailableException if nothing is known to be recorded
      */
     Result process(Delivery delivery, IntConsumer rateLimit) {
-        Contracts snapshot = contracts.current();
+        Contracts snapshot = contracts.confirmed();
         ReadResult read = validation.validate(delivery, snapshot);
         rateLimit.accept(Math.max(1, read.events().size()));
         if (read instanceof ReadResult.Invalid invalid
@@ -101,7 +101,7 @@ public class DeliveryService {
      * @throws DatabaseUnavailableException if nothing is known to be recorded
      */
     List<Outcome> keepAll(List<Delivery> deliveries, Duration timeout) {
-        Contracts snapshot = contracts.current();
+        Contracts snapshot = contracts.confirmed();
         List<Candidate> candidates = new ArrayList<>();
         for (Delivery delivery : deliveries) {
             candidates.addAll(validation.askConsumers(delivery, validation.validate(delivery, snapshot), snapshot));

@@ -133,7 +133,11 @@ final class Listener implements Handler {
     /** Reads the event anew, because the record may have changed since the event was recorded. */
     @Override
     public Call prepare(Receipt receipt, ValidEvent event, Contracts contracts) {
-        Verdict.Accepted verdict = read(contracts.find(name()).orElse(declared), event, receipt.producer());
+        ConsumerContract contract = contracts
+                .find(name())
+                .filter(inForce -> Objects.equals(inForce.binding(), declared.binding())) // not another receiver's
+                .orElse(declared);
+        Verdict.Accepted verdict = read(contract, event, receipt.producer());
         Object[] arguments = Stream.of(method.getParameterTypes())
                 .map(type -> argument(type, receipt, event, verdict))
                 .toArray();

@@ -67,10 +67,12 @@ class MessageRoutes {
         this.jdbc = jdbc;
     }
 
-    /** The consumers whose contracts name this target now. */
+    /**
+     * The consumers whose contracts name this target now. A listener is left to the receivers whose code is in force.
+     */
     List<String> findConsumersOf(String target) {
         return contracts.current().all().stream()
-                .filter(contract -> target.equals(contract.deliverTo()))
+                .filter(contract -> target.equals(contract.deliverTo()) && !contracts.hasOtherListener(contract.id()))
                 .map(ConsumerContract::id)
                 .toList();
     }

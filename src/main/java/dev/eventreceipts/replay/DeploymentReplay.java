@@ -2,11 +2,12 @@ package dev.eventreceipts.replay;
 
 import dev.eventreceipts.audit.AuditLog;
 import dev.eventreceipts.cloudevent.Reason;
-import dev.eventreceipts.compatibility.ListenerRevisions;
-import dev.eventreceipts.compatibility.ListenerRevisions.Deployed;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Contracts;
+import dev.eventreceipts.contract.DeployedListener;
+import dev.eventreceipts.contract.Revision;
+import dev.eventreceipts.contract.RunningReceivers;
 import dev.eventreceipts.database.Database;
 import dev.eventreceipts.database.DatabaseClock;
 import dev.eventreceipts.job.Job;
@@ -53,7 +54,7 @@ public class DeploymentReplay {
     private static final Logger log = LoggerFactory.getLogger(DeploymentReplay.class);
 
     private final ReplayProperties properties;
-    private final ListenerRevisions listeners;
+    private final RunningReceivers receivers;
     private final ContractRegistry contracts;
     private final Rejections rejections;
     private final RejectionQueries queries;
@@ -75,7 +76,7 @@ public class DeploymentReplay {
 
     DeploymentReplay(
             ReplayProperties properties,
-            ListenerRevisions listeners,
+            RunningReceivers receivers,
             ContractRegistry contracts,
             Rejections rejections,
             RejectionQueries queries,
@@ -87,7 +88,7 @@ public class DeploymentReplay {
             Database database,
             DatabaseClock clock) {
         this.properties = properties;
-        this.listeners = listeners;
+        this.receivers = receivers;
         this.contracts = contracts;
         this.rejections = rejections;
         this.queries = queries;
@@ -103,17 +104,20 @@ public class DeploymentReplay {
     /** Looks for events that can be replayed, and starts a job if there are any. */
     @Scheduled(fixedDelay = 5, timeUnit = TimeUnit.SECONDS)
     public synchronized void run() {
-        if (listeners.deployed().isEmpty()) {
+        // Only a receiver with the listener's code can tell that its record accepts an event.
+        List<DeployedListener> listeners =
+                contracts.listeners().stream().filter(DeployedListener::isOwn).toList();
+        if (listeners.isEmpty()) {
             return;
         }
         try {
             if (tried == null) {
-                listeners.deployed().forEach(this::logOlderEvents);
+                listeners.forEach(this::logOlderEvents);
             }
             startOverIfDue();
             if (properties.replayOnDeployment()) {
-                listeners.deployed().forEach(listener -> messages.retryThoseThatFit(listener.declared()));
-                replayRejections();
+                listeners.forEach(listener -> messages.retryThoseThatFit(listener.declared()));
+                replayRejections(listeners);
             }
         } catch (DataAccessException | TransactionException e) {
             log.debug("Looking for events to replay failed; retrying in 5 s", e);
@@ -130,7 +134,7 @@ public class DeploymentReplay {
         }
     }
 
-    private void logOlderEvents(Deployed listener) {
+    private void logOlderEvents(DeployedListener listener) {
         long count = queries.count(Specification.allOf(
                 Conditions.equal("resolution", Resolution.OPEN),
                 reachedNobodyButIsFor(listener.declared()),
@@ -144,7 +148,7 @@ public class DeploymentReplay {
         }
     }
 
-    private void replayRejections() {
+    private void replayRejections(List<DeployedListener> listeners) {
         Optional<Job> lastJob = findLastJob();
         if (lastJob.filter(job -> !job.hasEnded()).isPresent()) {
             return;
@@ -152,17 +156,16 @@ public class DeploymentReplay {
         Search<Rejection> search = rejections
                 .search()
                 .where(Conditions.equal("resolution", Resolution.OPEN))
-                .where(Specification.anyOf(listeners.deployed().stream()
-                        .map(DeploymentReplay::waitsFor)
-                        .toList()))
+                .where(Specification.anyOf(
+                        listeners.stream().map(DeploymentReplay::waitsFor).toList()))
                 .inSlices(queries::findSliceAfter)
                 .fetching("input");
         Set<UUID> postponed = lastJob.map(this::findPostponed).orElse(Set.of());
-        List<Found> found =
-                inRejections.look(search, page -> findAccepted(page, postponed), MAX_REJECTIONS, clock.instant());
+        List<Found> found = inRejections.look(
+                search, page -> findAccepted(page, listeners, postponed), MAX_REJECTIONS, clock.instant());
         if (!found.isEmpty()) {
             database.runInWriteTransaction(() -> {
-                listeners.lock();
+                receivers.lock();
                 // Otherwise another receiver has started a job since this one began to look.
                 if (findLastJob().map(Job::id).equals(lastJob.map(Job::id))) {
                     startJob(found);
@@ -182,8 +185,8 @@ public class DeploymentReplay {
                 : Set.of();
     }
 
-    private List<Found> findAccepted(List<Rejection> page, Set<UUID> postponed) {
-        List<StoredInput> accepted = dryRuns.readForListeners(page, listeners.deployed()).stream()
+    private List<Found> findAccepted(List<Rejection> page, List<DeployedListener> listeners, Set<UUID> postponed) {
+        List<StoredInput> accepted = dryRuns.readForListeners(page, listeners).stream()
                 .filter(input -> !postponed.contains(input.rejection().id()))
                 .filter(input -> !input.validEvents().isEmpty())
                 .toList();
@@ -201,21 +204,16 @@ public class DeploymentReplay {
                 .sorted()
                 .toList();
         var selection = new DeploymentSteps.Accepted(
-                names, found.stream().map(Found::rejection).toList());
+                names, found.stream().map(Found::rejection).toList(), receivers.ownId());
         String reason = "%d kept event(s) are now accepted by %s".formatted(found.size(), String.join(", ", names));
-        var request = new JobRequest<>(steps, selection, ListenerRevisions.DEPLOYMENT, reason);
+        var request = new JobRequest<>(steps, selection, Revision.DEPLOYMENT, reason);
         Job job = jobs.startInBackground(request, found.size(), ReplayJobs.DEFAULT_RATE);
-        audit.add(
-                ListenerRevisions.DEPLOYMENT,
-                "replay-start",
-                steps.toReplay(job).path(),
-                reason,
-                "running");
+        audit.add(Revision.DEPLOYMENT, "replay-start", steps.toReplay(job).path(), reason, "running");
         log.info("{}. They are being replayed, oldest first", reason);
     }
 
     /** What the listener has refused, and what has reached no consumer since the listener exists. */
-    private static Specification<Rejection> waitsFor(Deployed listener) {
+    private static Specification<Rejection> waitsFor(DeployedListener listener) {
         Specification<Rejection> refused = Conditions.<Rejection>equal(
                         "consumer", listener.declared().id())
                 .and(Specification.not(Conditions.equal("reason", Reason.IDENTITY_CONFLICT.code())));

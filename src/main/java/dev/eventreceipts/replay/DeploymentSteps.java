@@ -1,6 +1,7 @@
 package dev.eventreceipts.replay;
 
-import dev.eventreceipts.compatibility.ListenerRevisions;
+import dev.eventreceipts.contract.ContractRegistry;
+import dev.eventreceipts.contract.RunningReceivers;
 import dev.eventreceipts.database.DatabaseClock;
 import dev.eventreceipts.delivery.DeliveryService;
 import dev.eventreceipts.job.Job;
@@ -12,35 +13,37 @@ import dev.eventreceipts.ledger.Rejections;
 import dev.eventreceipts.query.RejectionFilter;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.Position;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
- * The steps of a replay that {@link DeploymentReplay} has started. The job lists its rejections, all of which the new
- * listeners accept. So an old receiver in a rollout notices that it refuses the next one, and leaves it to the others.
+ * The steps of a replay that {@link DeploymentReplay} has started. The job lists its rejections, and any receiver
+ * replays them by the revisions in force. One whose own record refuses the next of them leaves it to the others.
  */
 @Component
 class DeploymentSteps implements JobKind<DeploymentSteps.Accepted> {
-
-    /** After a rollback, no receiver accepts the events. If one does later, it starts another job. */
-    private static final Duration WAIT_FOR_NEW_RECEIVER = Duration.ofMinutes(1);
 
     /**
      * The kept events that listeners accept now.
      *
      * @param rejections oldest first
+     * @param foundBy the receiver whose listeners accept them; null in jobs of earlier versions
      */
-    record Accepted(List<String> listeners, List<UUID> rejections) {}
+    record Accepted(
+            List<String> listeners,
+            List<UUID> rejections,
+            @Nullable UUID foundBy) {}
 
     private final Rejections rejections;
     private final OpenRejections openRejections;
     private final DryRuns dryRuns;
     private final Replayer replayer;
-    private final ListenerRevisions listeners;
+    private final ContractRegistry contracts;
+    private final RunningReceivers receivers;
     private final DatabaseClock clock;
 
     DeploymentSteps(
@@ -48,13 +51,15 @@ class DeploymentSteps implements JobKind<DeploymentSteps.Accepted> {
             OpenRejections openRejections,
             DryRuns dryRuns,
             Replayer replayer,
-            ListenerRevisions listeners,
+            ContractRegistry contracts,
+            RunningReceivers receivers,
             DatabaseClock clock) {
         this.rejections = rejections;
         this.openRejections = openRejections;
         this.dryRuns = dryRuns;
         this.replayer = replayer;
-        this.listeners = listeners;
+        this.contracts = contracts;
+        this.receivers = receivers;
         this.clock = clock;
     }
 
@@ -78,12 +83,18 @@ class DeploymentSteps implements JobKind<DeploymentSteps.Accepted> {
         List<UUID> ids = all.subList(start, end);
         List<StoredInput> inputs = readOpen(ids);
         if (inputs.stream().anyMatch(input -> input.validEvents().isEmpty())) {
-            if (job.createdAt().plus(WAIT_FOR_NEW_RECEIVER).isBefore(clock.instant())) {
-                job.fail("A receiver with older listeners refuses the events. They stay kept.", clock.instant());
+            if (!isLeftToFinder(selection)) {
+                job.fail("The listeners that accepted the events have gone. They stay kept.", clock.instant());
             }
             return new Step(List.of(), cursorAt(all.get(start)), List::of);
         }
         return new Step(ids, end == all.size() ? null : cursorAt(all.get(end)), () -> replay(inputs));
+    }
+
+    /** After a rollback, no receiver accepts the events. If one does later, it starts another job. */
+    private boolean isLeftToFinder(Accepted selection) {
+        return !receivers.ownId().equals(selection.foundBy())
+                && receivers.list().stream().anyMatch(receiver -> receiver.id().equals(selection.foundBy()));
     }
 
     private static String cursorAt(UUID rejection) {
@@ -95,11 +106,11 @@ class DeploymentSteps implements JobKind<DeploymentSteps.Accepted> {
         List<Rejection> inOrder = rejections.findByIdInOrderById(ids).stream()
                 .sorted(Comparator.comparing(rejection -> ids.indexOf(rejection.id())))
                 .toList();
-        return dryRuns.readForListeners(openRejections.lockOpen(inOrder), listeners.deployed());
+        return dryRuns.readForListeners(openRejections.lockOpen(inOrder), contracts.listeners());
     }
 
     private List<String> replay(List<StoredInput> inputs) {
-        return replayer.replayForListeners(inputs, listeners.deployed()).stream()
+        return replayer.replayForListeners(inputs, contracts.listeners()).stream()
                 .map(DeliveryService.Result::summary)
                 .toList();
     }

@@ -8,10 +8,10 @@ import dev.eventreceipts.cloudevent.ReadResult;
 import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.cloudevent.Violation;
-import dev.eventreceipts.compatibility.ListenerRevisions.Deployed;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Contracts;
+import dev.eventreceipts.contract.DeployedListener;
 import dev.eventreceipts.contract.Verdict;
 import dev.eventreceipts.delivery.ValidationService;
 import dev.eventreceipts.ledger.Candidate;
@@ -69,7 +69,7 @@ public class DryRuns {
 
     /** A replay is for the consumer that has refused the event, and for those that did not take its type then. */
     List<StoredInput> readForReplay(List<Rejection> rejections) {
-        Contracts snapshot = contracts.current();
+        Contracts snapshot = contracts.confirmed();
         return rejections.stream()
                 .map(rejection -> read(rejection, snapshot, event -> verdictsInReplay(rejection, event, snapshot)))
                 .toList();
@@ -77,7 +77,7 @@ public class DryRuns {
 
     /** Without a replay, a rejection waits only for the consumer that has refused the event. */
     List<StoredInput> readForOwnConsumer(List<Rejection> rejections) {
-        Contracts snapshot = contracts.current();
+        Contracts snapshot = contracts.confirmed();
         return rejections.stream()
                 .map(rejection -> read(rejection, snapshot, event -> ownVerdicts(rejection, event, snapshot)))
                 .toList();
@@ -88,7 +88,7 @@ public class DryRuns {
      * reached no consumer, those that existed when it came. Their code must accept it, because after an operator's
      * change the operator decides about the replay. Events that none of them accepts are left out.
      */
-    List<StoredInput> readForListeners(List<Rejection> rejections, List<Deployed> listeners) {
+    List<StoredInput> readForListeners(List<Rejection> rejections, List<DeployedListener> listeners) {
         return readForOwnConsumer(rejections).stream()
                 .map(input -> {
                     List<Candidate.Valid> accepted = input.validEvents().stream()
@@ -102,11 +102,11 @@ public class DryRuns {
     }
 
     private static Candidate.Valid withAcceptances(
-            Candidate.Valid valid, Rejection rejection, List<Deployed> listeners) {
+            Candidate.Valid valid, Rejection rejection, List<DeployedListener> listeners) {
         Set<String> accepting = listeners.stream()
                 .filter(listener ->
                         rejection.consumer() != null || listener.since().isBefore(rejection.firstSeenAt()))
-                .map(Deployed::declared)
+                .map(DeployedListener::declared)
                 .filter(declared -> valid.consumers().contains(declared.id()))
                 .filter(declared -> declared.verdict(valid.event()) instanceof Verdict.Accepted)
                 .map(ConsumerContract::id)

@@ -106,7 +106,7 @@ class ReplaySteps implements JobKind<Selection> {
     }
 
     private Step findEvents(Job job, EventFilter filter, boolean deliver, Paging paging) {
-        Contracts snapshot = contracts.current();
+        Contracts snapshot = contracts.confirmed();
         ConsumerContract consumer = snapshot.find(filter.consumer()).orElse(null);
         if (consumer == null) {
             return waitForContract(job, paging);

@@ -1,7 +1,7 @@
 package dev.eventreceipts.replay;
 
 import dev.eventreceipts.audit.AuditLog;
-import dev.eventreceipts.compatibility.ListenerRevisions.Deployed;
+import dev.eventreceipts.contract.DeployedListener;
 import dev.eventreceipts.database.Database;
 import dev.eventreceipts.delivery.DeliveryService.Result;
 import dev.eventreceipts.ledger.Ledger;
@@ -105,7 +105,7 @@ public class Replayer {
      * @param inputs from {@link DryRuns#readForListeners}; their rejections are locked
      * @return a result for each input, in their order
      */
-    List<Result> replayForListeners(List<StoredInput> inputs, List<Deployed> listeners) {
+    List<Result> replayForListeners(List<StoredInput> inputs, List<DeployedListener> listeners) {
         List<Result> results = new ArrayList<>();
         Iterator<Outcome> outcomes = ledger.replay(
                         inputs.stream()
@@ -130,7 +130,7 @@ public class Replayer {
     }
 
     /** A listener that is newer than the event has not asked for it, so its refusal does not count. */
-    private static Stream<NewRejection> findRefusalsOfListeners(DryRun run, List<Deployed> listeners) {
+    private static Stream<NewRejection> findRefusalsOfListeners(DryRun run, List<DeployedListener> listeners) {
         List<String> existing = listeners.stream()
                 .filter(listener ->
                         listener.since().isBefore(run.input().rejection().firstSeenAt()))

@@ -1,8 +1,8 @@
 package dev.eventreceipts.replay;
 
-import dev.eventreceipts.compatibility.ListenerRevisions;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
+import dev.eventreceipts.contract.Revision;
 import dev.eventreceipts.contract.Verdict;
 import dev.eventreceipts.database.DatabaseClock;
 import dev.eventreceipts.ledger.RecordedEvent;
@@ -62,8 +62,7 @@ class UnfitMessages {
         }
         String reason = "the events fit the listener %s again".formatted(declared.id());
         int retried = decisions.decide(
-                fitting,
-                new Command(Decision.RETRY, List.of(MessageState.REFUSED), now, ListenerRevisions.DEPLOYMENT, reason));
+                fitting, new Command(Decision.RETRY, List.of(MessageState.REFUSED), now, Revision.DEPLOYMENT, reason));
         if (retried > 0) {
             log.info("{} refused message(s) are delivered again, because {}", retried, reason);
         }

@@ -7,6 +7,7 @@ import dev.eventreceipts.OnH2;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebServer;
+import dev.eventreceipts.contract.ContractRegistry;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.nio.file.Files;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.htmlunit.Page;
 import org.htmlunit.WebClient;
 import org.htmlunit.html.DomNode;
 import org.htmlunit.html.HtmlAnchor;
@@ -185,7 +185,7 @@ class ConsoleIntegrationTests {
             reason.type("billing wants them");
             HtmlPage applied = button(checked, "Apply contract").click();
             assertThat(applied.asNormalizedText()).contains("of 1 refused events will be accepted");
-            assertThat(contracts.resolve("invoice-sent@1.yaml")).content().contains("field: number");
+            assertThat(textInForce("invoice-sent@1")).contains("field: number");
 
             HtmlPage replaying = button(applied, "Replay 1 event").click();
             await().until(
@@ -211,14 +211,14 @@ class ConsoleIntegrationTests {
             HtmlInput reason = incident.getElementByName("why");
             reason.setValue("the post sends version 2");
             HtmlPage applied = button(incident, "Apply contract").click();
-            assertThat(contracts.resolve("letters@1.yaml")).content().contains("version: 2");
+            assertThat(textInForce("letters@1")).contains("version: 2");
 
             HtmlButton undo = button(applied, "Undo the last change of the contract");
             var twice = undo.getEnclosingForm().getWebRequest(undo);
             twice.setUrl(applied.getFullyQualifiedUrl(undo.getAttribute("formaction")));
             undo.click();
             HtmlPage undone = browser.getPage(twice);
-            assertThat(contracts.resolve("letters@1.yaml")).hasContent(before);
+            assertThat(textInForce("letters@1")).isEqualTo(before);
 
             HtmlButton dismiss = button(undone, "Dismiss 1 event");
             HtmlInput why = dismiss.getEnclosingForm().getInputByName("why");
@@ -247,33 +247,6 @@ class ConsoleIntegrationTests {
             assertThat(open(browser, "/console").asNormalizedText())
                     .contains("No id in stamp.sold")
                     .doesNotContain("No id in events");
-        }
-    }
-
-    /** As on PostgreSQL, where several receivers may share the files. */
-    @Test
-    void contractThatCannotBeWrittenHereIsOfferedAsAFile() throws IOException {
-        try (RunningReceiver other = RunningReceiver.start(
-                        OnH2.Database.newDatabase(), "--event-receipts.contracts-editable=false");
-                WebClient browser = browser()) {
-            other.client().binary(Receiver.newId(), Receiver.data(3, "paid"));
-            HtmlPage overview = browser.getPage("http://127.0.0.1:" + other.port() + "/console");
-            HtmlPage incident = overview.getAnchorByText("orders-projection@1 does not accept schema version 3")
-                    .click();
-
-            Page file = button(incident, "Download the file").click();
-
-            assertThat(file.getWebResponse().getResponseHeaderValue("Content-Disposition"))
-                    .isEqualTo("attachment; filename=\"orders-projection@1.yaml\"");
-            assertThat(file.getWebResponse().getContentAsString()).contains("version: 3");
-            assertThat(other.client()
-                            .send(other.client()
-                                    .request("/consumers/orders-projection@1?reason=test")
-                                    .PUT(HttpRequest.BodyPublishers.ofString(
-                                            CONTRACT.formatted("orders-projection@1", Receiver.TYPE, 3)))
-                                    .build())
-                            .line())
-                    .isEqualTo("403  forbidden");
         }
     }
 
@@ -312,18 +285,27 @@ class ConsoleIntegrationTests {
     @Test
     void contractIsAppliedOverTheApiAndThePreviousVersionIsKept() throws IOException {
         declare("mail@1", "mail.sent", 1);
+        running.bean(ContractRegistry.class).reload();
         String before = Files.readString(contracts.resolve("mail@1.yaml"));
         String after = before.replace("version: 1 }", "version: 2 }");
 
         assertThat(put("/shop/consumers/other?reason=test", after).line()).isEqualTo("400  invalid-contract");
         assertThat(put("/shop/consumers/mail@1?reason=test", after + "x: 1").line())
                 .isEqualTo("400  invalid-contract");
-        assertThat(contracts.resolve("mail@1.yaml")).hasContent(before);
+        assertThat(textInForce("mail@1")).isEqualTo(before);
 
         assertThat(put("/shop/consumers/mail@1?reason=test", after).status()).isEqualTo(200);
         assertThat(receiver.get("/shop/consumers/mail@1").at("/accepts/0/version"))
                 .isEqualTo("2");
-        assertThat(contracts.resolve("mail@1.yaml.previous")).hasContent(before);
+        assertThat(receiver.get("/shop/consumers/mail@1/revisions").body().findValuesAsString("text"))
+                .containsExactly(before, after);
+    }
+
+    private static String textInForce(String consumer) {
+        return running.bean(ContractRegistry.class)
+                .findDeclaration(consumer)
+                .orElseThrow()
+                .text();
     }
 
     private static Receiver.Response put(String path, String yaml) {
@@ -593,10 +575,10 @@ class ConsoleIntegrationTests {
                     .click();
             HtmlPage question = button(incident, "Apply contract").click();
             assertThat(question.asNormalizedText()).contains("accepts none of the refused events");
-            assertThat(contracts.resolve("seats@1.yaml")).content().doesNotContain("version: 2");
+            assertThat(textInForce("seats@1")).doesNotContain("version: 2");
 
             button(question, "Apply it anyway").click();
-            assertThat(contracts.resolve("seats@1.yaml")).content().contains("version: 2");
+            assertThat(textInForce("seats@1")).contains("version: 2");
         }
     }
 
@@ -615,7 +597,7 @@ class ConsoleIntegrationTests {
             assertThat(late.asNormalizedText()).contains("anonymous applied this at 20");
 
             button(late, "Undo the last change of the contract").click();
-            assertThat(contracts.resolve("rooms@1.yaml")).hasContent(before);
+            assertThat(textInForce("rooms@1")).isEqualTo(before);
         }
     }
 

@@ -9,12 +9,11 @@ import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebServer;
 import dev.eventreceipts.contract.ContractDirectory;
+import dev.eventreceipts.contract.ContractRegistry;
 import java.io.IOException;
 import java.net.URL;
 import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -81,7 +80,6 @@ class OperatorIntegrationTests {
                 "--event-receipts.targets.parcels.url=" + target.url(),
                 "--event-receipts.targets.parcels.idempotent=true",
                 "--event-receipts.contracts=" + contracts.path(),
-                "--event-receipts.contracts-editable=true",
                 "--server.max-http-request-header-size=8KB"); // as in an application, and behind nginx
         receiver = running.client();
         browser.getOptions().setJavaScriptEnabled(false);
@@ -213,18 +211,14 @@ class OperatorIntegrationTests {
 
         assertThat(subjects.stream().map(path -> receiver.get(path).text())).isEqualTo(before);
         assertThat(receiver.get("/replays").at("/items/0/href")).isEqualTo(replay);
-        assertThat(Path.of(contracts.path(), "audited.yaml")).hasContent(yaml);
+        assertThat(textInForce("audited")).isEqualTo(yaml);
     }
 
-    @Test
-    void auditLogSaysThatAContractFileCouldNotBeWritten() throws IOException {
-        put("stuck", CONTRACT.formatted("stuck", "a"));
-        Files.createDirectories(Path.of(contracts.path(), "stuck.yaml.previous", "in-the-way"));
-
-        assertThat(put("stuck", CONTRACT.formatted("stuck", "b")).status()).isEqualTo(403);
-
-        assertThat(receiver.get("/audit?target=/consumers/stuck").at("/items/0/outcome"))
-                .startsWith("not in force");
+    private String textInForce(String consumer) {
+        return running.bean(ContractRegistry.class)
+                .findDeclaration(consumer)
+                .orElseThrow()
+                .text();
     }
 
     @Test
@@ -259,9 +253,9 @@ class OperatorIntegrationTests {
         HtmlPage conflict = apply(click(page, "Check it on real events"));
 
         assertThat(conflict.asNormalizedText()).contains("Nothing was changed", "# ada", "# bob");
-        assertThat(Path.of(contracts.path(), "edited.yaml")).content().contains("# ada");
+        assertThat(textInForce("edited")).contains("# ada");
         apply(conflict);
-        assertThat(Path.of(contracts.path(), "edited.yaml")).content().contains("# bob");
+        assertThat(textInForce("edited")).contains("# bob");
     }
 
     @Test
@@ -277,9 +271,9 @@ class OperatorIntegrationTests {
         HtmlPage conflict = apply(click(page, "Check"));
 
         assertThat(conflict.asNormalizedText()).contains("Nothing was changed");
-        assertThat(Path.of(contracts.path(), "rooms.yaml")).content().doesNotContain("version: 2");
+        assertThat(textInForce("rooms")).doesNotContain("version: 2");
         apply(conflict.getAnchorByText("Start again from the contract in force").click());
-        assertThat(Path.of(contracts.path(), "rooms.yaml")).content().contains("room.left", "version: 2");
+        assertThat(textInForce("rooms")).contains("room.left", "version: 2");
     }
 
     @Test

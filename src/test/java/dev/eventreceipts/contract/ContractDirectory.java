@@ -40,9 +40,8 @@ public final class ContractDirectory {
         }
     }
 
-    /** Puts the files in force: two looks must agree. */
+    /** Puts the files in force. */
     public static void reload(ContractRegistry contracts) {
-        contracts.reloadIfChanged();
-        contracts.reloadIfChanged();
+        contracts.reload();
     }
 }

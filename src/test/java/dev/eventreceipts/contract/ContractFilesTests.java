@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -45,11 +46,10 @@ class ContractFilesTests {
 
     @Test
     void unknownProducerIsRefusedWithTheCure() throws IOException {
-        ContractFiles files =
-                new ContractFiles(new ContractProperties(null, null), Set::of, () -> Set.of("shop"), PROGRAM);
+        write("a.yaml", "{ id: a, from: [shop, strip], types: [paid] }");
 
         assertThatExceptionOfType(InvalidContractException.class)
-                .isThrownBy(() -> files.parse("{ id: a, from: [shop, strip], types: [paid] }"))
+                .isThrownBy(this::start)
                 .withMessageContaining("Configure event-receipts.producers.strip, or name one of [shop]");
     }
 
@@ -92,7 +92,7 @@ class ContractFilesTests {
     @ValueSource(strings = {"", "missing"})
     void configuredDirectoryMustContainContracts(String name) {
         ContractProperties properties =
-                new ContractProperties(directory.resolve(name).toString(), null);
+                new ContractProperties(directory.resolve(name).toString(), null, Duration.ofSeconds(10));
 
         assertThatExceptionOfType(InvalidContractException.class)
                 .isThrownBy(() -> new ContractFiles(properties, Set::of, () -> Set.of("shop"), PROGRAM).declarations())
@@ -100,23 +100,10 @@ class ContractFilesTests {
     }
 
     @Test
-    void refusedContractLeavesNoFile() throws IOException {
-        ContractFiles files =
-                new ContractFiles(new ContractProperties(null, null), Set::of, () -> Set.of("shop"), PROGRAM);
-        String yaml = ORDERS.replace("orders@1", "orders-projection"); // needs the name of the sample's file
-
-        assertThatExceptionOfType(InvalidContractException.class)
-                .isThrownBy(() -> files.save(files.parse(yaml), yaml, () -> {}))
-                .withMessageContaining("is the file of another consumer");
-
-        assertThat(Path.of("contracts")).doesNotExist();
-    }
-
-    @Test
     void changeTakesEffectOnceTwoLooksAgree(CapturedOutput output) throws IOException {
         write("orders.yaml", ORDERS);
         write("billing.yaml", ORDERS.replace("orders", "billing"));
-        ContractRegistry contracts = start();
+        OwnContracts contracts = start();
 
         write("orders.yaml", ORDERS.substring(0, 40));
         contracts.reloadIfChanged();
@@ -140,7 +127,7 @@ class ContractFilesTests {
     @Test
     void invalidFilesLeaveTheContractsInForceAndAreReportedOnce(CapturedOutput output) throws IOException {
         write("orders.yaml", ORDERS);
-        ContractRegistry contracts = start();
+        OwnContracts contracts = start();
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         contracts.bindTo(meters);
         Contracts before = contracts.current();
@@ -151,7 +138,7 @@ class ContractFilesTests {
 
         String message = directory.resolve("orders.yaml")
                 + ", line 5, column 1: unknown key read; allowed are id, from, types, when, result-version, accepts, versions, reads, deliver-to";
-        assertThat(contracts.current()).isSameAs(before);
+        assertThat(contracts.current()).isEqualTo(before);
         assertThat(contracts.problem()).contains(message);
         assertThat(output).containsOnlyOnce(message);
         assertThat(meters.get("event_receipts.contracts.invalid").gauge().value())
@@ -169,7 +156,7 @@ class ContractFilesTests {
     @Test
     void vanishedDirectoryLeavesTheContractsInForce() throws IOException {
         Path file = write("orders.yaml", ORDERS);
-        ContractRegistry contracts = start();
+        OwnContracts contracts = start();
         Contracts before = contracts.current();
 
         Files.delete(file);
@@ -179,7 +166,7 @@ class ContractFilesTests {
         Files.delete(directory);
         reload(contracts, 2);
         assertThat(contracts.problem()).isPresent();
-        assertThat(contracts.current()).isSameAs(before);
+        assertThat(contracts.current()).isEqualTo(before);
 
         Files.createDirectory(directory);
         write("orders.yaml", ORDERS);
@@ -196,7 +183,7 @@ class ContractFilesTests {
         }
         Path data = Files.createSymbolicLink(directory.resolve("..data"), Path.of("..v1"));
         Files.createSymbolicLink(directory.resolve("orders.yaml"), Path.of("..data/orders.yaml"));
-        ContractRegistry contracts = start();
+        OwnContracts contracts = start();
 
         Files.delete(data);
         Files.createSymbolicLink(data, Path.of("..v2"));
@@ -210,7 +197,7 @@ class ContractFilesTests {
     @Test
     void changedJsonSchemaTakesEffect() throws IOException {
         write("orders.yaml", ORDERS);
-        ContractRegistry contracts = start();
+        OwnContracts contracts = start();
 
         write("order.json", "{\"type\":\"object\"}");
         write("orders.yaml", ORDERS.replace("version: 1 }", "version: 1, schema: order.json }"));
@@ -228,7 +215,7 @@ class ContractFilesTests {
         assertThat(schemaText(contracts)).isEqualTo("{\"type\":\"array\"}");
     }
 
-    private static @Nullable String schemaText(ContractRegistry contracts) {
+    private static @Nullable String schemaText(OwnContracts contracts) {
         JsonSchema schema = contracts.current().all().get(0).accepts().get(0).schema();
         return schema == null ? null : schema.text();
     }
@@ -242,18 +229,18 @@ class ContractFilesTests {
         ContractFiles files = files();
         String candidate = ORDERS.replace("version: 1 }", "version: 1, schema: %s }");
 
-        assertThat(files.parse(candidate.formatted("order.json")).accepts()).hasSize(1);
+        assertThat(parse(files, candidate.formatted("order.json")).accepts()).hasSize(1);
         for (Object other : List.of(elsewhere, "../elsewhere.json", "none.json", "orders.yaml/..")) {
             assertThatExceptionOfType(InvalidContractException.class)
-                    .isThrownBy(() -> files.parse(candidate.formatted(other)))
+                    .isThrownBy(() -> parse(files, candidate.formatted(other)))
                     .withMessage("line 4, column 34: schema must be the name of a .json or .avsc file in " + directory);
         }
     }
 
     @Test
     void sampleContractIsInForceWithoutADirectory() throws IOException {
-        var contracts = new ContractRegistry(
-                List.of(new ContractFiles(new ContractProperties(null, null), Set::of, () -> Set.of("shop"), PROGRAM)));
+        var contracts = new OwnContracts(List.of(new ContractFiles(
+                new ContractProperties(null, null, Duration.ofSeconds(10)), Set::of, () -> Set.of("shop"), PROGRAM)));
 
         assertThat(contracts.current().all()).extracting(ConsumerContract::id).containsExactly("orders-projection@1");
         assertThat(contracts.origin()).startsWith("the sample contract, because there is no directory ");
@@ -265,10 +252,12 @@ class ContractFilesTests {
     void contractsOfAllSourcesAreInForce() throws IOException {
         write("orders.yaml", "# ours\n" + ORDERS);
 
-        var contracts = new ContractRegistry(List.of(files(), otherSource("billing@1")));
+        var contracts = new OwnContracts(List.of(files(), otherSource("billing@1")));
 
         assertThat(contracts.current().all()).extracting(ConsumerContract::id).containsExactly("orders@1", "billing@1");
-        assertThat(contracts.findDeclaration("orders@1").map(Declaration::text)).contains("# ours\n" + ORDERS);
+        assertThat(contracts.declarations().values())
+                .extracting(Declaration::text)
+                .contains("# ours\n" + ORDERS);
         assertThat(contracts.origin()).isEqualTo(directory + " and the code");
     }
 
@@ -277,13 +266,13 @@ class ContractFilesTests {
         Path file = write("orders.yaml", ORDERS);
 
         assertThatExceptionOfType(InvalidContractException.class)
-                .isThrownBy(() -> new ContractRegistry(List.of(files(), otherSource("orders@1"))))
+                .isThrownBy(() -> new OwnContracts(List.of(files(), otherSource("orders@1"))))
                 .withMessage("the code: the id orders@1 is already used in " + file);
     }
 
     private ContractSource otherSource(String consumer) throws IOException {
         String yaml = ORDERS.replace("orders@1", consumer);
-        var declaration = new Declaration(files().parse(yaml), yaml, "the code");
+        var declaration = new Declaration(parse(files(), yaml), yaml, "the code");
         return new ContractSource() {
             @Override
             public List<Declaration> declarations() {
@@ -302,16 +291,23 @@ class ContractFilesTests {
         };
     }
 
-    private ContractRegistry start() throws IOException {
-        return new ContractRegistry(List.of(files()));
+    private static ConsumerContract parse(ContractFiles files, String yaml) {
+        return new ContractYaml("", yaml).read(files::schema);
+    }
+
+    private OwnContracts start() throws IOException {
+        return new OwnContracts(List.of(files()));
     }
 
     private ContractFiles files() throws IOException {
         return new ContractFiles(
-                new ContractProperties(directory.toString(), null), Set::of, () -> Set.of("shop"), PROGRAM);
+                new ContractProperties(directory.toString(), null, Duration.ofSeconds(10)),
+                Set::of,
+                () -> Set.of("shop"),
+                PROGRAM);
     }
 
-    private static void reload(ContractRegistry contracts, int times) {
+    private static void reload(OwnContracts contracts, int times) {
         for (int i = 0; i < times; i++) {
             contracts.reloadIfChanged();
         }

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.util.Assert;
 import tools.jackson.databind.JsonNode;
 
@@ -396,7 +397,7 @@ class PayloadChangeIntegrationTests {
 
     @Test
     @Tag("slow")
-    void inARolloutEachKeptEventIsReplayedOnce(CapturedOutput log) throws GeneralSecurityException {
+    void inARolloutEachKeptEventIsReplayedOnce() throws GeneralSecurityException {
         String database = PostgresServer.newDatabase();
         try (Deployment old = new Deployment(database, Before.class)) {
             for (String id : IDS) {
@@ -409,17 +410,57 @@ class PayloadChangeIntegrationTests {
                         .body()
                         .path("items")
                         .isEmpty());
-                old.send(subscription(UPDATED, "sub_late", BASIL));
-                assertThat(awaitWarning(log, "evt_sub_late")).contains(AT);
-                eventually(() -> other.operator()
-                        .get("/receipts?subject=sub_late")
-                        .text()
-                        .contains("renew"));
-                old.bean(Outbox.class).stop();
+                assertThat(old.send(subscription(UPDATED, "sub_late", BASIL)).state())
+                        .isEqualTo("effect-recorded");
 
                 eventually(() -> rows(next).size() == IDS.size() + 1);
                 assertThat(rows(next)).doesNotHaveDuplicates();
-                assertThat(replayedEvents(next)).isEqualTo(IDS.size() + 1);
+                assertThat(replayedEvents(other)).isEqualTo(IDS.size());
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void receiverWithoutTheListenerJudgesByItsFieldsAndLeavesTheRestToItsCode() throws GeneralSecurityException {
+        String database = PostgresServer.newDatabase();
+        String resumed = "customer.subscription.resumed";
+        try (Deployment with = new Deployment(database, Before.class);
+                Deployment without = new Deployment(database, Object.class)) {
+            assertThat(without.send(subscription(UPDATED, "sub_basil", BASIL)).reason())
+                    .isEqualTo("schema-version-not-accepted");
+            String event = subscription(resumed, "sub_1", ACACIA);
+            assertThat(without.send(event).state()).isEqualTo("effect-recorded");
+            assertThat(with.send(event).state()).isEqualTo("duplicate-or-replay-suppressed");
+            without.send(subscription(resumed, "sub_2", ACACIA).replace(":\"active\"", ":\"paused\""));
+
+            eventually(() -> rows(with).equals(List.of("greet sub_1 active")));
+            eventually(
+                    () -> without.operator().get("/outbox?state=refused").text().contains("no longer fits"));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void oldReceiverThatRestartsEndsNoChangeAndRunsTheReplayOfTheNewOne() throws GeneralSecurityException {
+        String database = PostgresServer.newDatabase();
+        try (Deployment old = new Deployment(database, Before.class)) {
+            for (String id : IDS) {
+                old.send(subscription(UPDATED, id, BASIL));
+            }
+        }
+        try (Deployment next = new Deployment(database, After.class)) {
+            // It starts the job, but runs no further step.
+            next.bean(ScheduledTaskHolder.class).getScheduledTasks().stream()
+                    .filter(task -> task.toString().contains("JobRunner"))
+                    .forEach(task -> task.cancel(false));
+            String yaml = contractOf(next, "renew");
+            put(next, "renew", yaml.replace("accepts:\n", "accepts:\n  - { version: 2, name: dahlia }\n"));
+
+            try (Deployment old = new Deployment(database, Before.class)) {
+                eventually(() -> rows(next).size() == IDS.size());
+                assertThat(contractOf(old, "renew")).contains("dahlia");
+                assertThat(deploymentsInAuditLog(old)).containsExactly("replay-start");
             }
         }
     }
@@ -444,7 +485,7 @@ class PayloadChangeIntegrationTests {
             assertThat(contractOf(next, "renew")).doesNotContain("dahlia");
             assertThat(contractOf(next, "greet")).contains("dahlia");
             assertThat(deploymentsInAuditLog(next)).containsExactly("end-contract-change");
-            assertThat(log).contains("The listener renew: the change by ada has ended");
+            assertThat(log).contains("The consumer renew: the change by ada has ended");
         }
     }
 
@@ -542,7 +583,9 @@ class PayloadChangeIntegrationTests {
     private static List<String> deploymentsInAuditLog(Deployment deployment) {
         Receiver.Response entries = deployment.operator().get("/audit?operator=deployment");
         assertThat(entries.status()).isEqualTo(200);
-        return entries.body().findValuesAsString("action");
+        return entries.body().findValuesAsString("action").stream()
+                .filter(action -> !action.equals("declare-contract"))
+                .toList();
     }
 
     private static long replayedEvents(Deployment deployment) {

@@ -127,6 +127,7 @@ final class Scenario implements AutoCloseable {
             settings.add(prefix + ".sources=" + Receiver.SOURCE);
             settings.add(prefix + ".tokens=" + Fingerprint.sha256(producer.getBytes(UTF_8)));
         }
+        settings.add("--event-receipts.keep-undeclared-consumers=0s");
         running = RunningReceiver.start(database, settings.toArray(String[]::new));
         receiver = running.client().as("Basic " + HttpHeaders.encodeBasicAuth("ada", "secret", UTF_8));
         running.bean(ScheduledTaskHolder.class).getScheduledTasks().stream()

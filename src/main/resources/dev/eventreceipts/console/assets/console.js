@@ -113,7 +113,7 @@ function restoreDecision(decision) {
 }
 
 document.addEventListener('submit', event => {
-  if (!isLogin && event.target.matches('main [method=post]') && !event.submitter?.matches('[data-download]')) keepDecision(event);
+  if (!isLogin && event.target.matches('main [method=post]')) keepDecision(event);
 });
 document.addEventListener('htmx:beforeOnLoad', event => {
   if (event.detail.xhr.getResponseHeader('HX-Refresh') && fields().length) keepDecision(event);
