@@ -168,7 +168,7 @@ class HostTests {
     }
 
     @Test
-    void loginsInOneSessionStayApart() throws IOException {
+    void loginsInOneBrowserStayApart() throws IOException {
         try (WebClient browser = browser()) {
             String base = "http://localhost:" + with.port();
             HtmlPage console = logIn(browser.getPage(base + PATH), "ada");

@@ -53,7 +53,7 @@ class SettingsTests {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            `event-receipts:\\n  boundry:\\n    name: a`     | 3:11: event-receipts.boundry is not a setting. Allowed below event-receipts: api-description, boundary
+            `event-receipts:\\n  boundry:\\n    name: a`     | 3:11: event-receipts.boundry is not a setting. Allowed below event-receipts: api-description, authorities, boundary
             `event-receipt:\\n  boundary:\\n    name: a`    | 3:11: event-receipt is not a setting. The settings of this program begin with event-receipts
             `boundary:\\n  name: a`                    | 2:9: boundary belongs below event-receipts. Check the indentation
             `server:\\n  event-receipts:\\n    contracts: a` | 3:16: server.event-receipts belongs at the top level. Check the indentation
@@ -77,7 +77,9 @@ class SettingsTests {
             `event-receipts:\\n  schema-version:\\n    pointer: version` | 3:14: event-receipts.schema-version.pointer must be a JSON Pointer, such as /schemaVersion
             `event-receipts.operators:\\n  ada: { pasword: 8HqZ3vLm0w }` | 2:19: event-receipts.operators.ada.pasword is not a setting. Allowed below event-receipts.operators.ada: password, role
             `event-receipts.operators:\\n  ada: { password: 8HqZ3vLm0w }` | 2:20: event-receipts.operators.ada.password must be a bcrypt hash
-            `event-receipts.operators:\\n  ada: { role: boss }` | 2:16: event-receipts.operators.ada.role must be one of [look, act]
+            `event-receipts.operators:\\n  ada: { role: boss }` | 2:16: event-receipts.operators.ada.role must be one of [metrics, look, act]
+            `event-receipts.oidc:\\n  { issuer: "https://a", client-id: b }` | 2:13: event-receipts.oidc.roles is missing
+            `event-receipts.oidc:\\n  { issuer: "https://a", clientid: b, role: c }` | 2:45: event-receipts.oidc.role is not a setting
             `event-receipts.producers:\\n  stripe: 8HqZ3vLm0w` | 2:11: event-receipts.producers.stripe must be a group of keys
             `event-receipts.producers:\\n  stripe.secret: 8HqZ3vLm0w` | 2:18: event-receipts.producers.stripe.secret is not a setting
             `event-receipts.producers:\\n  stripe.secrets[1]: 8HqZ3vLm0w` | 2:22: event-receipts.producers.stripe.secrets must be a whole list

@@ -26,6 +26,7 @@ class TableOwnershipTests {
             "job", List.of("job"),
             "ledger", List.of("event", "receipt", "rejection", "retention"),
             "outbox", List.of("outbox"),
+            "security", List.of("session"),
             "traffic", List.of("traffic", "traffic_minute"));
 
     @Test

@@ -7,6 +7,7 @@ import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.BiPredicate;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -70,10 +71,24 @@ public final class EventReceiptsAutoConfiguration {
             order = Ordered.HIGHEST_PRECEDENCE + 100,
             dispatcherTypes = {DispatcherType.REQUEST, DispatcherType.ERROR})
     Filter eventReceiptsFilter(ObjectProvider<ReceiverContext> provider) {
+        return answerOwnRequests(provider, (receiver, request) -> !receiver.needsLoginOfHost(request));
+    }
+
+    /** Gets the requests of operators after the application's security, if they use the application's login. */
+    @Bean
+    @FilterRegistration(order = Ordered.LOWEST_PRECEDENCE, dispatcherTypes = DispatcherType.REQUEST)
+    Filter eventReceiptsFilterAfterLogin(ObjectProvider<ReceiverContext> provider) {
+        return answerOwnRequests(provider, ReceiverContext::needsLoginOfHost);
+    }
+
+    private static Filter answerOwnRequests(
+            ObjectProvider<ReceiverContext> provider, BiPredicate<ReceiverContext, HttpServletRequest> isDue) {
         // filters are created before all other beans
         SingletonSupplier<ReceiverContext> receiver = SingletonSupplier.of(provider::getObject);
         return (request, response, chain) -> {
-            if (request instanceof HttpServletRequest http && receiver.obtain().owns(http)) {
+            if (request instanceof HttpServletRequest http
+                    && receiver.obtain().owns(http)
+                    && isDue.test(receiver.obtain(), http)) {
                 receiver.obtain().answer(http, response);
             } else {
                 chain.doFilter(request, response);

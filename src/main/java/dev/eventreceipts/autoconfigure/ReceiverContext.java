@@ -2,7 +2,9 @@ package dev.eventreceipts.autoconfigure;
 
 import dev.eventreceipts.host.Host;
 import dev.eventreceipts.host.HostProperties;
+import dev.eventreceipts.security.ApplicationLogin;
 import dev.eventreceipts.security.ProducerAuthentication;
+import dev.eventreceipts.security.Sessions;
 import dev.eventreceipts.web.BodyLimit;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -60,6 +62,8 @@ public final class ReceiverContext implements SmartLifecycle, BeanNameAware, Aut
             new AnnotationConfigServletWebApplicationContext();
     private final DispatcherServlet endpoints = new DispatcherServlet(context);
     private final CompositeFilter security = new CompositeFilter();
+    private final CompositeFilter securityOfHost = new CompositeFilter();
+    private final ApplicationLogin applicationLogin;
     private final String path;
 
     /** The receiver owns these addresses, and all below them. */
@@ -86,7 +90,10 @@ public final class ReceiverContext implements SmartLifecycle, BeanNameAware, Aut
         security.setFilters(List.of(
                 new BodyLimit(),
                 new RequestContextFilter(),
+                context.getBean(Sessions.class),
                 context.getBean("springSecurityFilterChain", Filter.class)));
+        applicationLogin = context.getBean(ApplicationLogin.class);
+        securityOfHost.setFilters(List.of(new BodyLimit(), new RequestContextFilter(), applicationLogin));
         String own = settings.get(HostProperties.class).path();
         String servletPath = application.getEnvironment().getProperty("spring.mvc.servlet.path", "");
         path = servletPath.replaceFirst("/$", "") + own;
@@ -158,11 +165,22 @@ public final class ReceiverContext implements SmartLifecycle, BeanNameAware, Aut
     public void answer(HttpServletRequest request, ServletResponse response) throws IOException, ServletException {
         request.setCharacterEncoding(StandardCharsets.UTF_8); // Spring MVC fails on an unknown charset
         HttpServletRequest below = new BelowPath(request, request.getContextPath() + path);
-        if (ProducerAuthentication.isDelivery(below) || request.getDispatcherType() == DispatcherType.ERROR) {
-            endpoints.service(below, response);
+        if (needsOperator(below)) {
+            (applicationLogin.appliesTo(below) ? securityOfHost : security)
+                    .doFilter(below, response, endpoints::service);
         } else {
-            security.doFilter(below, response, endpoints::service);
+            endpoints.service(below, response);
         }
+    }
+
+    /** Whether a request for one of the receiver's addresses must first pass the application's security. */
+    boolean needsLoginOfHost(HttpServletRequest request) {
+        HttpServletRequest below = new BelowPath(request, request.getContextPath() + path);
+        return needsOperator(below) && applicationLogin.appliesTo(below);
+    }
+
+    private static boolean needsOperator(HttpServletRequest below) {
+        return !ProducerAuthentication.isDelivery(below) && below.getDispatcherType() != DispatcherType.ERROR;
     }
 
     /** Lets only operators pass. A host may put it in front of addresses of its own. */

@@ -7,6 +7,7 @@ import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.TargetNames;
 import dev.eventreceipts.host.Host;
 import dev.eventreceipts.host.HostDatabase;
+import dev.eventreceipts.security.ApplicationLogin;
 import dev.eventreceipts.security.LocalAccess;
 import dev.eventreceipts.security.SecurityProperties;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -124,6 +126,13 @@ final class StartupLog {
             LOG.warn(
                     "event-receipts.trust-localhost lets requests from this machine do everything. A reverse proxy can make"
                             + " every request look local: configure event-receipts.producers before you deploy");
+        }
+        if (beans.getBean(ApplicationLogin.class).isBypassed()) {
+            LOG.atLevel(security.hasOperators() ? Level.INFO : Level.WARN)
+                    .log(
+                            "The application's security rules do not apply to {}/**: the receiver has a login of its own."
+                                    + " To use the application's login and rules, set event-receipts.authorities.look and .act",
+                            path);
         }
         if (!isOpen && security.producers().isEmpty() && security.topics().isEmpty()) {
             LOG.warn("Every delivery is refused with 401. Configure event-receipts.producers");

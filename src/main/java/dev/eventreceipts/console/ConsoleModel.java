@@ -1,6 +1,7 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.contract.ContractRegistry;
+import dev.eventreceipts.query.ExportAudit;
 import dev.eventreceipts.security.Operators;
 import dev.eventreceipts.web.OperatorTexts;
 import dev.eventreceipts.web.ProblemException;
@@ -46,11 +47,13 @@ class ConsoleModel implements WebMvcConfigurer, HandlerInterceptor {
     private final ContractRegistry contracts;
     private final ApplicationContext beans;
     private final JsonMapper json;
+    private final ExportAudit exports;
 
-    ConsoleModel(ContractRegistry contracts, ApplicationContext beans, JsonMapper json) {
+    ConsoleModel(ContractRegistry contracts, ApplicationContext beans, JsonMapper json, ExportAudit exports) {
         this.contracts = contracts;
         this.beans = beans;
         this.json = json;
+        this.exports = exports;
     }
 
     @Override
@@ -72,6 +75,7 @@ class ConsoleModel implements WebMvcConfigurer, HandlerInterceptor {
         String format = request.getParameter("export");
         if (format != null && page != null && page.getModel().get("listing") instanceof Listing<?> listing) {
             String name = String.valueOf(page.getViewName());
+            exports.record();
             page.setView((model, in, out) -> listing.export(name, format.equals("csv"), json, out));
         }
     }
@@ -79,7 +83,6 @@ class ConsoleModel implements WebMvcConfigurer, HandlerInterceptor {
     @Override
     public void addViewControllers(ViewControllerRegistry registry) {
         registry.addRedirectViewController("/", "/console");
-        registry.addViewController("/console/login").setViewName("login");
         ViewControllerRegistration unknownPage = registry.addViewController("/console/{unknown}");
         unknownPage.setViewName("problem");
         unknownPage.setStatusCode(HttpStatus.NOT_FOUND);
@@ -100,6 +103,7 @@ class ConsoleModel implements WebMvcConfigurer, HandlerInterceptor {
     @ModelAttribute
     void addAttributes(Model model) {
         model.addAttribute("operator", Operators.currentName())
+                .addAttribute("maySignOut", Operators.maySignOut())
                 .addAttribute("mayAct", Operators.mayAct())
                 .addAttribute("version", beans.getEnvironment().getProperty("spring.application.version"))
                 .addAttribute("eventsAddress", Texts.address())

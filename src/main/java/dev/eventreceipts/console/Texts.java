@@ -101,6 +101,7 @@ class Texts {
         return Links.to("/console")
                 + path.replaceFirst("^/consumers/.*", "/consumer?id=" + id)
                         .replaceFirst("^/outbox/.*", "/find?id=" + id)
+                        .replaceFirst("^/console|(?<=^/events)\\.jsonl$", "")
                         .replaceFirst("^/replays/.*", "/rejections");
     }
 

@@ -7,6 +7,10 @@ import org.springframework.util.ClassUtils;
 public enum Dependency {
     HTTP_CLIENT("httpclient5", "org.apache.hc.client5.http.classic.HttpClient"),
     KAFKA("spring-boot-starter-kafka", "org.springframework.kafka.core.ProducerFactory"),
+    OAUTH2_CLIENT("spring-security-oauth2-client", "org.springframework.security.oauth2.client.OAuth2AuthorizedClient"),
+    OAUTH2_RESOURCE_SERVER(
+            "spring-security-oauth2-resource-server",
+            "org.springframework.security.oauth2.server.resource.BearerTokenError"),
     SPRINGDOC("springdoc-openapi-starter-webmvc-ui", "org.springdoc.webmvc.api.OpenApiResource"),
     THYMELEAF("spring-boot-starter-thymeleaf", "org.springframework.boot.thymeleaf.autoconfigure.ThymeleafProperties");
 

@@ -48,6 +48,7 @@ class QueryController {
     private final ContractRegistry contracts;
     private final Usages usages;
     private final EventTypes types;
+    private final ExportAudit exports;
 
     QueryController(
             EventHistories histories,
@@ -59,7 +60,8 @@ class QueryController {
             ProducerAuthentication producers,
             ContractRegistry contracts,
             Usages usages,
-            EventTypes types) {
+            EventTypes types,
+            ExportAudit exports) {
         this.histories = histories;
         this.receipts = receipts;
         this.search = search;
@@ -70,6 +72,7 @@ class QueryController {
         this.contracts = contracts;
         this.usages = usages;
         this.types = types;
+        this.exports = exports;
     }
 
     /** Receipts, newest first. */
@@ -114,6 +117,7 @@ class QueryController {
      */
     @GetMapping(path = "/events.jsonl", produces = "application/jsonl")
     void exportEvents(Filter filter, HttpServletResponse response) throws IOException {
+        exports.record();
         response.setContentType("application/jsonl");
         OutputStream lines = response.getOutputStream();
         ThrowingConsumer<RecordedEvent> writeLine = event -> {

@@ -1,6 +1,7 @@
 /** Read-only endpoints over the ledger and the contracts. */
 @NullMarked
-@ApplicationModule(allowedDependencies = {"cloudevent", "contract", "ledger", "security", "traffic", "web"})
+@ApplicationModule(
+        allowedDependencies = {"audit", "cloudevent", "contract", "database", "ledger", "security", "traffic", "web"})
 package dev.eventreceipts.query;
 
 import org.jspecify.annotations.NullMarked;

@@ -14,6 +14,7 @@ import java.net.URI;
 import java.net.URL;
 import java.text.ParseException;
 import java.util.List;
+import java.util.function.Predicate;
 import org.springframework.security.oauth2.jose.jws.SignatureAlgorithm;
 import org.springframework.security.oauth2.jwt.BadJwtException;
 import org.springframework.security.oauth2.jwt.JwtException;
@@ -25,8 +26,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Verifies one producer's JWTs. The issuer's keys are loaded when they are first needed, and stay in use while the
- * issuer cannot be reached.
+ * Verifies the JWTs of one producer, or those of operators. The issuer's keys are loaded when they are first needed,
+ * and stay in use while the issuer cannot be reached.
  */
 final class IdentityTokens {
 
@@ -36,14 +37,21 @@ final class IdentityTokens {
     private static final int RELOAD_MILLIS = 5_000;
 
     private final ResourceRetriever http = new DefaultResourceRetriever(TIMEOUT_MILLIS, TIMEOUT_MILLIS, 1 << 20);
-    private final SecurityProperties.Jwt expected;
+    private final String issuer;
+    private final String audience;
+    private final Predicate<JWTClaimsSet> isExpected;
     private final NimbusJwtDecoder decoder;
     private volatile boolean hasKeys;
 
     IdentityTokens(SecurityProperties.Jwt expected) throws MalformedURLException {
-        this.expected = expected;
-        URL configuration = URI.create(expected.issuer().replaceFirst("/?$", "/.well-known/openid-configuration"))
-                .toURL();
+        this(expected.issuer(), expected.audience(), claims -> hasSubject(claims, expected.subject()));
+    }
+
+    IdentityTokens(String issuer, String audience, Predicate<JWTClaimsSet> isExpected) throws MalformedURLException {
+        this.issuer = issuer;
+        this.audience = audience;
+        this.isExpected = isExpected;
+        URL configuration = configurationOf(issuer).toURL();
         this.decoder = NimbusJwtDecoder.withJwkSource(JWKSourceBuilder.create(configuration, this::loadKeys)
                         .refreshAheadCache(false)
                         .rateLimited(RELOAD_MILLIS)
@@ -56,6 +64,15 @@ final class IdentityTokens {
         var types = new JwtTypeValidator("jwt", "application/jwt", "at+jwt", "application/at+jwt");
         types.setAllowEmpty(true);
         decoder.setJwtValidator(JwtValidators.createDefaultWithValidators(List.of(types)));
+    }
+
+    static URI configurationOf(String issuer) {
+        return URI.create(issuer.replaceFirst("/?$", "/.well-known/openid-configuration"));
+    }
+
+    private static boolean hasSubject(JWTClaimsSet claims, String subject) {
+        return subject.equals(claims.getSubject())
+                || Boolean.TRUE.equals(claims.getClaim("email_verified")) && subject.equals(claims.getClaim("email"));
     }
 
     /** Reads the address of the keys from the issuer's configuration (OpenID Connect Discovery 1.0 section 4). */
@@ -73,24 +90,22 @@ final class IdentityTokens {
     }
 
     /**
-     * Whether a token is valid, and made for this producer.
+     * Whether a token is valid, and made for this audience.
      *
      * @throws ProblemException with 503 if the issuer's keys have never been loaded
      */
     boolean accepts(String token) {
         try {
             JWTClaimsSet claims = SignedJWT.parse(token).getJWTClaimsSet();
-            boolean hasEmail = Boolean.TRUE.equals(claims.getClaim("email_verified"))
-                    && expected.subject().equals(claims.getClaim("email"));
-            return expected.issuer().equals(claims.getIssuer())
-                    && claims.getAudience().contains(expected.audience())
-                    && (hasEmail || expected.subject().equals(claims.getSubject()))
+            return issuer.equals(claims.getIssuer())
+                    && claims.getAudience().contains(audience)
+                    && isExpected.test(claims)
                     && decoder.decode(token).getExpiresAt() != null;
         } catch (ParseException | RuntimeException e) {
             if (e instanceof JwtException && !(e instanceof BadJwtException) && !hasKeys) {
                 throw new ProblemException(
                         ProblemType.ISSUER_UNAVAILABLE,
-                        "The keys of " + expected.issuer() + " cannot be loaded. Send the delivery again.",
+                        "The keys of " + issuer + " cannot be loaded. Send the delivery again.",
                         e);
             }
             return false;

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.security.authentication.AnonymousAuthenticationToken;
 import org.springframework.security.core.Authentication;
 import org.springframework.security.core.context.SecurityContextHolder;
+import org.springframework.security.web.authentication.preauth.PreAuthenticatedAuthenticationToken;
 
 /** Tells which operator sends the current request. */
 public final class Operators {
@@ -24,9 +25,14 @@ public final class Operators {
 
     /** Whether the current request may change something. */
     public static boolean mayAct() {
-        Authentication authentication = SecurityContextHolder.getContext().getAuthentication();
-        return authentication != null
-                && authentication.getAuthorities().stream().anyMatch(role -> "ROLE_ACT".equals(role.getAuthority()));
+        return Role.ACT.isGrantedTo(SecurityContextHolder.getContext().getAuthentication());
+    }
+
+    /** Whether the operator has logged in at the console itself, and not at the application around it. */
+    public static boolean maySignOut() {
+        return currentName() != null
+                && !(SecurityContextHolder.getContext().getAuthentication()
+                        instanceof PreAuthenticatedAuthenticationToken);
     }
 
     /**

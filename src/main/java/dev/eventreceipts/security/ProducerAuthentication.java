@@ -115,9 +115,9 @@ public class ProducerAuthentication {
      * because some of those read the body.
      */
     public static boolean isDelivery(HttpServletRequest request) {
-        String path = request.getRequestURI().substring(request.getContextPath().length());
+        String path = AccessRules.path(request);
         boolean isEvents = path.equals("/events") || path.equals("/events/");
-        return isEvents ? !SecurityConfiguration.isRead(request) : path.startsWith("/webhooks/");
+        return isEvents ? !AccessRules.isRead(request) : path.startsWith("/webhooks/");
     }
 
     private static Bucket bucket(int eventsPerMinute) {

@@ -1,18 +1,20 @@
 package dev.eventreceipts.security;
 
 import dev.eventreceipts.security.SecurityProperties.Operator;
-import dev.eventreceipts.security.SecurityProperties.Role;
-import jakarta.servlet.http.HttpServletRequest;
+import java.net.MalformedURLException;
 import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.EventListener;
 import org.springframework.core.annotation.Order;
+import org.springframework.security.authorization.AuthorizationDecision;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.config.annotation.web.configuration.EnableWebSecurity;
 import org.springframework.security.config.annotation.web.configurers.CsrfConfigurer;
@@ -21,10 +23,10 @@ import org.springframework.security.core.userdetails.User;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 import org.springframework.security.provisioning.InMemoryUserDetailsManager;
 import org.springframework.security.web.SecurityFilterChain;
+import org.springframework.security.web.authentication.AuthenticationSuccessHandler;
 import org.springframework.security.web.authentication.Http403ForbiddenEntryPoint;
 import org.springframework.security.web.authentication.LoginUrlAuthenticationEntryPoint;
 import org.springframework.security.web.authentication.SavedRequestAwareAuthenticationSuccessHandler;
-import org.springframework.security.web.context.HttpSessionSecurityContextRepository;
 import org.springframework.security.web.csrf.CookieCsrfTokenRepository;
 import org.springframework.security.web.firewall.HttpFirewall;
 import org.springframework.security.web.firewall.StrictHttpFirewall;
@@ -33,7 +35,7 @@ import org.springframework.security.web.util.matcher.AnyRequestMatcher;
 
 /**
  * Lets operators log in, and decides what they may do. Deliveries do not pass these filters: their controllers call
- * {@link ProducerAuthentication}.
+ * {@link ProducerAuthentication}. Neither do requests to which {@link ApplicationLogin} applies.
  */
 @Configuration(proxyBeanMethods = false)
 @EnableWebSecurity
@@ -41,36 +43,43 @@ class SecurityConfiguration {
 
     private static final Logger LOG = LoggerFactory.getLogger(SecurityConfiguration.class);
 
-    private static final String LOGIN = "/console/login";
+    static final String LOGIN = "/console/login";
 
     /** Pages load only the receiver's own files, so no text of an event can run as a script. */
-    private static final String CONTENT_SECURITY_POLICY =
-            "default-src 'self'; img-src 'self' data:; base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
+    static final String PAGE_POLICY =
+            "default-src 'self'; img-src 'self' data:; base-uri 'none'; frame-ancestors 'none'; form-action 'self'";
 
     private final SecurityProperties properties;
     private final boolean open;
+    private final @Nullable SingleSignOn singleSignOn;
 
-    SecurityConfiguration(SecurityProperties properties, LocalAccess local) {
+    SecurityConfiguration(SecurityProperties properties, LocalAccess local) throws MalformedURLException {
         this.properties = properties;
         this.open = local.isOpen();
-    }
-
-    static boolean isRead(HttpServletRequest request) {
-        return request.getMethod().equals("GET") || request.getMethod().equals("HEAD");
+        this.singleSignOn = properties.oidc() == null ? null : new SingleSignOn(properties.oidc());
     }
 
     /** The console has a login page, and a CSRF token in each form. A session begins only with a login. */
     @Bean
     @Order(1)
-    SecurityFilterChain pages(HttpSecurity http) {
+    SecurityFilterChain pages(HttpSecurity http, Sessions sessions) {
         CookieRequestCache pageBeforeLogin = new CookieRequestCache();
         pageBeforeLogin.setRequestMatcher(request -> request.getMethod().equals("GET"));
-        SavedRequestAwareAuthenticationSuccessHandler afterLogin = new SavedRequestAwareAuthenticationSuccessHandler();
-        afterLogin.setRequestCache(pageBeforeLogin);
-        afterLogin.setDefaultTargetUrl("/console");
+        SavedRequestAwareAuthenticationSuccessHandler backToPage = new SavedRequestAwareAuthenticationSuccessHandler();
+        backToPage.setRequestCache(pageBeforeLogin);
+        backToPage.setDefaultTargetUrl("/console");
         // The redirect names no host, because a proxy may have another one.
-        afterLogin.setRedirectStrategy((request, response, url) -> response.sendRedirect(
+        backToPage.setRedirectStrategy((request, response, url) -> response.sendRedirect(
                 url.startsWith("/") ? request.getContextPath() + url : url.replaceFirst("^https?://[^/]*", "")));
+        AuthenticationSuccessHandler afterLogin = (request, response, operator) -> {
+            sessions.rememberSettings(request.getSession(), operator);
+            backToPage.onAuthenticationSuccess(request, response, operator);
+        };
+        if (singleSignOn != null) {
+            singleSignOn.addToConsole(http, afterLogin);
+        }
+        // The form for the logout leads on to the provider.
+        String pagePolicy = singleSignOn == null ? PAGE_POLICY : PAGE_POLICY + " " + singleSignOn.origin();
         CookieCsrfTokenRepository tokens = new CookieCsrfTokenRepository();
         tokens.setCookieName("EVENT-RECEIPTS-CSRF");
         return authorize(http.securityMatcher("/", "/console/**"))
@@ -78,7 +87,7 @@ class SecurityConfiguration {
                         .successHandler(afterLogin)
                         .failureHandler((request, response, failure) ->
                                 response.sendRedirect(request.getContextPath() + LOGIN + "?error")))
-                .logout(logout -> logout.logoutUrl("/console/logout").invalidateHttpSession(false))
+                .logout(logout -> logout.logoutUrl("/console/logout"))
                 .csrf(csrf -> csrf.csrfTokenRepository(tokens))
                 .requestCache(cache -> cache.requestCache(pageBeforeLogin))
                 // When the session has expired, htmx reloads the whole page, which leads to the login.
@@ -87,15 +96,17 @@ class SecurityConfiguration {
                                 request -> request.getHeader("HX-Request") != null)
                         .defaultAuthenticationEntryPointFor(
                                 new LoginUrlAuthenticationEntryPoint(LOGIN), AnyRequestMatcher.INSTANCE))
-                .headers(headers ->
-                        headers.contentSecurityPolicy(policy -> policy.policyDirectives(CONTENT_SECURITY_POLICY)))
+                .headers(headers -> headers.contentSecurityPolicy(policy -> policy.policyDirectives(pagePolicy)))
                 .build();
     }
 
-    /** The REST API accepts HTTP Basic, or the session of the console. */
+    /** The REST API accepts HTTP Basic, a token of the OpenID provider, or the session of the console. */
     @Bean
     @Order(2)
     SecurityFilterChain api(HttpSecurity http) {
+        if (singleSignOn != null) {
+            singleSignOn.addToApi(http);
+        }
         return authorize(http)
                 .httpBasic(basic -> basic.realmName("event-receipts"))
                 .logout(logout -> logout.disable())
@@ -106,41 +117,24 @@ class SecurityConfiguration {
 
     /** While {@link LocalAccess} is open, everybody on this machine has all roles. */
     private HttpSecurity authorize(HttpSecurity http) {
-        // The host shares the HTTP session. A key of our own keeps its users and our operators apart.
-        HttpSessionSecurityContextRepository logins = new HttpSessionSecurityContextRepository();
-        logins.setSpringSecurityContextKey("EVENT_RECEIPTS_OPERATOR");
-        http.securityContext(context -> context.securityContextRepository(logins));
         if (open) {
-            http.anonymous(anonymous -> anonymous.authorities("ROLE_LOOK", "ROLE_ACT"))
+            http.anonymous(anonymous -> anonymous.authorities(Role.ACT.authorities()))
                     .exceptionHandling(errors -> errors.authenticationEntryPoint(new Http403ForbiddenEntryPoint()));
         }
-        return http.authorizeHttpRequests(requests -> requests.requestMatchers(
-                        "/actuator/health/liveness", "/actuator/health/readiness")
-                .permitAll()
-                .requestMatchers(request -> open && RequestOrigin.isOtherMachine(request))
-                .denyAll()
-                .requestMatchers(LOGIN, "/console/assets/**")
-                .permitAll()
-                .requestMatchers(SecurityConfiguration::isRead)
-                .hasRole(Role.LOOK.name())
-                .requestMatchers(RequestOrigin::isOtherSite)
-                .denyAll()
-                .requestMatchers(
-                        "/contracts/check", "/contracts/draft", "/console/incident/check", "/console/incident/file")
-                .hasRole(Role.LOOK.name())
-                .anyRequest()
-                .hasRole(Role.ACT.name()));
+        return http.authorizeHttpRequests(requests -> requests.anyRequest()
+                .access((operator, context) ->
+                        new AuthorizationDecision(AccessRules.allow(context.getRequest(), operator, open))));
     }
 
     @Bean
     InMemoryUserDetailsManager users() {
-        Collection<Operator> operators = properties.operators().isEmpty() && !open
+        Collection<Operator> operators = !properties.hasOperators() && !open
                 ? List.of(generateOperator())
                 : properties.operators().values();
         return new InMemoryUserDetailsManager(operators.stream()
                 .map(operator -> User.withUsername(operator.name())
                         .password(operator.password())
-                        .roles(Role.LOOK.name(), operator.role().name())
+                        .authorities(operator.role().authorities())
                         .build())
                 .toList());
     }
@@ -153,6 +147,14 @@ class SecurityConfiguration {
                 users.updatePassword(users.loadUserByUsername(operator.name()), operator.password());
             }
         });
+    }
+
+    /** Takes the new secret for single sign-on when secret files have changed. */
+    @EventListener
+    void changeClientSecret(SecurityProperties changed) {
+        if (singleSignOn != null && changed.oidc() != null) {
+            singleSignOn.useSecret(changed.oidc().clientSecret());
+        }
     }
 
     /** Lets whoever can read the log open the console, as Spring Boot does for an application without users. */

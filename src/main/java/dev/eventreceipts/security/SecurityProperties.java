@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.convert.Delimiter;
 import org.springframework.util.Assert;
@@ -24,12 +25,16 @@ import org.springframework.util.Assert;
  * @param producers who may deliver events, by name
  * @param operators who may read everything and, with the role {@code act}, make changes, by name
  * @param topics Kafka topics whose records are deliveries, by name
+ * @param oidc single sign-on for operators
+ * @param authorities which users of the application are operators
  */
 @ConfigurationProperties("event-receipts")
 public record SecurityProperties(
         @DefaultValue Map<String, Producer> producers,
         @DefaultValue Map<String, Operator> operators,
-        @DefaultValue Map<String, Topic> topics) {
+        @DefaultValue Map<String, Topic> topics,
+        @NestedConfigurationProperty @Nullable OidcProperties oidc,
+        @DefaultValue Authorities authorities) {
 
     public SecurityProperties {
         Set<@Nullable String> producersWithTopic = new HashSet<>();
@@ -89,7 +94,12 @@ public record SecurityProperties(
 
     /** Whether a producer or an operator is configured. Then every request needs credentials. */
     public boolean hasCredentials() {
-        return !producers.isEmpty() || !operators.isEmpty();
+        return !producers.isEmpty() || hasOperators();
+    }
+
+    /** Whether operators have a way to log in: a password, single sign-on, or the application's login. */
+    public boolean hasOperators() {
+        return !operators.isEmpty() || oidc != null || authorities.isSet();
     }
 
     /**
@@ -240,7 +250,8 @@ public record SecurityProperties(
      *
      * @param name its key in the map: the name to log in with, and in the audit log
      * @param password the bcrypt hash of the password
-     * @param role {@code look} to read everything, {@code act} to change something as well
+     * @param role {@code metrics} to read metrics and health, {@code look} to read everything, {@code act} to change
+     *     something as well
      */
     public record Operator(
             String name,
@@ -259,9 +270,18 @@ public record SecurityProperties(
         }
     }
 
-    /** What an operator may do. */
-    public enum Role {
-        LOOK,
-        ACT
+    /**
+     * The authorities that make users of the application operators, such as {@code ROLE_ADMIN}.
+     *
+     * @param look authorities that give the role {@code look}
+     * @param act authorities that give the role {@code act}
+     */
+    public record Authorities(
+            @DefaultValue List<String> look, @DefaultValue List<String> act) {
+
+        /** Whether operators use the application's login. */
+        public boolean isSet() {
+            return !look.isEmpty() || !act.isEmpty();
+        }
     }
 }

@@ -1,6 +1,9 @@
-/** Authenticates producers by tokens and signatures, and operators by passwords. */
+/**
+ * Authenticates producers by tokens and signatures, and operators by passwords, OpenID Connect or the application's
+ * login.
+ */
 @NullMarked
-@ApplicationModule(allowedDependencies = {"cloudevent", "host", "web", "webhook"})
+@ApplicationModule(allowedDependencies = {"cloudevent", "database", "host", "web", "webhook"})
 package dev.eventreceipts.security;
 
 import org.jspecify.annotations.NullMarked;

@@ -52,7 +52,8 @@ final class TestCredentials implements SettingOverrides {
         if (value instanceof SecurityProperties security) {
             Map<String, Producer> producers = new LinkedHashMap<>(security.producers());
             producers.replaceAll((name, producer) -> withTestersCredentials(producer));
-            return new SecurityProperties(producers, security.operators(), security.topics());
+            return new SecurityProperties(
+                    producers, security.operators(), security.topics(), security.oidc(), security.authorities());
         }
         if (value instanceof List<?> values) {
             return values.stream()

@@ -104,14 +104,19 @@ class ApiErrors extends ResponseEntityExceptionHandler {
     private static ProblemDetail problem(HttpStatusCode status) {
         return switch (status.value()) {
             case 401 ->
-                ProblemType.UNAUTHORIZED.problem("Log in with the name and password of an operator. Without"
-                        + " event-receipts.operators, the receiver logs a generated password at its start.");
+                ProblemType.UNAUTHORIZED.problem(
+                        "Log in as an operator. A token needs the issuer and the audience of"
+                                + " event-receipts.oidc. Without operators, the receiver logs a generated password at its start.");
             case 403 ->
-                ProblemType.FORBIDDEN.problem("Changes need the role act, and a page that is not out of date. Without"
-                        + " credentials configured, only requests from this machine are answered.");
+                ProblemType.FORBIDDEN.problem(
+                        "Reading needs the role look. Changes need the role act, and a page that"
+                                + " is not out of date. Without credentials configured, only requests from this machine are answered.");
             case 404 -> ProblemType.NOT_FOUND.problem("There is nothing at this address.");
             case 413 -> ProblemType.REQUEST_TOO_LARGE.problem(BodyLimit.DETAIL);
             case 415 -> ProblemType.UNSUPPORTED_CONTENT_TYPE.problem("Send the body as application/json.");
+            case 503 ->
+                ProblemType.LEDGER_UNAVAILABLE.problem(
+                        "The database or the issuer of the token is unavailable. Try again in a moment.");
             default -> ProblemDetail.forStatus(status);
         };
     }

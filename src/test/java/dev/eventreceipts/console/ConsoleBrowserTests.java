@@ -243,12 +243,12 @@ class ConsoleBrowserTests {
             assertThat(axeFindings()).isEmpty();
             Files.write(SCREENSHOTS.resolve("incident-asks.png"), wholePage());
 
-            browser.manage().deleteCookieNamed("JSESSIONID");
+            browser.manage().deleteCookieNamed("EVENT-RECEIPTS-SESSION");
             tabTo("[type=radio]", Keys.SPACE);
             typeLogin();
             awaitText("main", "Your session had expired", "1\nof 1 refused");
 
-            browser.manage().deleteCookieNamed("JSESSIONID");
+            browser.manage().deleteCookieNamed("EVENT-RECEIPTS-SESSION");
             tabTo("#apply input", "payer is new", Keys.ENTER);
             typeLogin();
             awaitText("main", "Your session had expired", "1\nof 1 refused");

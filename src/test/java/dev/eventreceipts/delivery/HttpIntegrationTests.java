@@ -56,7 +56,7 @@ class HttpIntegrationTests {
                 "Accept-Charset: ;",
                 "Accept-Language: ,;,",
                 "Accept-Encoding: gzip;q=NaN",
-                "Cookie: JSESSIONID=; =;",
+                "Cookie: EVENT-RECEIPTS-SESSION=; =;",
                 "Authorization: Basic %%%",
                 "Authorization: Digest",
                 "Forwarded: for=;host=",

@@ -281,7 +281,7 @@ class SecurityIntegrationTests {
                         running.port(),
                         method + " " + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\n\r\n");
                 assertThat(RawHttp.status(response)).as(response).isIn(302, 400, 401, 403, 405);
-                assertThat(response).doesNotContain("Set-Cookie: JSESSIONID");
+                assertThat(response).doesNotContain("Set-Cookie: EVENT-RECEIPTS-SESSION");
             }
         }
 
@@ -360,10 +360,13 @@ class SecurityIntegrationTests {
 
                 HtmlPage refused = (HtmlPage) login(login, "guess");
                 assertThat(refused.getUrl().getFile()).isEqualTo("/console/login?error");
-                assertThat(browser.getCookieManager().getCookie("JSESSIONID")).isNull();
+                assertThat(browser.getCookieManager().getCookie("EVENT-RECEIPTS-SESSION"))
+                        .isNull();
 
                 assertThat(login(refused, "ada-password").getUrl()).hasToString(page);
-                assertThat(browser.getCookieManager().getCookie("JSESSIONID").isHttpOnly())
+                assertThat(browser.getCookieManager()
+                                .getCookie("EVENT-RECEIPTS-SESSION")
+                                .isHttpOnly())
                         .isTrue();
                 assertThat(browser.getPage("http://localhost:" + running.port() + "/receipts")
                                 .getWebResponse()

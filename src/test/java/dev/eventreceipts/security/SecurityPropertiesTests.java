@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.eventreceipts.autoconfigure.Settings;
 import dev.eventreceipts.security.SecurityProperties.Operator;
 import dev.eventreceipts.security.SecurityProperties.Producer;
-import dev.eventreceipts.security.SecurityProperties.Role;
 import dev.eventreceipts.security.SecurityProperties.Topic;
 import java.util.List;
 import java.util.Locale;
@@ -110,20 +109,17 @@ class SecurityPropertiesTests {
                 .hasMessageStartingWith("sources is missing");
         Producer withoutTokens = new Producer(
                 "shop", List.of("urn:shop:"), List.of(), List.of(), null, List.of(), null, null, List.of(), null, null);
-        assertThatThrownBy(() -> new SecurityProperties(Map.of("shop", withoutTokens), Map.of(), Map.of()))
+        assertThatThrownBy(() -> settings(Map.of("shop", withoutTokens), Map.of()))
                 .hasMessage("event-receipts.producers.shop needs tokens, jwt, signing-keys, secrets, or a topic");
         assertThatNoException()
-                .isThrownBy(() -> new SecurityProperties(
-                        Map.of("shop", withoutTokens),
-                        Map.of(),
-                        Map.of("orders", new Topic("orders", "shop", "receivers"))));
+                .isThrownBy(() -> settings(
+                        Map.of("shop", withoutTokens), Map.of("orders", new Topic("orders", "shop", "receivers"))));
     }
 
     @Test
     void topicNeedsAKnownProducer() {
-        assertThatThrownBy(() -> new SecurityProperties(
+        assertThatThrownBy(() -> settings(
                         Map.of("shop", producer("shop", TOKEN)),
-                        Map.of(),
                         Map.of("orders", new Topic("orders", null, "receivers"))))
                 .hasMessage("event-receipts.topics must name a producer of event-receipts.producers, if there are any");
     }
@@ -133,7 +129,25 @@ class SecurityPropertiesTests {
         Map<String, Producer> producers =
                 Map.of("shop", producer("shop", TOKEN), "till", producer("till", TOKEN.toUpperCase(Locale.ROOT)));
 
-        assertThatThrownBy(() -> new SecurityProperties(producers, Map.of(), Map.of()))
+        assertThatThrownBy(() -> settings(producers, Map.of()))
                 .hasMessageEndingWith("has a token or signing key that is configured twice");
+    }
+
+    @Test
+    void claimMayBeAListOrATextAndItsNameMayHaveDots() {
+        var roles = new OidcProperties.Roles(List.of(), List.of("support"), List.of("on-call"));
+        var oidc = new OidcProperties(
+                "https://login.example", "receipts", null, List.of(), null, null, "https://acme.example/roles", roles);
+
+        assertThat(oidc.findRole(Map.of(oidc.rolesClaim(), List.of("support", "on-call"))))
+                .contains(Role.ACT);
+        assertThat(oidc.findRole(Map.of(oidc.rolesClaim(), "support"))).contains(Role.LOOK);
+        assertThat(oidc.findRole(Map.of(oidc.rolesClaim(), "former on-call"))).isEmpty();
+        assertThat(oidc.findRole(Map.of("roles", "on-call"))).isEmpty();
+    }
+
+    private static SecurityProperties settings(Map<String, Producer> producers, Map<String, Topic> topics) {
+        return new SecurityProperties(
+                producers, Map.of(), topics, null, new SecurityProperties.Authorities(List.of(), List.of()));
     }
 }

@@ -116,6 +116,11 @@ document.addEventListener('submit', event => {
   if (!isLogin && event.target.matches('main [method=post]')) keepDecision(event);
 });
 document.addEventListener('htmx:beforeOnLoad', event => {
+  // The application's own login answers with its form, which must not become a part of the page.
+  if (!new URL(event.detail.xhr.responseURL).pathname.includes('/console')) {
+    event.preventDefault();
+    location.reload();
+  }
   if (event.detail.xhr.getResponseHeader('HX-Refresh') && fields().length) keepDecision(event);
 });
 if (sessionStorage.receiverDecision) restoreDecision(JSON.parse(sessionStorage.receiverDecision));

@@ -1,0 +1,97 @@
+package dev.eventreceipts.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.eventreceipts.OpenIdProvider;
+import dev.eventreceipts.PostgresServer;
+import dev.eventreceipts.Receiver;
+import dev.eventreceipts.RoundRobin;
+import dev.eventreceipts.RunningReceiver;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.By;
+import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.chrome.ChromeDriverService;
+
+/** Two receivers on one PostgreSQL. Each request of the browser goes to the other one. */
+class RoundRobinBrowserTests {
+
+    private static final String USUAL = "{\"schemaVersion\":1,\"orderId\":\"order-104\"}";
+    private static final String RENAMED = "{\"schemaVersion\":2,\"orderNumber\":\"order-104\"}";
+
+    private final OpenIdProvider provider = new OpenIdProvider();
+    private RoundRobin balancer;
+    private ChromeDriver browser;
+
+    @BeforeEach
+    void start(@TempDir Path contracts) throws IOException {
+        Files.writeString(contracts.resolve("billing.yaml"), """
+                id: billing@1
+                types: [billing]
+                reads: [{ field: orderId, type: string }]
+                """);
+        String database = PostgresServer.newDatabase();
+        String[] settings = provider.settings(
+                "--spring.config.additional-location=classpath:secured.yaml",
+                "--event-receipts.contracts=" + contracts,
+                RoundRobin.TRUST_PROXY);
+        balancer = new RoundRobin(RunningReceiver.start(database, settings), RunningReceiver.start(database, settings));
+        browser = new ChromeDriver(
+                new ChromeDriverService.Builder()
+                        .usingDriverExecutable(new File("/usr/bin/chromedriver"))
+                        .build(),
+                ConsoleBrowserTests.options().addArguments("--window-size=1400,900"));
+    }
+
+    @AfterEach
+    void stop() {
+        browser.quit();
+        balancer.close();
+        provider.close();
+    }
+
+    @Test
+    void operatorSignsOnAppliesAContractAndReplays() {
+        send(4, USUAL, 201);
+        send(20, RENAMED, 422);
+        provider.willLogIn("grace", "on-call");
+
+        browser.get(balancer.url() + "/console");
+        click("Sign in with single sign-on", "Signed in as grace");
+        click("does not accept schema version 2", "would accept 0 of the 20");
+        click("/orderNumber", "would accept 20 of the 20");
+        click("Apply contract", "will be accepted");
+        click("Replay 20 events", "20 of 20 events accepted");
+        send(4, RENAMED, 201);
+
+        click("Activity", "grace applied a contract", "grace started a replay");
+        click("Sign out", "You are signed out");
+    }
+
+    private void send(int count, String data, int status) {
+        Receiver shop = balancer.client().as("Bearer shop-token");
+        for (int i = 0; i < count; i++) {
+            Map<String, String> headers = Receiver.headers(Receiver.newId());
+            headers.putAll(Map.of("ce-type", "billing", "ce-source", "urn:checkout:shop:1"));
+            assertThat(shop.post("/events", headers, data).status()).isEqualTo(status);
+        }
+    }
+
+    private void click(String label, String... expected) {
+        browser.findElement(By.xpath("(//a | //button | //label)[contains(., '" + label + "')]"))
+                .click();
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(String.valueOf(browser.executeScript(
+                                "return document.readyState == 'complete' && document.body.innerText")))
+                        .contains(expected));
+    }
+}
