@@ -27,7 +27,8 @@
  *   <li>{@link dev.eventreceipts.EventRefusedException} makes an event wait for a person.
  *   <li>{@link dev.eventreceipts.EventHandler} is the second way: a bean that gets the events of a contract file.
  *   <li>{@link dev.eventreceipts.Receipt} has the values that a consumer has read from an event.
- *   <li>{@link dev.eventreceipts.EventReceipts} is a bean that looks receipts up.
+ *   <li>{@link dev.eventreceipts.EventReceipts} is a bean that looks receipts up, and starts an
+ *       {@link dev.eventreceipts.Erasure} of personal data.
  * </ul>
  *
  * <p>{@link dev.eventreceipts.test} has a tester for listeners. All other packages are internal. Their classes may

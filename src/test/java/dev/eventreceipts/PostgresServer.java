@@ -7,6 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -16,10 +17,14 @@ import java.sql.Statement;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.util.Assert;
 import org.tukaani.xz.LZMA2Options;
 import org.tukaani.xz.XZOutputStream;
 
@@ -104,6 +109,30 @@ public final class PostgresServer {
     public static void distributeSchema(String url) {
         execute(url, "create extension citus");
         execute(url, "set citus.enable_schema_based_sharding = on; create schema postgres");
+    }
+
+    /** What {@code pg_dump} writes. The PostgreSQL from Maven lacks that program, so its rows are read as text. */
+    public static String dump(String url) {
+        Optional<Path> program =
+                installed().map(directory -> directory.resolve("pg_dump")).filter(Files::isExecutable);
+        try {
+            if (program.isEmpty()) {
+                JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(url, "postgres", "postgres"));
+                return jdbc
+                        .queryForList("select tablename from pg_tables where schemaname = current_schema", String.class)
+                        .stream()
+                        .flatMap(table ->
+                                jdbc.queryForList("select t::text from " + table + " t", String.class).stream())
+                        .collect(Collectors.joining("\n"));
+            }
+            String address = url.substring("jdbc:".length()).replaceFirst("\\?.*", "");
+            Process dump = new ProcessBuilder(program.get().toString(), "--username=postgres", address).start();
+            String text = new String(dump.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            Assert.state(dump.onExit().join().exitValue() == 0, "pg_dump has failed");
+            return text;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     public static Connection connect(String url) throws SQLException {

@@ -24,7 +24,7 @@ class TableOwnershipTests {
             "contract", List.of("receiver", "revision"),
             "database", List.of("history", "turn"),
             "job", List.of("job"),
-            "ledger", List.of("event", "receipt", "rejection", "retention"),
+            "ledger", List.of("erased", "event", "receipt", "rejection", "retention"),
             "outbox", List.of("outbox"),
             "security", List.of("session"),
             "traffic", List.of("traffic", "traffic_minute"));

@@ -1,7 +1,10 @@
 package dev.eventreceipts.autoconfigure;
 
+import dev.eventreceipts.Erasure;
 import dev.eventreceipts.EventReceipts;
 import dev.eventreceipts.Receipt;
+import dev.eventreceipts.ledger.ReceiptLookup;
+import dev.eventreceipts.retention.Erasures;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -14,10 +17,13 @@ import org.springframework.util.function.SingletonSupplier;
  */
 final class LazyEventReceipts implements EventReceipts {
 
-    private final SingletonSupplier<EventReceipts> lookup;
+    private final SingletonSupplier<ReceiptLookup> lookup;
+    private final SingletonSupplier<Erasures> erasures;
 
     LazyEventReceipts(ObjectProvider<ReceiverContext> receiver) {
-        this.lookup = SingletonSupplier.of(() -> receiver.getObject().context().getBean(EventReceipts.class));
+        this.lookup = SingletonSupplier.of(() -> receiver.getObject().context().getBean(ReceiptLookup.class));
+        this.erasures =
+                SingletonSupplier.of(() -> receiver.getObject().context().getBean(Erasures.class));
     }
 
     @Override
@@ -28,5 +34,20 @@ final class LazyEventReceipts implements EventReceipts {
     @Override
     public List<Receipt> findByEvent(String source, String eventId) {
         return lookup.obtain().findByEvent(source, eventId);
+    }
+
+    @Override
+    public UUID erase(Erasure.Scope scope, String reason) {
+        return erasures.obtain().start(scope, "application", reason);
+    }
+
+    @Override
+    public Erasure.Preview previewErasure(Erasure.Scope scope) {
+        return erasures.obtain().preview(scope);
+    }
+
+    @Override
+    public Optional<Erasure> findErasure(UUID id) {
+        return erasures.obtain().find(id);
     }
 }

@@ -34,6 +34,11 @@ public final class Ids {
         return id(event.source(), event.id(), parts -> addContent(event, parts));
     }
 
+    /** Stands for an event with any content. */
+    public static UUID identity(String source, String id) {
+        return id(source, id, parts -> parts.text(null));
+    }
+
     /** The id of the receipt that a consumer has for an event. */
     public static UUID receiptId(String source, String id, String consumer) {
         return id(source, id, parts -> parts.text(consumer));

@@ -195,7 +195,11 @@ class EventPages {
         }
         RecordedEvent event = history.events().get(0);
         model.addAttribute("payload", texts.pretty(event.data()))
-                .addAttribute("curl", texts.curl(CloudEventWriter.toDelivery(event.toCloudEvent(), event.producer())));
+                .addAttribute(
+                        "curl",
+                        event.dataRemoved()
+                                ? null
+                                : texts.curl(CloudEventWriter.toDelivery(event.toCloudEvent(), event.producer())));
         return show(history, model);
     }
 

@@ -102,6 +102,7 @@ class Texts {
                 + path.replaceFirst("^/consumers/.*", "/consumer?id=" + id)
                         .replaceFirst("^/outbox/.*", "/find?id=" + id)
                         .replaceFirst("^/console|(?<=^/events)\\.jsonl$", "")
+                        .replaceFirst("^/erasures/.*", "/erasures")
                         .replaceFirst("^/replays/.*", "/rejections");
     }
 

@@ -44,6 +44,9 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
      */
     void beginWriting(JdbcTemplate jdbc, Duration lockTimeout);
 
+    /** The placeholder of a text that goes into a column of the type {@code json}. */
+    String jsonPlaceholder();
+
     /** See {@link SqlWriter#claim}. */
     Set<UUID> claim(SqlWriter writer, Rows<?> claims, List<DependentRows> dependents);
 

@@ -54,6 +54,11 @@ final class H2Dialect implements Dialect {
     }
 
     @Override
+    public String jsonPlaceholder() {
+        return "? format json";
+    }
+
+    @Override
     public int maxWriters() {
         return 1;
     }

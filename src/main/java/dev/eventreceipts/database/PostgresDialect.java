@@ -83,6 +83,11 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     }
 
     @Override
+    public String jsonPlaceholder() {
+        return "cast(? as json)";
+    }
+
+    @Override
     public int maxWriters() {
         return 4;
     }

@@ -31,6 +31,9 @@ public final class Rows<T> {
     private final Map<String, Instant> times = new LinkedHashMap<>();
     private final List<Column<T>> columns = new ArrayList<>();
 
+    private String guardSql = "";
+    private List<UUID> guardIds = List.of();
+
     record Column<T>(String name, Class<?> type, Function<T, ? extends @Nullable Object> value) {
 
         String arrayPlaceholder() {
@@ -58,6 +61,16 @@ public final class Rows<T> {
     /** Adds a column that has the same time in all rows. It is sent once: an array of times would be sent as text. */
     public Rows<T> time(String name, Instant time) {
         times.put(name, time);
+        return this;
+    }
+
+    /** Makes the insert skip all rows if the primary key {@code id} of another table has one of these values. */
+    public Rows<T> unlessAnyIn(String otherTable, List<UUID> ids) {
+        if (!ids.isEmpty()) {
+            guardSql = " join (select count(*) as hits from %s where id = any(?)) as guard on hits = 0"
+                    .formatted(otherTable);
+            guardIds = ids;
+        }
         return this;
     }
 
@@ -124,13 +137,14 @@ public final class Rows<T> {
     String insertSql(String unnestedArrays) {
         List<String> names = columns.stream().map(Column::name).toList();
         Stream<String> timePlaceholders = times.keySet().stream().map(name -> "?::timestamp with time zone");
-        return "insert into %s (%s) select %s from %s as input (%s)"
+        return "insert into %s (%s) select %s from %s as input (%s)%s"
                 .formatted(
                         table,
                         join(Stream.concat(times.keySet().stream(), names.stream())),
                         join(Stream.concat(timePlaceholders, names.stream())),
                         unnestedArrays,
-                        join(names.stream()));
+                        join(names.stream()),
+                        guardSql);
     }
 
     /** The parameters of {@link #insertSql}. */
@@ -138,6 +152,9 @@ public final class Rows<T> {
         List<Object> parameters = new ArrayList<>();
         times.values().forEach(time -> parameters.add(SqlValues.timestamp(time)));
         columns.forEach(column -> parameters.add(SqlValues.array(column.type(), values(column))));
+        if (!guardIds.isEmpty()) {
+            parameters.add(SqlValues.ids(guardIds));
+        }
         return parameters;
     }
 

@@ -9,6 +9,7 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -111,6 +112,16 @@ public final class SqlWriter {
         List<UUID> oldest =
                 jdbc.queryForList(select.formatted(table, timeColumn, limit), UUID.class, SqlValues.timestamp(before));
         return jdbc.update("delete from " + table + " where id = any(?)", SqlValues.ids(oldest));
+    }
+
+    /** Implements {@link FreeTexts#findTextsBefore} for a table, its primary key and an expression for the text. */
+    public List<FreeTexts.Text> findTextsBefore(String table, String keyColumn, String text, UUID key, int limit) {
+        String select = "select %2$s as id, %3$s as text from %1$s where %2$s < ? order by %2$s desc limit ?";
+        return jdbc.query(
+                select.formatted(table, keyColumn, text),
+                DataClassRowMapper.newInstance(FreeTexts.Text.class),
+                key,
+                limit);
     }
 
     /** Claims with one statement for each table. */

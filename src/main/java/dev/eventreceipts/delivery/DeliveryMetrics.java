@@ -33,6 +33,9 @@ class DeliveryMetrics {
     }
 
     void count(Outcome outcome) {
+        if (outcome.receipts().isEmpty() && outcome.refusals().isEmpty()) { // It was only refused, and then erased.
+            count(NONE, outcome.state().text(), NONE);
+        }
         for (Outcome.Entry entry : outcome.receipts()) {
             State state = entry.duplicate() ? State.DUPLICATE_OR_REPLAY_SUPPRESSED : State.EFFECT_RECORDED;
             count(entry.receipt().consumer(), state.text(), NONE);

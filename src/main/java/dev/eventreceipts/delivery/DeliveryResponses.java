@@ -33,6 +33,7 @@ public final class DeliveryResponses {
      *
      * @param status the HTTP status, for an event of a batch only
      * @param effect whether this delivery was the first for a consumer
+     * @param erased whether the event was erased, so that nothing of this delivery is stored
      */
     public record Recorded(
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
@@ -41,7 +42,8 @@ public final class DeliveryResponses {
             State state,
             boolean effect,
             EventSummary event,
-            List<ReceiptView> receipts) {}
+            List<ReceiptView> receipts,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean erased) {}
 
     /**
      * The response to a batch: each item is shaped like the response to a single event.
@@ -122,7 +124,8 @@ public final class DeliveryResponses {
         List<ReceiptView> receipts = new ArrayList<>(1);
         outcome.receipts().forEach(entry -> receipts.add(entry.receipt()));
         if (outcome.refusals().isEmpty()) {
-            return new Recorded(status, outcome.state(), outcome.hasEffect(), outcome.event(), receipts);
+            return new Recorded(
+                    status, outcome.state(), outcome.hasEffect(), outcome.event(), receipts, outcome.erased());
         }
         Outcome.Refusal refusal = outcome.refusals().get(0);
         ProblemDetail problem = problem(refusal.violations());

@@ -107,7 +107,10 @@ public class DeliveryService {
             candidates.addAll(validation.askConsumers(delivery, validation.validate(delivery, snapshot), snapshot));
         }
         List<Outcome> outcomes = record(candidates, timeout);
-        if (outcomes.stream().flatMap(each -> each.refusals().stream()).anyMatch(each -> each.rejection() == null)) {
+        if (outcomes.stream()
+                .filter(each -> !each.erased())
+                .flatMap(each -> each.refusals().stream())
+                .anyMatch(each -> each.rejection() == null)) {
             throw new NoSpaceException();
         }
         return outcomes;

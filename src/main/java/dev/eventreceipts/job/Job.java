@@ -15,10 +15,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import org.hibernate.annotations.JdbcTypeCode;
 import org.hibernate.type.SqlTypes;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Work on many items, and its progress. A job changes only in transactions that have locked its row.
@@ -191,6 +194,26 @@ public class Job {
         this.failure = failure;
     }
 
+    /** See {@link JobKind#hasSecretSelection}. */
+    public void forgetSelection() {
+        selection = "{}";
+    }
+
+    /** Removes personal data from the reason, and from any subject or reason in the selection. */
+    void redact(UnaryOperator<String> redaction) {
+        reason = reason == null ? null : redaction.apply(reason);
+        JsonNode tree = JsonMapper.shared().readTree(selection);
+        for (String name : List.of("subject", "reason")) {
+            for (JsonNode parent : tree.findParents(name)) {
+                if (parent.get(name).isString()) {
+                    ((ObjectNode) parent)
+                            .put(name, redaction.apply(parent.get(name).stringValue()));
+                }
+            }
+        }
+        selection = tree.toString();
+    }
+
     boolean isDue(Instant now) {
         return state == State.RUNNING && !nextStepAt.isAfter(now);
     }
@@ -206,7 +229,7 @@ public class Job {
     }
 
     /** Whether the next item has failed so often that it is to be skipped. */
-    boolean skipsNextItem() {
+    public boolean skipsNextItem() {
         return failedSteps == FAILURES_BEFORE_SKIPPING;
     }
 

@@ -14,6 +14,11 @@ public interface JobKind<S> {
 
     Class<S> selectionType();
 
+    /** Whether the selection is removed in the transaction that ends the job. */
+    default boolean hasSecretSelection() {
+        return false;
+    }
+
     /**
      * Finds the next items of a job, and changes none of them yet. It is called in the write transaction that also runs
      * the step and stores the progress. It may {@linkplain Job#fail end the job}.

@@ -15,6 +15,9 @@ interface JobRepository extends Repository<Job, UUID> {
 
     Optional<Job> findById(UUID id);
 
+    /** Unlike {@link #findById}, this begins no transaction, so it also works inside one of the application. */
+    Optional<Job> findByIdAndKind(UUID id, String kind);
+
     /** Locks the job until the transaction ends. */
     @Lock(LockModeType.PESSIMISTIC_WRITE)
     Optional<Job> findLockedById(UUID id);

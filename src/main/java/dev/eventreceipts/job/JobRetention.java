@@ -1,17 +1,23 @@
 package dev.eventreceipts.job;
 
 import dev.eventreceipts.database.Database;
+import dev.eventreceipts.database.FreeTexts;
 import dev.eventreceipts.database.SqlWriter;
 import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
 import org.springframework.stereotype.Component;
 
-/** What retention needs from the table of jobs. */
+/** What retention and erasures need from the table of jobs. */
 @Component
-public class JobRetention {
+public class JobRetention implements FreeTexts {
 
     private final SqlWriter writer;
+    private final JobRepository repository;
 
-    JobRetention(Database database) {
+    JobRetention(Database database, JobRepository repository) {
+        this.repository = repository;
         this.writer = database.shared();
     }
 
@@ -24,5 +30,18 @@ public class JobRetention {
     /** Removes the oldest jobs that ended before a time in the caller's transaction, and returns how many. */
     public int removeEnded(Instant before, int limit) {
         return writer.deleteOldest("event_receipts_job", "ended_at", before, limit);
+    }
+
+    /** A job's text is its reason and its filter. A running erasure needs its filter, and removes it when it ends. */
+    @Override
+    public List<Text> findTextsBefore(UUID key, int limit) {
+        String text =
+                "case when kind <> 'erasure' or ended_at is not null then concat(reason, ' ', cast(selection as varchar)) end";
+        return writer.findTextsBefore("event_receipts_job", "id", text, key, limit);
+    }
+
+    @Override
+    public void redact(Text found, UnaryOperator<String> redaction) {
+        repository.findLockedById(found.id()).ifPresent(job -> job.redact(redaction));
     }
 }

@@ -151,6 +151,10 @@ class JobRunner implements SmartInitializingSingleton, SchedulingConfigurer {
                 .filter(mayRun)
                 .ifPresent(job -> {
                     change.accept(job);
+                    if (job.hasEnded()
+                            && Objects.requireNonNull(kinds.get(job.kind())).hasSecretSelection()) {
+                        job.forgetSelection();
+                    }
                     if (job.failure() != null) {
                         log.warn("Job {} ({} by {}) has failed. {}", id, job.kind(), job.operator(), job.failure());
                     }

@@ -1,9 +1,12 @@
 package dev.eventreceipts.job;
 
+import dev.eventreceipts.database.Database;
 import dev.eventreceipts.database.DatabaseClock;
+import dev.eventreceipts.database.SqlValues;
 import dev.eventreceipts.web.Paging;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -11,6 +14,7 @@ import org.springframework.data.domain.Limit;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Starts jobs and finds them. A job is in the database, so it survives a kill, and any receiver continues it. */
 @Service
@@ -27,11 +31,13 @@ public class Jobs {
 
     private final JobRepository repository;
     private final JobRunner runner;
+    private final Database database;
     private final DatabaseClock clock;
 
-    Jobs(JobRepository repository, JobRunner runner, DatabaseClock clock) {
+    Jobs(JobRepository repository, JobRunner runner, Database database, DatabaseClock clock) {
         this.repository = repository;
         this.runner = runner;
+        this.database = database;
         this.clock = clock;
     }
 
@@ -75,8 +81,37 @@ public class Jobs {
         return job;
     }
 
+    /**
+     * Adds a job with the highest rate, which begins within a second of the commit, and returns its id. Unlike JPA,
+     * this statement can join a transaction of the application, which may have changed the search path.
+     */
+    public UUID enqueue(JobRequest<?> request) {
+        String insert = """
+                insert into %1$s.event_receipts_job
+                    (id, kind, state, selection, results, rate, total, failed_steps, operator, reason, created_at, next_step_at)
+                values (?, ?, 'RUNNING', %2$s, %2$s, ?, 0, 0, ?, ?, ?, ?)""".formatted(database.schema(), database.dialect().jsonPlaceholder());
+        UUID id = UUID.randomUUID();
+        String selection = JsonMapper.shared().writeValueAsString(request.selection());
+        OffsetDateTime now = SqlValues.timestamp(clock.instant());
+        database.shared()
+                .runAtomically(() -> database.shared()
+                        .jdbc()
+                        .update(
+                                insert,
+                                id,
+                                request.kind().name(),
+                                selection,
+                                "{}",
+                                Job.MAX_RATE,
+                                request.operator(),
+                                request.reason(),
+                                now,
+                                now));
+        return id;
+    }
+
     public Optional<Job> find(JobKind<?> kind, UUID id) {
-        return repository.findById(id).filter(job -> job.kind().equals(kind.name()));
+        return repository.findByIdAndKind(id, kind.name());
     }
 
     /** Waits for the job's current step, and locks the job so that the caller's transaction can change it. */

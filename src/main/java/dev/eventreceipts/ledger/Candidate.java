@@ -18,6 +18,9 @@ public sealed interface Candidate {
     /** The delivery that carried it, which is kept if it is refused. */
     Delivery delivery();
 
+    /** The ids by which an erasure may have {@linkplain LedgerErasure#markErased marked} it. */
+    List<UUID> marks(boolean byIdentity);
+
     /**
      * A valid event.
      *
@@ -43,6 +46,11 @@ public sealed interface Candidate {
             return verdicts.stream()
                     .map(verdict -> Ids.receiptId(event.source(), event.id(), verdict.consumer()))
                     .toList();
+        }
+
+        @Override
+        public List<UUID> marks(boolean byIdentity) {
+            return byIdentity ? List.of(eventId, Ids.identity(event.source(), event.id())) : List.of(eventId);
         }
 
         /** The consumers that have given a verdict. */
@@ -72,6 +80,25 @@ public sealed interface Candidate {
 
         public Invalid(Delivery delivery, ReadResult.Invalid result) {
             this(delivery, result, Ids.rejectionId(delivery, result));
+        }
+
+        /** A batch has the identity of one of its events, and the others must still be kept. */
+        @Override
+        public List<UUID> marks(boolean byIdentity) {
+            String source = result.event().source();
+            String id = result.event().id();
+            return byIdentity && source != null && id != null && !mayBeBatch()
+                    ? List.of(rejectionId, Ids.identity(source, id))
+                    : List.of(rejectionId);
+        }
+
+        private boolean mayBeBatch() {
+            for (byte each : delivery.body()) {
+                if (!Character.isWhitespace(each)) {
+                    return each == '[';
+                }
+            }
+            return false;
         }
     }
 }

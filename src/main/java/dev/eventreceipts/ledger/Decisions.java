@@ -55,9 +55,18 @@ final class Decisions {
 
     Outcome decide(Candidate candidate) {
         if (candidate instanceof Candidate.Invalid invalid) {
-            return new Outcome(invalid.result());
+            return new Outcome(
+                    invalid.result().event(),
+                    List.of(),
+                    new Outcome(invalid.result()).refusals(),
+                    known.isErased(invalid));
         }
         Candidate.Valid event = (Candidate.Valid) candidate;
+        if (known.isErased(event)) {
+            List<Entry> entries =
+                    known.about(event).map(receipt -> duplicate(event, receipt)).toList();
+            return new Outcome(event.event().summary(), entries, List.of(), true);
+        }
         return event.verdicts().isEmpty() ? decideWithoutConsumers(event) : decideForEachConsumer(event);
     }
 

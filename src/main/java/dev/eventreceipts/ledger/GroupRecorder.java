@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -88,7 +89,18 @@ final class GroupRecorder {
                 .filter(Candidate.Valid.class::isInstance)
                 .map(Candidate.Valid.class::cast)
                 .toList();
-        KnownReceipts known = findEarlierReceipts(events);
+        KnownReceipts known = new KnownReceipts(events, key -> receipts.findEvent(writer, key));
+        if (mode != Mode.DELIVERY) {
+            List<Candidate.Valid> wanted = withConsumers(events);
+            receipts.lockEventsAbout(
+                    writer, wanted.stream().map(Candidate.Valid::eventId).toList());
+            findEarlier(wanted, events, known);
+        } else if (events.size() == candidates.size()
+                && events.stream().allMatch(GroupRecorder::isAcceptedByOnlyConsumer)) {
+            claimWithoutSearch(events, known);
+        } else {
+            findEarlier(candidates, events, known);
+        }
         claimOrFind(proposeReceipts(events, known), known);
         replaceFiltered(proposeReplacements(events, known), known);
 
@@ -103,7 +115,8 @@ final class GroupRecorder {
 
     /** Tells what {@link #record} would return, and writes nothing. Only a stored receipt makes a duplicate. */
     List<Outcome> dryRun(List<Candidate.Valid> events) {
-        KnownReceipts known = findEarlierReceipts(events);
+        KnownReceipts known = new KnownReceipts(events, key -> receipts.findEvent(writer, key));
+        findEarlier(withConsumers(events), events, known);
         Map<UUID, NewReceipt> missing = proposeReceipts(events, known);
         missing.putAll(proposeReplacements(events, known));
         missing.values()
@@ -134,17 +147,41 @@ final class GroupRecorder {
     }
 
     /**
-     * Reads the receipts that exist for these events. The common case needs no search: a delivery that its only
-     * consumer accepts learns all that it needs from the claim.
+     * The common case: first deliveries that their only consumer accepts learn all that they need from the claim. If
+     * one of the events was erased, the claim wins nothing, and the others are claimed afterwards.
      */
-    private KnownReceipts findEarlierReceipts(List<Candidate.Valid> events) {
+    private void claimWithoutSearch(List<Candidate.Valid> events, KnownReceipts known) {
+        Map<UUID, NewReceipt> proposed = proposeReceipts(events, known);
+        claim(proposed.values(), marksOf(events), known);
+        proposed.keySet().removeIf(known::exists);
+        if (!proposed.isEmpty()) {
+            findEarlier(events, events, known);
+            receipts.forEach(writer, proposed.keySet(), known::addStored);
+        }
+    }
+
+    /** Finds out which candidates were erased, and reads those receipts of the events that no claim would meet. */
+    private void findEarlier(List<? extends Candidate> candidates, List<Candidate.Valid> events, KnownReceipts known) {
+        Set<UUID> erased = candidates.isEmpty() ? Set.of() : receipts.findErased(writer, marksOf(candidates));
+        candidates.stream()
+                .filter(each -> !erased.isEmpty() && !Collections.disjoint(erased, marksOf(List.of(each))))
+                .forEach(known::addErased);
         List<UUID> toSearch = events.stream()
-                .filter(event -> mode != Mode.DELIVERY || !isAcceptedByOnlyConsumer(event))
+                .filter(event -> mode != Mode.DELIVERY || !isAcceptedByOnlyConsumer(event) || known.isErased(event))
                 .map(Candidate.Valid::eventId)
                 .toList();
-        KnownReceipts known = new KnownReceipts(events, key -> receipts.findEvent(writer, key));
         receipts.forEach(writer, receipts.findIdsAbout(writer, toSearch), known::addStored);
-        return known;
+    }
+
+    /** A stored input that an erasure has left is somebody else's, so its replay goes on even if its id was erased. */
+    private List<UUID> marksOf(List<? extends Candidate> candidates) {
+        return candidates.stream()
+                .flatMap(each -> each.marks(mode == Mode.DELIVERY).stream())
+                .toList();
+    }
+
+    private static List<Candidate.Valid> withConsumers(List<Candidate.Valid> events) {
+        return events.stream().filter(event -> !event.verdicts().isEmpty()).toList();
     }
 
     private static boolean isAcceptedByOnlyConsumer(Candidate.Valid event) {
@@ -160,7 +197,7 @@ final class GroupRecorder {
             NewEvent row = toEventRow(event, known);
             for (Verdict.Accepted verdict : event.acceptances()) {
                 UUID id = event.receiptId(verdict);
-                if (!known.exists(id)) {
+                if (!known.exists(id) && !known.isErased(event)) {
                     proposed.putIfAbsent(id, new NewReceipt(id, row, verdict, event));
                 }
             }
@@ -177,7 +214,7 @@ final class GroupRecorder {
         for (Candidate.Valid event : events) {
             for (Verdict.Accepted verdict : event.acceptances()) {
                 KnownReceipt old = known.find(event.receiptId(verdict));
-                if (old != null && old.hasFiltered(event) && !verdict.isFiltered()) {
+                if (old != null && old.hasFiltered(event) && !verdict.isFiltered() && !known.isErased(event)) {
                     NewEvent row =
                             new NewEvent(old.eventKey(), event, old.view().producer());
                     proposed.putIfAbsent(old.id(), new NewReceipt(old.id(), row, verdict, event));
@@ -236,14 +273,14 @@ final class GroupRecorder {
             if (round == MAX_CLAIM_ROUNDS) {
                 throw new ConcurrencyFailureException("A receipt can neither be claimed nor found");
             }
-            claim(proposed.values(), known);
+            claim(proposed.values(), List.of(), known);
             proposed.keySet().removeIf(known::exists);
             receipts.forEach(writer, proposed.keySet(), known::addStored);
             proposed.keySet().removeIf(known::exists);
         }
     }
 
-    private void claim(Collection<NewReceipt> proposed, KnownReceipts known) {
+    private void claim(Collection<NewReceipt> proposed, List<UUID> unlessErased, KnownReceipts known) {
         Map<UUID, Kind> actualKinds = new HashMap<>();
         Map<UUID, NewMessage> newMessages = new HashMap<>();
         for (NewReceipt receipt : proposed) {
@@ -258,7 +295,12 @@ final class GroupRecorder {
         kinds.putAll(traffic.register(writer, actualKinds, now));
 
         Set<UUID> won = receipts.claim(
-                writer, proposed, receipt -> kindOf(receipt.id()).id(), List.copyOf(newMessages.values()), now);
+                writer,
+                proposed,
+                receipt -> kindOf(receipt.id()).id(),
+                List.copyOf(newMessages.values()),
+                unlessErased,
+                now);
 
         for (NewReceipt receipt : proposed) {
             if (won.contains(receipt.id())) {

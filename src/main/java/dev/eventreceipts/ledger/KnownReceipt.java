@@ -1,10 +1,12 @@
 package dev.eventreceipts.ledger;
 
 import dev.eventreceipts.cloudevent.AvroData;
+import dev.eventreceipts.cloudevent.Fingerprint;
 import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.contract.JsonValues;
 import dev.eventreceipts.contract.Verdict;
+import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -13,10 +15,15 @@ import org.jspecify.annotations.Nullable;
  * A receipt that exists, with as much of its event as it takes to recognise a duplicate.
  *
  * @param eventKey the key of the event's row, which contains a hash of its content
- * @param dataRemoved whether retention has removed the event's data
+ * @param dataRemoved whether retention or an erasure has removed the event's data
+ * @param projectionHash null unless the projection was removed; see {@link #hash}
  */
 record KnownReceipt(
-        ReceiptView view, UUID eventKey, @Nullable String datacontenttype, boolean dataRemoved) {
+        ReceiptView view,
+        UUID eventKey,
+        @Nullable String datacontenttype,
+        boolean dataRemoved,
+        @Nullable Long projectionHash) {
 
     UUID id() {
         return view.id();
@@ -40,7 +47,8 @@ record KnownReceipt(
     boolean resembles(Candidate.Valid event) {
         return event.receiptIds().contains(id())
                 && event.event().type().equals(view.event().type())
-                && Objects.equals(view.event().subject(), event.event().subject());
+                && (isSubjectInHash()
+                        || Objects.equals(view.event().subject(), event.event().subject()));
     }
 
     /** Whether the consumer reads the recorded projection from the event. Of a filtered event it reads nothing. */
@@ -51,7 +59,21 @@ record KnownReceipt(
                         .anyMatch(verdict -> readsSame(event.event(), verdict));
     }
 
+    /** What retention leaves of a subject and a projection, to recognise a retry that differs in unread fields. */
+    long hash(@Nullable String subject, String projection) {
+        Fingerprint parts =
+                new Fingerprint().text(id().toString()).text(subject).json(JsonValues.parse(projection));
+        return ByteBuffer.wrap(parts.digest()).getLong();
+    }
+
+    private boolean isSubjectInHash() {
+        return dataRemoved && projectionHash != null;
+    }
+
     private boolean readsSame(ValidEvent event, Verdict.Accepted verdict) {
+        if (projectionHash != null) {
+            return projectionHash == hash(event.subject(), verdict.projection());
+        }
         // The common fields alone decide only if the recorded event cannot be read again.
         if (!dataRemoved && !JsonValues.areComparable(view.projection(), verdict.projection())) {
             return false;

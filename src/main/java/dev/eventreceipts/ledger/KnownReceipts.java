@@ -19,6 +19,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,12 +37,23 @@ final class KnownReceipts {
     /** For each receipt, the events that repeat it. */
     private final Map<UUID, Set<Candidate.Valid>> repeats = new HashMap<>();
 
+    private final Set<Candidate> erased = Collections.newSetFromMap(new IdentityHashMap<>(1));
+
     private final Function<UUID, Optional<ValidEvent>> findEvent;
 
     /** @param findEvent loads a recorded event by its key; empty if its data are gone */
     KnownReceipts(List<Candidate.Valid> events, Function<UUID, Optional<ValidEvent>> findEvent) {
         this.events = events.stream().collect(Collectors.groupingBy(event -> Ids.lowest(event.eventId())));
         this.findEvent = findEvent;
+    }
+
+    /** Notes that a candidate was erased. It then repeats all receipts of its event that are added later. */
+    void addErased(Candidate candidate) {
+        erased.add(candidate);
+    }
+
+    boolean isErased(Candidate candidate) {
+        return erased.contains(candidate);
     }
 
     /** Adds a receipt that this group has recorded for an event. */
@@ -71,7 +83,9 @@ final class KnownReceipts {
         Set<Candidate.Valid> repeating = Collections.newSetFromMap(new IdentityHashMap<>(1));
         var doubtful = new IdentityHashMap<ConsumerContract, List<Candidate.Valid>>(1);
         for (Candidate.Valid event : events.getOrDefault(Ids.lowest(receipt.id()), List.of())) {
-            if (receipt.hasContentOf(event) || (receipt.resembles(event) && receipt.hasProjectionOf(event))) {
+            if (isErased(event)
+                    || receipt.hasContentOf(event)
+                    || (receipt.resembles(event) && receipt.hasProjectionOf(event))) {
                 repeating.add(event);
             } else if (receipt.resembles(event)) {
                 event.contracts()
@@ -104,8 +118,11 @@ final class KnownReceipts {
 
     /** The receipts that any consumer has for this very content, in the order of their ids. */
     List<KnownReceipt> withContentOf(Candidate.Valid event) {
-        return receipts.subMap(Ids.lowest(event.eventId()), true, Ids.highest(event.eventId()), true).values().stream()
-                .filter(receipt -> receipt.hasContentOf(event))
-                .toList();
+        return about(event).filter(receipt -> receipt.hasContentOf(event)).toList();
+    }
+
+    /** The receipts with the event's source and id that an event of the group repeats. */
+    Stream<KnownReceipt> about(Candidate.Valid event) {
+        return receipts.subMap(Ids.lowest(event.eventId()), true, Ids.highest(event.eventId()), true).values().stream();
     }
 }

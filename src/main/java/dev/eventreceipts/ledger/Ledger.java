@@ -93,7 +93,7 @@ public class Ledger implements AutoCloseable {
             for (int i = 0; i < events.size(); i++) {
                 Outcome outcome = outcomes.get(i);
                 messagesOf(events.get(i)).stream()
-                        .filter(message -> outcome.hasUnfilteredReceipt(message.receipt()))
+                        .filter(message -> !outcome.erased() && outcome.hasUnfilteredReceipt(message.receipt()))
                         .forEach(wanted::add);
             }
             messages.addInOrder(wanted);

@@ -1,6 +1,7 @@
 package dev.eventreceipts.ledger;
 
 import dev.eventreceipts.database.Database;
+import dev.eventreceipts.database.Rows;
 import dev.eventreceipts.database.SqlValues;
 import dev.eventreceipts.database.SqlWriter;
 import dev.eventreceipts.web.Position;
@@ -8,10 +9,15 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
@@ -89,12 +95,35 @@ public class LedgerRetention {
         return receipts.findIdsAbout(writer, some.stream().map(OldReceipt::id).toList());
     }
 
-    /** Removes the data of these receipts' events. The attributes stay. */
-    public void removeData(List<OldReceipt> old) {
-        jdbc.sql(
-                        "update event_receipts_event set data = null, data_removed = true where id = any(?) and not data_removed")
-                .param(SqlValues.ids(old.stream().map(OldReceipt::event).toList()))
-                .update();
+    /**
+     * Removes the data, subject and extensions of these receipts' events, and all consumers' projections of them.
+     *
+     * @param keepHashes whether each receipt keeps a hash of its subject and projection
+     * @return the ids of all receipts of these events
+     */
+    public List<UUID> removeData(List<OldReceipt> some, boolean keepHashes) {
+        Set<UUID> events = some.stream().map(OldReceipt::event).collect(Collectors.toSet());
+        receipts.lockEventsAbout(writer, some.stream().map(OldReceipt::id).toList());
+        List<UUID> all = new ArrayList<>();
+        Map<UUID, Long> hashes = new HashMap<>();
+        receipts.forEach(writer, findReceiptsOfSameEvents(some), receipt -> {
+            ReceiptView view = receipt.view();
+            if (events.contains(receipt.eventKey())) {
+                all.add(view.id());
+                if (!receipt.isFiltered() && (!keepHashes || receipt.projectionHash() == null)) {
+                    hashes.put(view.id(), keepHashes ? receipt.hash(view.event().subject(), view.projection()) : 0);
+                }
+            }
+        });
+        jdbc.sql("""
+                update event_receipts_event
+                set data = null, subject = null, extensions = null, traceparent = null, tracestate = null, data_removed = true
+                where id = any(?)""").param(SqlValues.ids(events)).update();
+        writer.update(
+                new Rows<>("event_receipts_receipt", hashes.keySet(), "id", id -> id)
+                        .column("projection_hash", Long.class, hashes::get),
+                "projection = '{}', adaptations = null, projection_hash = %s");
+        return all;
     }
 
     /** The time of the receipt that comes so many places after {@code from}; {@code before} if fewer are that old. */
@@ -146,6 +175,11 @@ public class LedgerRetention {
     /** Removes the oldest rejections that were closed before a time, and returns how many. */
     public int removeClosedRejections(Instant before, int limit) {
         return writer.deleteOldest("event_receipts_rejection", "closed_at", before, limit);
+    }
+
+    /** Forgets the oldest events that were erased before a time, and returns how many marks it has removed. */
+    public int removeErasedMarks(Instant before, int limit) {
+        return writer.deleteOldest("event_receipts_erased", "erased_at", before, limit);
     }
 
     private static OldReceipt read(ResultSet row, int number) throws SQLException {

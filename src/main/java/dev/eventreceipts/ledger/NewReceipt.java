@@ -54,6 +54,6 @@ record NewReceipt(UUID id, NewEvent eventRow, Verdict.Accepted verdict, Candidat
                 0,
                 null,
                 false);
-        return new KnownReceipt(view, eventRow.key(), event.datacontenttype(), false);
+        return new KnownReceipt(view, eventRow.key(), event.datacontenttype(), false, null);
     }
 }

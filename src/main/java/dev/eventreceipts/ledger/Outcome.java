@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param receipts one for each consumer that has recorded the event, now or before
  * @param refusals one for each consumer that refuses it, the one to answer with first: a contract's refusal comes
  *     before an identity conflict
+ * @param erased whether the event was erased before, so that nothing of this delivery is stored
  */
-public record Outcome(EventSummary event, List<Entry> receipts, List<Refusal> refusals) {
+public record Outcome(EventSummary event, List<Entry> receipts, List<Refusal> refusals, boolean erased) {
 
     /** The four states in which a delivery can end. */
     public enum State {
@@ -59,6 +60,10 @@ public record Outcome(EventSummary event, List<Entry> receipts, List<Refusal> re
             @Nullable String consumer,
             List<Violation> violations,
             @Nullable UUID rejection) {}
+
+    public Outcome(EventSummary event, List<Entry> receipts, List<Refusal> refusals) {
+        this(event, receipts, refusals, false);
+    }
 
     /** The outcome of an invalid event whose input is not kept. */
     public Outcome(ReadResult.Invalid invalid) {

@@ -1,6 +1,5 @@
 package dev.eventreceipts.ledger;
 
-import dev.eventreceipts.EventReceipts;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.contract.JsonValues;
@@ -20,7 +19,7 @@ import org.springframework.stereotype.Component;
  * transaction, so this class uses JDBC. It names the schema, because the application may have changed the search path.
  */
 @Component
-class ReceiptLookup implements EventReceipts {
+public class ReceiptLookup {
 
     private static final String SELECT_RANGE = """
             select r.id, r.consumer, e.source, e.event_id, e.producer, r.schema_version, r.result_version, r.projection,
@@ -37,13 +36,11 @@ class ReceiptLookup implements EventReceipts {
         this.selectRange = SELECT_RANGE.formatted(database.schema(), events);
     }
 
-    @Override
     public Optional<Receipt> findById(UUID id) {
         return findBetween(id, id).stream().findFirst();
     }
 
     /** The receipts of an event have neighbouring ids. Very rarely, those of another event lie between them. */
-    @Override
     public List<Receipt> findByEvent(String source, String eventId) {
         return findBetween(Ids.lowest(source, eventId), Ids.highest(source, eventId)).stream()
                 .filter(receipt ->

@@ -57,6 +57,7 @@ class ReceiptTable {
      * The claim: inserts the receipts whose ids are free, and for those their events and their outbox messages.
      *
      * @param kind the id of a receipt's row in the table of traffic
+     * @param unlessErased nothing is inserted if an erasure has marked one of these ids
      * @return the ids that were free
      */
     Set<UUID> claim(
@@ -64,8 +65,10 @@ class ReceiptTable {
             Collection<NewReceipt> receipts,
             ToLongFunction<NewReceipt> kind,
             List<NewMessage> newMessages,
+            List<UUID> unlessErased,
             Instant now) {
         Rows<NewReceipt> receiptRows = withVerdicts(receipts, kind)
+                .unlessAnyIn("event_receipts_erased", unlessErased)
                 .time("recorded_at", now)
                 .column("event", UUID.class, receipt -> receipt.eventRow().key())
                 .column("consumer", String.class, receipt -> receipt.verdict().consumer());
@@ -129,9 +132,32 @@ class ReceiptTable {
                 SqlValues.timestamp(now),
                 receipt.id());
         jdbc.update(
-                "update event_receipts_event set data = ?, data_removed = false where id = ?",
+                "update event_receipts_event set data = ?, subject = ?, extensions = ?, data_removed = false where id = ?",
                 row.event().data(),
+                row.event().subject(),
+                row.extensionsAsJson(),
                 row.key());
+    }
+
+    /** Returns those of the ids that an erasure has {@linkplain LedgerErasure#markErased marked}. */
+    Set<UUID> findErased(SqlWriter writer, List<UUID> marks) {
+        String select = "select id from event_receipts_erased where id = any(?)";
+        return Set.copyOf(writer.jdbc().queryForList(select, UUID.class, SqlValues.ids(marks)));
+    }
+
+    /**
+     * Locks the rows of these events. So a replay sees an erasure of them, or the erasure sees the replay's receipts.
+     *
+     * @param events for each event, any id about it
+     */
+    void lockEventsAbout(SqlWriter writer, Collection<UUID> events) {
+        if (events.isEmpty()) {
+            return;
+        }
+        String select = "select event from event_receipts_receipt where id = any(?)";
+        List<UUID> keys = writer.jdbc().queryForList(select, UUID.class, SqlValues.ids(findIdsAbout(writer, events)));
+        String lock = "select id from event_receipts_event where id = any(?) order by id for update";
+        writer.jdbc().queryForList(lock, UUID.class, SqlValues.ids(keys));
     }
 
     /** The event with this key; empty if retention has removed it or its data. */
@@ -235,6 +261,7 @@ class ReceiptTable {
                 view,
                 row.getObject("event", UUID.class),
                 row.getString("datacontenttype"),
-                row.getBoolean("data_removed"));
+                row.getBoolean("data_removed"),
+                row.getObject("projection_hash", Long.class));
     }
 }

@@ -181,7 +181,7 @@ public class RecordedEvent implements Sized {
         return ValidEvent.versionName(parseVersion(schemaVersion), datacontenttype);
     }
 
-    /** The data as received; null where the event has none or retention has removed them. */
+    /** The data as received; null where the event has none or they were removed. */
     public byte @Nullable [] data() {
         return content.bytes();
     }
@@ -203,7 +203,7 @@ public class RecordedEvent implements Sized {
         return Hibernate.isInitialized(content) ? content.bytes() : null;
     }
 
-    /** Whether retention has removed the data. */
+    /** Whether retention or an erasure has removed the data, the subject and the extensions. */
     @JsonProperty
     @JsonInclude(JsonInclude.Include.NON_DEFAULT)
     public boolean dataRemoved() {

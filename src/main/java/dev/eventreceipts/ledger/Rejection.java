@@ -1,6 +1,7 @@
 package dev.eventreceipts.ledger;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -12,6 +13,7 @@ import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.cloudevent.Header;
 import dev.eventreceipts.cloudevent.KnownVersions;
 import dev.eventreceipts.cloudevent.ReadResult;
+import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.cloudevent.StrictJson;
 import dev.eventreceipts.web.Conditions;
 import dev.eventreceipts.web.Links;
@@ -225,6 +227,12 @@ public class Rejection implements Sized {
     public long length() {
         return Sized.lengthOf(violations, source, eventId, subject)
                 + (Hibernate.isInitialized(input) ? input.length() : 0);
+    }
+
+    /** Whether the input was one valid event when it was refused. */
+    @JsonIgnore
+    public boolean isValidEvent() {
+        return consumer != null || Reason.fromCode(reason) == Reason.TYPE_NOT_IN_CONTRACT;
     }
 
     /** The input as received, for a replay. */

@@ -93,7 +93,8 @@ public class RejectionKeeper {
         for (int i = 0; i < candidates.size(); i++) {
             // They count as a microsecond apart, so that a replay keeps the order of a batch or a partition.
             Instant seenAt = now.plus(i, ChronoUnit.MICROS);
-            rejections.add(NewRejection.fromOutcome(candidates.get(i), outcomes.get(i), seenAt));
+            Outcome outcome = outcomes.get(i);
+            rejections.add(outcome.erased() ? List.of() : NewRejection.fromOutcome(candidates.get(i), outcome, seenAt));
         }
         Set<UUID> kept = keep(writer, rejections.stream().flatMap(List::stream).toList(), now, this::takeSpaceOrCount);
         List<Outcome> answers = new ArrayList<>();
@@ -101,7 +102,8 @@ public class RejectionKeeper {
             List<Refusal> refusals = rejections.get(i).stream()
                     .map(each -> kept.contains(each.id()) ? each.keptRefusal() : each.refusal())
                     .toList();
-            answers.add(new Outcome(outcomes.get(i).event(), outcomes.get(i).receipts(), refusals));
+            Outcome outcome = outcomes.get(i);
+            answers.add(outcome.erased() ? outcome : new Outcome(outcome.event(), outcome.receipts(), refusals));
         }
         return answers;
     }

@@ -44,6 +44,7 @@ public class StoredReceipt implements Sized {
     private String projection;
     private @Nullable String adaptations;
     private @Nullable String filteredBy;
+    private @Nullable Long projectionHash;
 
     /** The ledger's only SQL on a table of the outbox: an annotation cannot ask {@link MessageTable#stateSql}. */
     @Formula("(select m.state from event_receipts_outbox m where m.receipt = id)")
@@ -105,6 +106,11 @@ public class StoredReceipt implements Sized {
 
     public String projection() {
         return projection;
+    }
+
+    /** Whether retention or an erasure has removed the event's data or the projection. */
+    public boolean lacksData() {
+        return projectionHash != null || event.dataRemoved();
     }
 
     public @Nullable String adaptations() {

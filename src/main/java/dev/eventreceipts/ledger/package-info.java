@@ -11,7 +11,8 @@
  *   <li>{@code GroupRecorder} <em>claims</em> a receipt for each consumer that accepts an event. A receipt's id comes
  *       from source, id and consumer, so the primary key lets exactly one delivery win, on however many receivers. The
  *       claim, in {@code ReceiptTable}, inserts the receipt, the event and the outbox message together. On PostgreSQL
- *       it is one statement, and a group of first deliveries for one consumer needs no other.
+ *       it is one statement, and a group of first deliveries for one consumer needs no other. Events that were erased
+ *       get no receipt.
  *   <li>Where the claim has lost, the receipt that exists is read. {@code Decisions} then tells, without the database,
  *       what each event is: a first delivery, a duplicate, an identity conflict, or refused by a contract.
  *   <li>Duplicates are counted in their receipts. {@link dev.eventreceipts.ledger.RejectionKeeper} keeps refused
@@ -38,7 +39,8 @@
  * <p>A replay records stored inputs through {@link dev.eventreceipts.ledger.Ledger#replay}. It also gives the receipt
  * of a filtered event its projection, once the contract lets the event through.
  * {@link dev.eventreceipts.ledger.OpenRejections} closes rejections, and
- * {@link dev.eventreceipts.ledger.LedgerRetention} removes what has expired.
+ * {@link dev.eventreceipts.ledger.LedgerRetention} removes what has expired, or what an erasure has found with
+ * {@link dev.eventreceipts.ledger.LedgerErasure}.
  */
 @NullMarked
 @ApplicationModule(allowedDependencies = {"cloudevent", "contract", "database", "host", "traffic", "web"})

@@ -13,7 +13,8 @@ enum AttemptResult {
     // for all targets
     NOT_SENT("not sent", Outcome.NOT_PROCESSED, Availability.UNAVAILABLE),
     TOO_SLOW("not sent: the receiver was too slow", Outcome.NOT_PROCESSED, Availability.AVAILABLE),
-    DATA_REMOVED("not sent: retention has removed the event's data", Outcome.REFUSED, Availability.AVAILABLE),
+    DATA_REMOVED(
+            "not sent: retention or an erasure has removed the event's data", Outcome.REFUSED, Availability.AVAILABLE),
     LOST("sent, no result: the receiver was stopped", Outcome.UNKNOWN, Availability.AVAILABLE),
     ANSWER_TIMED_OUT("No answer within %s", Outcome.UNKNOWN, Availability.UNAVAILABLE),
 

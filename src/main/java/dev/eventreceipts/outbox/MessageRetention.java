@@ -1,26 +1,32 @@
 package dev.eventreceipts.outbox;
 
 import dev.eventreceipts.database.Database;
+import dev.eventreceipts.database.FreeTexts;
 import dev.eventreceipts.database.SqlValues;
+import dev.eventreceipts.database.SqlWriter;
+import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
 /**
- * The statements with which retention treats messages. An unfinished message <em>holds</em> the data of its event: they
- * stay after they have expired. Messages are named by the ids of their receipts. Call these methods in
+ * The statements with which retention and erasures treat messages. An unfinished message <em>holds</em> the data of its
+ * event: they stay after they have expired. Messages are named by the ids of their receipts. Call these methods in
  * {@link Database#inWriteTransaction}.
  */
 @Component
-public class MessageRetention {
+public class MessageRetention implements FreeTexts {
 
     static final String IS_FINISHED =
             "(state in ('" + String.join("', '", MessageState.toTexts(MessageState.FINISHED)) + "'))";
 
+    private final SqlWriter writer;
     private final JdbcTemplate jdbc;
 
-    MessageRetention(JdbcTemplate jdbc) {
+    MessageRetention(Database database, JdbcTemplate jdbc) {
+        this.writer = database.shared();
         this.jdbc = jdbc;
     }
 
@@ -53,11 +59,36 @@ public class MessageRetention {
                 SqlValues.ids(receipts));
     }
 
-    /** Removes the attempts of those messages that hold no data. A target's answer may quote the data. */
+    /** Removes the attempts of messages. A target's answer may quote the data. */
     public void removeAttempts(List<UUID> receipts) {
-        update(
-                "update event_receipts_outbox set history = null where receipt = any(?) and keeps_data is not true",
-                receipts);
+        update("update event_receipts_outbox set history = null where receipt = any(?)", receipts);
+    }
+
+    public int countUnfinished(List<UUID> receipts) {
+        String select = "select " + IS_FINISHED + " from event_receipts_outbox where receipt = any(?)";
+        return Collections.frequency(jdbc.queryForList(select, Boolean.class, SqlValues.ids(receipts)), false);
+    }
+
+    /**
+     * Dismisses the messages of erased events, and returns how many. One that is being sent loses its claim, so its
+     * answer is not stored, and its handler's transaction is rolled back.
+     */
+    public int dismissUnfinished(List<UUID> receipts) {
+        return jdbc.update("""
+                update event_receipts_outbox
+                set state = 'dismissed', result = 'dismissed by an erasure', due_at = null, failed_at = null,
+                    retry = false, claim = null, changed_at = current_timestamp
+                where receipt = any(?) and %s is not true""".formatted(IS_FINISHED), SqlValues.ids(receipts));
+    }
+
+    @Override
+    public List<Text> findTextsBefore(UUID key, int limit) {
+        return writer.findTextsBefore("event_receipts_outbox", "receipt", "history", key, limit);
+    }
+
+    @Override
+    public void redact(Text attempts, UnaryOperator<String> redaction) {
+        removeAttempts(List.of(attempts.id()));
     }
 
     public void remove(List<UUID> receipts) {

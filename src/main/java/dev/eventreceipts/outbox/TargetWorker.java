@@ -250,7 +250,7 @@ final class TargetWorker {
         try {
             if (hasPassed(MAX_WAIT_AFTER_CLAIM, claim.at)) {
                 attempt = AttemptResult.TOO_SLOW.toAttempt();
-            } else if (message.receipt().event().dataRemoved()) { // Somebody has retried an old, dismissed message.
+            } else if (message.receipt().lacksData()) { // Somebody has retried an old, dismissed message.
                 attempt = AttemptResult.DATA_REMOVED.toAttempt();
             } else {
                 attempt = sender.send(message, span);

@@ -80,6 +80,7 @@ class Retention {
                             removeExpiredData(progress.get(), dataCutoff),
                             removeReleasedData(),
                             removeReceipts(cutoff(now, limits.receipts())),
+                            ledger.removeErasedMarks(cutoff(now, limits.receipts()), BATCH_SIZE),
                             ledger.removeClosedRejections(dataCutoff, BATCH_SIZE),
                             jobs.removeEnded(auditCutoff, BATCH_SIZE),
                             audit.removeEntries(auditCutoff, BATCH_SIZE))
@@ -109,12 +110,12 @@ class Retention {
     private void removeDataUnlessHeld(List<OldReceipt> batch) {
         List<UUID> ofAllConsumers = ledger.findReceiptsOfSameEvents(batch);
         messages.holdDataIfUnfinished(ofAllConsumers);
-        messages.removeAttempts(batch.stream().map(OldReceipt::id).toList());
         Set<UUID> heldEvents =
                 messages.findHolding(ofAllConsumers).stream().map(Ids::lowest).collect(Collectors.toSet());
-        ledger.removeData(batch.stream()
+        List<OldReceipt> expired = batch.stream()
                 .filter(receipt -> !heldEvents.contains(Ids.lowest(receipt.id())))
-                .toList());
+                .toList();
+        messages.removeAttempts(ledger.removeData(expired, true));
     }
 
     /**

@@ -10,7 +10,8 @@ import org.springframework.boot.convert.DurationUnit;
 /**
  * How long to keep data, at least an hour each. What is absent is kept for ever. A plain number counts days.
  *
- * @param data of events after they were received, and rejections after they were closed
+ * @param data of events, with their projections, subjects and extensions, after they were received, and rejections
+ *     after they were closed
  * @param receipts after the last delivery of their event, which then counts as new
  * @param audit entries of the audit log, and replays after they ended
  */

@@ -53,6 +53,7 @@ class ConsoleBrowserTests {
             "consumer", "/console/consumer?id=orders-projection%401&usage=true",
             "outbox", "/console/outbox",
             "activity", "/console/activity",
+            "erasures", "/console/erasures",
             "incident",
                     "/console/incident?reason=schema-version-not-accepted&consumer=orders-projection%401&schemaVersion=3&type="
                             + Receiver.TYPE,

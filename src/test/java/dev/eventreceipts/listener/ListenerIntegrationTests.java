@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import dev.eventreceipts.Erasure;
 import dev.eventreceipts.EventReceipts;
 import dev.eventreceipts.EventRefusedException;
 import dev.eventreceipts.PostgresServer;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,7 @@ import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.validation.Validator;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 import tools.jackson.databind.JsonNode;
@@ -86,9 +89,11 @@ class ListenerIntegrationTests {
     static class Books {
 
         private final JdbcTemplate jdbc;
+        private final EventReceipts receipts;
         private final Set<String> failedOnce = ConcurrentHashMap.newKeySet();
 
-        Books(JdbcTemplate jdbc) {
+        Books(JdbcTemplate jdbc, EventReceipts receipts) {
+            this.receipts = receipts;
             this.jdbc = jdbc;
         }
 
@@ -125,6 +130,10 @@ class ListenerIntegrationTests {
         @WebhookListener(id = "ship", from = "shop", type = "order.placed")
         void ship(Order order) {
             jdbc.update("insert into effect values (?, 'ship', '')", order.orderId());
+            if (order.orderId().startsWith("private-")) {
+                UUID erasure = receipts.erase(Erasure.Scope.byText(order.orderId()), "the buyer has asked");
+                jdbc.update("insert into effect values (?, 'erase', ?)", order.orderId(), erasure.toString());
+            }
         }
     }
 
@@ -164,6 +173,41 @@ class ListenerIntegrationTests {
 
         assertThat(effects(id, "book")).containsExactly("1200");
         assertThat(effects(id, "archive")).containsExactly("stripe invoice.paid 2025-09-30.clover " + body);
+    }
+
+    @Test
+    void listenerErasesItsOwnEventAfterItsCommit(@Autowired EventReceipts receipts) {
+        String id = "private-" + Receiver.newId();
+        Map<String, String> headers = Receiver.headers(Receiver.newId());
+        headers.put("ce-type", "order.placed");
+        headers.put("Authorization", "Bearer token");
+        String data = "{\"schemaVersion\":1,\"orderId\":\"%s\"}".formatted(id);
+
+        producer.post("/events", headers, data);
+
+        await().until(() -> !effects(id, "erase").isEmpty());
+        UUID erasure = UUID.fromString(effects(id, "erase").get(0));
+        await().until(() -> receipts.findErasure(erasure).orElseThrow().state().equals("finished"));
+        assertThat(receipts.findErasure(erasure).orElseThrow().counts()).isEqualTo(new Erasure.Counts(1, 0, 0, 0, 0));
+        assertThat(producer.post("/events", headers, data).at("/erased")).isEqualTo("true");
+        assertThat(effects(id, "ship")).hasSize(1);
+    }
+
+    @Test
+    void erasureIsRolledBackWithTheCallersTransaction(
+            @Autowired EventReceipts receipts, @Autowired TransactionTemplate transactions) {
+        Erasure.Scope scope = Erasure.Scope.byText("cus_staying");
+        assertThat(send(invoicePaid(Receiver.newId(), "cus_staying", "1200", true)))
+                .isHandledBy("book", "archive");
+
+        UUID erasure = transactions.execute(status -> {
+            assertThat(receipts.previewErasure(scope).counts().events()).isOne();
+            assertThat(receipts.findErasure(UUID.randomUUID())).isEmpty();
+            status.setRollbackOnly();
+            return receipts.erase(scope, "a mistake");
+        });
+
+        assertThat(receipts.findErasure(erasure)).isEmpty();
     }
 
     @Test

@@ -56,8 +56,14 @@ final class Model {
     /** Ended by a person's decision or by retention. Only a new delivery revives such a debt. */
     private final Set<Debt> ended = new HashSet<>();
 
+    /** The ids of erased events. Nothing is owed for them, until retention forgets them with the receipts. */
+    private final Set<String> erased = new HashSet<>();
+
     /** Delivers a valid event, and returns the statuses that the receiver may answer. That is nearly always one. */
     Set<Integer> deliver(Event event) {
+        if (erased.contains(event.id)) {
+            return Set.of(200);
+        }
         sent.add(event);
         List<String> consumers = consumersOf(event.type, event.id);
         if (consumers.isEmpty()) {
@@ -113,7 +119,9 @@ final class Model {
 
     /** Delivers an event in an input that is refused as a whole. */
     void keepInvalid(Event event) {
-        owe(new Debt(event.id, NOBODY));
+        if (!erased.contains(event.id)) {
+            owe(new Debt(event.id, NOBODY));
+        }
     }
 
     /** An invalid input stays invalid here, so its replay reaches no consumer. */
@@ -180,6 +188,33 @@ final class Model {
         }
     }
 
+    /** @param open the rejections that have the event in their input. A batch goes with all its events */
+    void erase(String id, List<Rejection> open) {
+        erased.add(id);
+        open.forEach(this::dismiss);
+        List.copyOf(owed).stream().filter(debt -> debt.id.equals(id)).forEach(this::end);
+        storedWithData.removeIf(event -> event.id.equals(id));
+        receipts.keySet().stream().filter(debt -> debt.id.equals(id)).forEach(mayLackData::add);
+    }
+
+    boolean isErased(String id) {
+        return erased.contains(id);
+    }
+
+    /**
+     * The status of a receipt's event.
+     *
+     * @param shown by its projection; null if that was removed
+     */
+    String statusOf(Debt debt, @Nullable String shown) {
+        if (shown != null) {
+            assertThat(erased).as("an erased event has no projection").doesNotContain(debt.id);
+            return shown;
+        }
+        assertThat(mayLackData).as("receipts without a projection").contains(debt);
+        return receipts.get(debt).status;
+    }
+
     void removeData() {
         storedWithData.clear();
         mayLackData.addAll(receipts.keySet());
@@ -192,6 +227,7 @@ final class Model {
         }
         receipts.clear();
         filtered.clear();
+        erased.clear();
         mayLackData.clear();
         removeData();
     }

@@ -59,6 +59,7 @@ final class Scenario implements AutoCloseable {
             new Operation(3, this::replayEvents),
             new Operation(4, this::replayFilteredEvents),
             new Operation(5, this::dismiss),
+            new Operation(3, this::erase),
             new Operation(10, this::resolve),
             new Operation(1, this::removeOldData));
 
@@ -176,6 +177,10 @@ final class Scenario implements AutoCloseable {
                 postBatch(events.get(0), events.stream().map(event -> json(event, event == invalid ? "" : "order")));
 
         assertThat(response.reason()).isEqualTo("missing-subject");
+        if (response.at("/rejection").isEmpty()) {
+            assertThat(events).as("only an erased batch is not kept").anyMatch(event -> model.isErased(event.id()));
+            return;
+        }
         invalidBatches.put(
                 response.at("/rejection"), events.stream().map(Event::id).collect(Collectors.toSet()));
         events.forEach(model::keepInvalid);
@@ -216,7 +221,7 @@ final class Scenario implements AutoCloseable {
         history.add("replay all rejections");
         List<Rejection> open = openRejections();
 
-        runReplay("{\"rejections\":{},\"rate\":10000}");
+        runJob("/replays", "{\"rejections\":{},\"rate\":10000}");
 
         open.forEach(model::replay);
         model.learnFromReplay(receipts(), filtered());
@@ -228,7 +233,7 @@ final class Scenario implements AutoCloseable {
             history.add("replay all events into " + consumer);
             Set<Debt> expected = model.replayEvents(consumer);
 
-            runReplay("{\"events\":{\"consumer\":\"%s\"},\"rate\":10000}".formatted(consumer));
+            runJob("/replays", "{\"events\":{\"consumer\":\"%s\"},\"rate\":10000}".formatted(consumer));
 
             assertThat(receipts().keySet()).containsAll(expected);
             model.learnFromReplay(receipts(), filtered());
@@ -242,18 +247,44 @@ final class Scenario implements AutoCloseable {
             Set<Debt> deliverable = model.findDeliverable(consumer);
             model.replayFilteredEvents(consumer);
 
-            runReplay("{\"events\":{\"consumer\":\"%s\",\"filtered\":true},\"deliver\":true}".formatted(consumer));
+            runJob(
+                    "/replays",
+                    "{\"events\":{\"consumer\":\"%s\",\"filtered\":true},\"deliver\":true}".formatted(consumer));
 
             assertThat(filtered()).noneMatch(deliverable::contains);
             model.learnFromReplay(receipts(), filtered());
         }
     }
 
-    private void runReplay(String request) {
-        String replay = receiver.post("/replays", JSON, request).at("/href");
+    /** Returns the job's address once it has finished. */
+    private String runJob(String path, String request) {
+        String job = receiver.post(path, JSON, request).at("/href");
         await().atMost(Duration.ofMinutes(1))
-                .until(() -> !receiver.get(replay).at("/state").equals("running"));
-        assertThat(receiver.get(replay).at("/state")).isEqualTo("finished");
+                .until(() -> !receiver.get(job).at("/state").equals("running"));
+        assertThat(receiver.get(job).at("/state")).isEqualTo("finished");
+        return job;
+    }
+
+    /** Erases one of the latest events, which are the ones that are delivered again. */
+    private void erase() {
+        String id = randomEvent().id();
+        List<Rejection> open = openRejections().stream()
+                .filter(each -> each.ids().contains(id))
+                .toList();
+        if (open.isEmpty() && receiver.items("/receipts", id).isEmpty()) {
+            return;
+        }
+        history.add("erase " + id);
+
+        String erasure = runJob(
+                "/erasures", "{\"source\":\"%s\",\"id\":\"%s\",\"reason\":\"asked\"}".formatted(Receiver.SOURCE, id));
+
+        assertThat(receiver.get("/audit?target=" + erasure).at("/items/0/action"))
+                .isEqualTo("erase");
+        assertThat(receiver.get(erasure).body().at("/counts/openRejections").intValue())
+                .isEqualTo(open.size());
+        assertThat(receiver.items("/rejections", id)).isEmpty();
+        model.erase(id, open);
     }
 
     private void dismiss() {
@@ -367,9 +398,9 @@ final class Scenario implements AutoCloseable {
     }
 
     /** A filtered event has the status that the condition does not name. */
-    private static String statusOf(JsonNode receipt) {
+    private String statusOf(Debt debt, JsonNode receipt) {
         if (!receipt.has("filteredBy")) {
-            return receipt.at("/projection/status").stringValue();
+            return model.statusOf(debt, receipt.at("/projection/status").stringValue(null));
         }
         return receipt.at("/filteredBy").stringValue().equals("/status=first") ? "changed" : "first";
     }
@@ -377,12 +408,15 @@ final class Scenario implements AutoCloseable {
     private Map<Debt, Event> receipts() {
         Map<Debt, Event> receipts = new HashMap<>();
         for (JsonNode receipt : readAll("/receipts?limit=200")) {
-            Event event = new Event(
+            Debt debt = new Debt(
                     receipt.at("/event/id").stringValue(),
+                    receipt.at("/consumer").stringValue());
+            Event event = new Event(
+                    debt.id(),
                     receipt.at("/event/type").stringValue(),
                     receipt.at("/inputSchemaVersion").intValue(),
-                    statusOf(receipt));
-            receipts.put(new Debt(event.id(), receipt.at("/consumer").stringValue()), event);
+                    statusOf(debt, receipt));
+            receipts.put(debt, event);
         }
         return receipts;
     }

@@ -317,6 +317,9 @@ class SecurityIntegrationTests {
             assertThat(refused.line()).isEqualTo("403  forbidden");
             assertThat(refused.at("/instance")).isEqualTo("/replays");
             assertThat(post(ada, "/replays", PREVIEW).status()).isEqualTo(200);
+            String erasure = "{\"preview\":true,\"subject\":\"a\"}";
+            assertThat(post(bob, "/erasures", erasure).status()).isEqualTo(403);
+            assertThat(post(ada, "/erasures", erasure).status()).isEqualTo(200);
         }
 
         @Test

@@ -1,0 +1,67 @@
+package dev.eventreceipts.console;
+
+import dev.eventreceipts.Erasure;
+import dev.eventreceipts.retention.Erasures;
+import dev.eventreceipts.security.Operators;
+import dev.eventreceipts.web.ProblemException;
+import dev.eventreceipts.web.ProblemType;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Controller;
+import org.springframework.ui.Model;
+import org.springframework.util.StringUtils;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+
+/** Erases personal data. The preview is a POST too, so that no address contains what is searched for. */
+@Controller
+class ErasurePages {
+
+    private final Erasures erasures;
+
+    ErasurePages(Erasures erasures) {
+        this.erasures = erasures;
+    }
+
+    record Form(
+            @Nullable String subject,
+            @Nullable String source,
+            @Nullable String id,
+            @Nullable String text) {
+
+        Erasure.Scope toScope() {
+            return Erasures.toScope(subject, source, id, text);
+        }
+    }
+
+    @GetMapping("/console/erasures")
+    String list(Model model) {
+        model.addAttribute("erasures", erasures.findLatest());
+        return "erasures";
+    }
+
+    @PostMapping("/console/erasures/preview")
+    String preview(Form form, Model model) {
+        try {
+            model.addAttribute("preview", erasures.preview(form.toScope()));
+        } catch (ProblemException e) {
+            model.addAttribute("mistake", e.getBody().getDetail());
+        }
+        return list(model);
+    }
+
+    @PostMapping("/console/erasures")
+    String start(Form form, @RequestParam String reason) {
+        ProblemType.INVALID_PARAMETER.throwIf(!StringUtils.hasText(reason), "reason is required.");
+        erasures.start(form.toScope(), Operators.actingAs(null), reason);
+        return "redirect:/console/erasures";
+    }
+
+    @PostMapping("/console/erasures/{erasure}/cancel")
+    String cancel(@PathVariable UUID erasure) {
+        erasures.cancel(erasure, Operators.actingAs(null));
+        return "redirect:/console/erasures";
+    }
+}

@@ -1,0 +1,73 @@
+package dev.eventreceipts.retention;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.eventreceipts.Erasure;
+import dev.eventreceipts.cloudevent.Delivery;
+import dev.eventreceipts.cloudevent.EventSummary;
+import dev.eventreceipts.ledger.LedgerErasure.StoredEvent;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an erasure searches for, as its job stores it until it ends. A text is stored as a hash. A subject and an id
+ * stay readable, because indexes find their events.
+ */
+record Criterion(
+        @Nullable String subject,
+        @Nullable String source,
+        @Nullable String id,
+        @Nullable SearchText text) {
+
+    static Criterion from(Erasure.Scope scope) {
+        String text = scope.text();
+        return new Criterion(scope.subject(), scope.source(), scope.id(), text == null ? null : SearchText.from(text));
+    }
+
+    boolean matches(StoredEvent event) {
+        return text == null
+                ? names(event.summary())
+                : text.isIn(event.subject()) || text.isIn(event.extensions()) || text.isIn(event.data());
+    }
+
+    /**
+     * Whether a refused input, or one event of a refused batch, matches. If its attributes could not be read, a subject
+     * or an id counts where it stands in quotes.
+     */
+    boolean matches(Delivery input, EventSummary event) {
+        if (text != null) {
+            return text.isIn(input.body())
+                    || input.headers().stream()
+                            .anyMatch(header -> text.isIn(header.value())
+                                    || text.isIn(header.value().getBytes(ISO_8859_1)));
+        }
+        if (event.source() != null || event.id() != null || event.subject() != null) {
+            return names(event);
+        }
+        return subject != null ? isQuoted(subject, input) : isQuoted(id, input) && isQuoted(source, input);
+    }
+
+    boolean isIn(String freeText) {
+        return text != null ? text.isIn(freeText) : asWord().matcher(freeText).find();
+    }
+
+    String redact(String freeText) {
+        return text != null ? text.redact(freeText) : asWord().matcher(freeText).replaceAll(SearchText.ERASED);
+    }
+
+    private boolean names(EventSummary event) {
+        return subject != null
+                ? subject.equals(event.subject())
+                : Objects.equals(source, event.source()) && Objects.equals(id, event.id());
+    }
+
+    private static boolean isQuoted(@Nullable String value, Delivery input) {
+        return SearchText.from('"' + value + '"').isIn(input.body());
+    }
+
+    private Pattern asWord() {
+        String value = Objects.requireNonNull(subject != null ? subject : id);
+        return Pattern.compile("(?<!\\w)" + Pattern.quote(value) + "(?!\\w)");
+    }
+}
