@@ -7,6 +7,8 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,6 +28,8 @@ public final class PackagedReceiver implements AutoCloseable {
     private static final long TIMEOUT = TimeUnit.MINUTES.toNanos(3);
 
     private static final String CLASSES = "classes.jsa";
+
+    private static final String STANDALONE = "dev/eventreceipts/standalone";
 
     private static Path extracted;
 
@@ -50,6 +54,28 @@ public final class PackagedReceiver implements AutoCloseable {
             extracted = extract(jar(Path.of("target")));
         }
         return extracted;
+    }
+
+    /**
+     * This project's jar as a team would build it, with code of its own. It is {@link #extract extracted}.
+     *
+     * @param testClass the simple name of a class in the tests' package {@code standalone}
+     */
+    public static Path extractWith(String testClass) throws IOException {
+        Path jar = Files.copy(
+                jar(Path.of("target")),
+                Files.createTempDirectory(Path.of("target"), "team-").resolve("receiver.jar"));
+        Path compiled = Path.of("target/test-classes", STANDALONE);
+        try (FileSystem entries = FileSystems.newFileSystem(jar);
+                DirectoryStream<Path> classes = Files.newDirectoryStream(compiled, testClass + "*.class")) {
+            Path added = Files.createDirectories(entries.getPath("BOOT-INF/classes", STANDALONE));
+            for (Path file : classes) {
+                Files.copy(file, added.resolve(file.getFileName().toString()));
+            }
+        }
+        Path extractedJar = extract(jar.toAbsolutePath());
+        FileSystemUtils.deleteRecursively(jar.getParent());
+        return extractedJar;
     }
 
     /** Extracts a jar and makes an archive of its classes. That takes 15 s, and saves 5 s a start. */

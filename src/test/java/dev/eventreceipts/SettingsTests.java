@@ -7,7 +7,6 @@ import dev.eventreceipts.autoconfigure.Settings;
 import dev.eventreceipts.contract.ContractFiles;
 import dev.eventreceipts.contract.ContractProperties;
 import dev.eventreceipts.contract.ProducerNames;
-import dev.eventreceipts.contract.TargetNames;
 import dev.eventreceipts.host.Host;
 import dev.eventreceipts.standalone.EventReceiptsApplication;
 import java.io.IOException;
@@ -39,11 +38,7 @@ class SettingsTests {
                     EventReceiptsApplication.class.getDeclaredConstructors()[0], settings, environment);
             Constructor<?> contracts = ContractFiles.class.getDeclaredConstructors()[0];
             var files = (ContractFiles) BeanUtils.instantiateClass(
-                    contracts,
-                    settings.get(ContractProperties.class),
-                    (TargetNames) Set::of,
-                    (ProducerNames) Set::of,
-                    new Host(context));
+                    contracts, settings.get(ContractProperties.class), (ProducerNames) Set::of, new Host(context));
             files.declarations();
         }
     }

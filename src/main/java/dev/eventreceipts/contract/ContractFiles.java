@@ -24,7 +24,7 @@ public class ContractFiles implements ContractSource {
 
     private static final String SAMPLE_FILE = "orders-projection.yaml";
 
-    private final References references;
+    private final ProducerNames producers;
     private final Path directory;
 
     /**
@@ -39,11 +39,10 @@ public class ContractFiles implements ContractSource {
     /** What two looks in a row have found. The declarations come from this. */
     private volatile DirectoryContent content;
 
-    ContractFiles(ContractProperties properties, TargetNames targets, ProducerNames producers, Host host)
-            throws IOException {
+    ContractFiles(ContractProperties properties, ProducerNames producers, Host host) throws IOException {
         String configured = properties.contracts();
         String location = Objects.requireNonNullElse(configured, "contracts");
-        this.references = new References(targets, producers);
+        this.producers = producers;
         this.directory = (location.startsWith("classpath:") ? findOnClassPath(location) : Path.of(location))
                 .toAbsolutePath()
                 .normalize();
@@ -52,7 +51,7 @@ public class ContractFiles implements ContractSource {
         if (configured == null && host.isProgram() && !Files.exists(directory)) {
             String sample =
                     new ClassPathResource(SAMPLE_FILE, ContractFiles.class).getContentAsString(StandardCharsets.UTF_8);
-            ConsumerContract contract = content.parse(new ContractYaml("", sample), references);
+            ConsumerContract contract = content.parse(new ContractYaml("", sample), producers);
             this.withoutFiles = List.of(new Declaration(contract, sample, Declaration.SAMPLE));
         } else if (configured == null && !host.isProgram() && content.texts().isEmpty()) {
             this.withoutFiles = List.of();
@@ -75,7 +74,7 @@ public class ContractFiles implements ContractSource {
     @Override
     public List<Declaration> declarations() {
         List<Declaration> initial = withoutFiles;
-        return initial != null ? initial : content.declarations(references);
+        return initial != null ? initial : content.declarations(producers);
     }
 
     /**

@@ -137,7 +137,11 @@ public class ContractRegistry {
             targets.addAll(receiver.has().targets());
             producers.addAll(receiver.has().producers());
         }
-        new References(() -> targets, () -> producers).check(contract, yaml);
+        yaml.requireProducers(contract, producers);
+        if (contract.deliverTo() != null && !targets.contains(contract.deliverTo())) {
+            String rule = "must be the name of a target in event-receipts.targets, or of an EventHandler bean: ";
+            throw yaml.invalid("/deliver-to", rule + targets);
+        }
         return contract;
     }
 

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
@@ -204,6 +205,18 @@ final class ContractYaml {
         return new InvalidContractException(
                 place == null ? place(1, 1) : place,
                 (key.isEmpty() ? "the contract" : key.substring(key.lastIndexOf('/') + 1)) + " " + problem);
+    }
+
+    /** @throws InvalidContractException if the contract of this text names another producer than these */
+    void requireProducers(ConsumerContract contract, Set<String> producers) {
+        for (int i = 0; i < contract.from().size(); i++) {
+            String name = contract.from().get(i);
+            if (!producers.contains(name)) {
+                String rule =
+                        "must be the name of a producer. Configure event-receipts.producers.%s, or name one of %s";
+                throw invalid("/from/" + i, rule.formatted(name, producers));
+            }
+        }
     }
 
     private String place(@Nullable TokenStreamLocation location) {

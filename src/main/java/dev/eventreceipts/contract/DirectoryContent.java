@@ -66,12 +66,12 @@ record DirectoryContent(Path directory, Map<Path, Optional<String>> texts) {
      *
      * @throws InvalidContractException if one is invalid, or if there is none
      */
-    List<Declaration> declarations(References references) {
+    List<Declaration> declarations(ProducerNames producers) {
         List<Declaration> declarations = new ArrayList<>();
         Set<String> ids = new HashSet<>();
         for (Path file : contractFiles()) {
             var yaml = new ContractYaml(file.toString(), text(file));
-            ConsumerContract contract = parse(yaml, references);
+            ConsumerContract contract = parse(yaml, producers);
             if (!ids.add(contract.id())) {
                 throw yaml.invalid("/id", contract.id() + " is already used in another file");
             }
@@ -83,10 +83,14 @@ record DirectoryContent(Path directory, Map<Path, Optional<String>> texts) {
         return declarations;
     }
 
-    /** @throws InvalidContractException if the contract is invalid, or names an unknown schema, target or producer */
-    ConsumerContract parse(ContractYaml yaml, References references) {
+    /**
+     * The contract's target is not checked: during a rollout, it may come later.
+     *
+     * @throws InvalidContractException if the contract is invalid, or names an unknown schema or producer
+     */
+    ConsumerContract parse(ContractYaml yaml, ProducerNames producers) {
         ConsumerContract contract = yaml.read(this::schema);
-        references.check(contract, yaml);
+        yaml.requireProducers(contract, producers.names());
         return contract;
     }
 

@@ -54,7 +54,8 @@ public class RunningReceivers {
     private final UUID ownId = UUID.randomUUID();
     private final String host = findHostName();
     private final String version;
-    private final References references;
+    private final TargetNames targets;
+    private final ProducerNames producers;
     private final long timeoutSeconds;
     private final Database database;
 
@@ -65,7 +66,8 @@ public class RunningReceivers {
             Environment environment,
             Database database) {
         this.version = environment.getProperty("spring.application.version", "");
-        this.references = new References(targets, producers);
+        this.targets = targets;
+        this.producers = producers;
         this.timeoutSeconds = properties.receiverTimeout().toSeconds();
         this.database = database;
     }
@@ -105,12 +107,7 @@ public class RunningReceivers {
 
     /** Gives a sign of life. It uses the connections of deliveries, so that slow queries cannot hold it up. */
     void report(Map<String, String> declarations, boolean usesCache, boolean wantsChange) {
-        var own = new Description(
-                host,
-                version,
-                declarations,
-                references.targets().names(),
-                references.producers().names());
+        var own = new Description(host, version, declarations, targets.names(), producers.names());
         Object[] values = {
             usesCache, wantsChange, timeoutSeconds, JsonMapper.shared().writeValueAsString(own), ownId
         };

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param events how many messages there are, including the {@code refused} and {@code uncertain} ones
  * @param since the earliest {@code changedAt} of these messages
- * @param consumerWithoutTarget null if the cause is the result of an attempt
+ * @param missingTarget null if the cause is the result of an attempt
  */
 public record Cause(
         String target,
@@ -24,7 +24,7 @@ public record Cause(
         CappedCount refused,
         CappedCount uncertain,
         Instant since,
-        @JsonInclude(Include.NON_NULL) @Nullable String consumerWithoutTarget) {
+        @JsonInclude(Include.NON_NULL) @Nullable MissingTarget missingTarget) {
 
     /** The part of a cause whose messages have the same state. */
     static Cause inState(
@@ -33,10 +33,10 @@ public record Cause(
             MessageState state,
             CappedCount events,
             Instant since,
-            @Nullable String consumerWithoutTarget) {
+            @Nullable MissingTarget missingTarget) {
         CappedCount refused = state == MessageState.REFUSED ? events : CappedCount.ZERO;
         CappedCount uncertain = state == MessageState.UNCERTAIN ? events : CappedCount.ZERO;
-        return new Cause(target, result, events, refused, uncertain, since, consumerWithoutTarget);
+        return new Cause(target, result, events, refused, uncertain, since, missingTarget);
     }
 
     /** Adds up the parts that have the same target and result. */
@@ -54,7 +54,7 @@ public record Cause(
                 refused.plus(other.refused),
                 uncertain.plus(other.uncertain),
                 since.isBefore(other.since) ? since : other.since,
-                consumerWithoutTarget);
+                missingTarget);
     }
 
     /** How many of the messages wait for a person. */

@@ -2,14 +2,17 @@ package dev.eventreceipts.outbox;
 
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
+import dev.eventreceipts.contract.RunningReceivers;
 import dev.eventreceipts.database.Database;
 import dev.eventreceipts.web.CappedCount;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +28,7 @@ import org.springframework.transaction.TransactionException;
  * class moves it to the new target.
  *
  * <p>Refused and uncertain messages stay with the target that failed until somebody retries them. Messages whose
- * consumer has no target stay where they are, and are shown as an outage.
+ * consumer has no target, or one that no running receiver has, stay where they are and are shown as an outage.
  */
 @Component
 class MessageRoutes {
@@ -48,11 +51,12 @@ class MessageRoutes {
     private static final Logger log = LoggerFactory.getLogger(MessageRoutes.class);
 
     private final ContractRegistry contracts;
+    private final RunningReceivers receivers;
     private final Database database;
     private final JdbcTemplate jdbc;
 
-    /** The consumers that the log has named as having no target. */
-    private Set<String> reported = Set.of();
+    /** The missing targets that the log has named. */
+    private Set<MissingTarget> reported = Set.of();
 
     /**
      * The messages of a consumer that name the same target and have the same state.
@@ -61,8 +65,9 @@ class MessageRoutes {
      */
     private record Route(boolean keepsData, MessageState state, String target, String consumer) {}
 
-    MessageRoutes(ContractRegistry contracts, Database database, JdbcTemplate jdbc) {
+    MessageRoutes(ContractRegistry contracts, RunningReceivers receivers, Database database, JdbcTemplate jdbc) {
         this.contracts = contracts;
+        this.receivers = receivers;
         this.database = database;
         this.jdbc = jdbc;
     }
@@ -148,33 +153,47 @@ class MessageRoutes {
                 BATCH));
     }
 
+    /** A misspelt {@code deliver-to} is reported before its first event comes. */
     private void reportConsumersWithoutTarget(List<Route> routes) {
-        Set<String> withoutTarget = routes.stream()
-                .map(Route::consumer)
-                .filter(consumer -> findTargetOf(consumer) == null)
+        Set<String> available = findAvailableTargets();
+        Set<MissingTarget> missing = Stream.concat(
+                        routes.stream().map(Route::consumer), findConsumersWithTarget().stream())
+                .flatMap(consumer -> findMissingTarget(consumer, available).stream())
                 .collect(Collectors.toSet());
-        for (String consumer : withoutTarget) {
-            if (!reported.contains(consumer)) {
-                log.warn(
-                        "Events of the consumer {} wait, because it has no target. Add deliver-to to a contract with"
-                                + " this id, or dismiss the events",
-                        consumer);
+        for (MissingTarget each : missing) {
+            if (!reported.contains(each)) {
+                log.warn("Events of the consumer {} wait: {}. {}", each.consumer(), each.cause(), each.cure());
             }
         }
-        reported = withoutTarget;
+        reported = missing;
     }
 
     /** One cause for each target and consumer with unfinished messages that have nowhere to go. */
     List<Cause> findCausesWithoutTarget() {
-        return Cause.merge(findRoutes(MessageState.UNFINISHED).stream()
-                .filter(route -> findTargetOf(route.consumer) == null)
-                .flatMap(route -> countAsCause(route).stream())
-                .toList());
+        Set<String> available = findAvailableTargets();
+        List<Cause> causes = new ArrayList<>();
+        for (Route route : findRoutes(MessageState.UNFINISHED)) {
+            findMissingTarget(route.consumer, available)
+                    .ifPresent(missing -> causes.addAll(countAsCause(route, missing)));
+        }
+        return Cause.merge(causes);
+    }
+
+    private Set<String> findAvailableTargets() {
+        return receivers.list().stream()
+                .flatMap(receiver -> receiver.has().targets().stream())
+                .collect(Collectors.toSet());
+    }
+
+    private Optional<MissingTarget> findMissingTarget(String consumer, Set<String> available) {
+        String target = findTargetOf(consumer);
+        return target != null && available.contains(target)
+                ? Optional.empty()
+                : Optional.of(new MissingTarget(consumer, target));
     }
 
     /** Returns nothing if the route's messages have gone in the meantime. */
-    private List<Cause> countAsCause(Route route) {
-        String result = "the consumer %s has no target".formatted(route.consumer);
+    private List<Cause> countAsCause(Route route, MissingTarget missing) {
         return jdbc.query(
                 """
                 select count(*), min(changed_at)
@@ -182,11 +201,11 @@ class MessageRoutes {
                 having count(*) > 0""".formatted(ON_ROUTE, ROUTE),
                 (row, number) -> Cause.inState(
                         route.target,
-                        result,
+                        missing.cause(),
                         route.state,
                         new CappedCount(row.getLong(1)),
                         row.getObject(2, OffsetDateTime.class).toInstant(),
-                        route.consumer),
+                        missing),
                 route.keepsData,
                 route.state.toString(),
                 route.target,

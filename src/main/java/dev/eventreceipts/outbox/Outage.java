@@ -28,9 +28,7 @@ public record Outage(
     }
 
     public List<Cause> causesWithoutTarget() {
-        return causes.stream()
-                .filter(cause -> cause.consumerWithoutTarget() != null)
-                .toList();
+        return causes.stream().filter(cause -> cause.missingTarget() != null).toList();
     }
 
     /** Whether some of the messages have a target to go to. */

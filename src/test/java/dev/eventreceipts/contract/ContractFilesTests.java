@@ -95,7 +95,7 @@ class ContractFilesTests {
                 new ContractProperties(directory.resolve(name).toString(), null, Duration.ofSeconds(10));
 
         assertThatExceptionOfType(InvalidContractException.class)
-                .isThrownBy(() -> new ContractFiles(properties, Set::of, () -> Set.of("shop"), PROGRAM).declarations())
+                .isThrownBy(() -> new ContractFiles(properties, () -> Set.of("shop"), PROGRAM).declarations())
                 .withMessageContaining("there is no .yaml file with a contract");
     }
 
@@ -240,7 +240,7 @@ class ContractFilesTests {
     @Test
     void sampleContractIsInForceWithoutADirectory() throws IOException {
         var contracts = new OwnContracts(List.of(new ContractFiles(
-                new ContractProperties(null, null, Duration.ofSeconds(10)), Set::of, () -> Set.of("shop"), PROGRAM)));
+                new ContractProperties(null, null, Duration.ofSeconds(10)), () -> Set.of("shop"), PROGRAM)));
 
         assertThat(contracts.current().all()).extracting(ConsumerContract::id).containsExactly("orders-projection@1");
         assertThat(contracts.origin()).startsWith("the sample contract, because there is no directory ");
@@ -302,7 +302,6 @@ class ContractFilesTests {
     private ContractFiles files() throws IOException {
         return new ContractFiles(
                 new ContractProperties(directory.toString(), null, Duration.ofSeconds(10)),
-                Set::of,
                 () -> Set.of("shop"),
                 PROGRAM);
     }

@@ -8,6 +8,7 @@ import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.WebServer;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Files;
@@ -125,6 +126,46 @@ class SharedContractsIntegrationTests {
                         receiver -> assertThat(receiver.has().declarations()).containsKey("both"));
         assertThat(one.client.get("/consumers/both/revisions").body().path("items"))
                 .hasSize(1);
+    }
+
+    @Test
+    void contractThatComesBeforeItsTargetStopsNothingAndItsEventsWait() throws IOException {
+        String database = PostgresServer.newDatabase();
+        String early = contract("early", 1) + "deliver-to: billing";
+        try (Node old = new Node(database, early);
+                WebServer billing = new WebServer(WebServer.answer(204));
+                WebClient browser = new WebClient()) {
+            old.declare("other", contract("other", 1));
+            assertThat(old.deliver("other", 1).status()).isEqualTo(201);
+            String message = "/outbox/" + old.deliver("early", 1).at("/receipts/0/id");
+
+            assertThat(old.client.get("/outages").at("/items/0/causes/0/result"))
+                    .isEqualTo("no running receiver has billing for the consumer early");
+            assertThat(read(browser, old, "/console")).contains("deploy billing");
+            assertThat(read(browser, old, "/console/outage?target=billing"))
+                    .contains("Start a receiver that has this listener or event-receipts.targets.billing");
+
+            try (Node next = new Node(
+                    database,
+                    early,
+                    "--event-receipts.targets.billing.url=" + billing.url(),
+                    "--event-receipts.targets.billing.idempotent=true")) {
+                await().atMost(TIMEOUT)
+                        .until(() -> old.client.get(message).at("/state").equals("confirmed"));
+                assertThat(old.client.get("/outages").body().path("items")).isEmpty();
+                assertThat(read(browser, next, "/console/receivers"))
+                        .contains("2 running receivers", "Target or listener billing\t2")
+                        .containsPattern("Consumer other, declared as \\w{8}\t1")
+                        .doesNotContain("Consumer early");
+            }
+        }
+    }
+
+    private static String read(WebClient browser, Node node, String path) throws IOException {
+        browser.getOptions().setJavaScriptEnabled(false);
+        browser.getOptions().setCssEnabled(false);
+        return browser.<HtmlPage>getPage("http://127.0.0.1:" + node.running.port() + path)
+                .asNormalizedText();
     }
 
     @Test

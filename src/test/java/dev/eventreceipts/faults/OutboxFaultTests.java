@@ -11,8 +11,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,8 +40,6 @@ class OutboxFaultTests {
     private static final int EVENTS = 670;
 
     private static final List<String> TARGETS = List.of("idempotent", "once", "rows");
-
-    private static final String HANDLER = "dev/eventreceipts/standalone/RowHandler.class";
 
     /** A receiver that a team has built with a handler of its own. */
     private static Path jarWithHandler;
@@ -210,13 +206,8 @@ class OutboxFaultTests {
     }
 
     @BeforeAll
-    static void addHandlerToJar(@TempDir Path build) throws IOException {
-        Path jar = Files.copy(PackagedReceiver.jar(Path.of("target")), build.resolve("receiver.jar"));
-        try (FileSystem entries = FileSystems.newFileSystem(jar)) {
-            Path classes = Files.createDirectories(entries.getPath("BOOT-INF/classes/dev/eventreceipts/standalone"));
-            Files.copy(Path.of("target/test-classes", HANDLER), classes.resolve("RowHandler.class"));
-        }
-        jarWithHandler = PackagedReceiver.extract(jar);
+    static void addHandlerToJar() throws IOException {
+        jarWithHandler = PackagedReceiver.extractWith("RowHandler");
     }
 
     /** Writes the configuration and a contract for each target; returns their directory. */

@@ -28,7 +28,19 @@ final class TwoReceivers implements AutoCloseable {
     }
 
     void start(int which) {
-        processes[which] = PackagedReceiver.start(jar, directory, environment);
+        start(which, directory);
+    }
+
+    /** Stops a receiver, and starts one with the settings and contracts of a directory in its place. */
+    void replace(int which, Path release) throws InterruptedException {
+        avoid(which);
+        processes[which].terminate();
+        processes[which].exitCode();
+        start(which, release);
+    }
+
+    private void start(int which, Path release) {
+        processes[which] = PackagedReceiver.start(jar, release, environment);
         clients.set(which, processes[which].client());
     }
 
