@@ -102,7 +102,7 @@ class RevisionRules {
     private Optional<Runnable> expire(History history, Revision inForce) {
         Instant now = clock.instant();
         Instant end = Objects.requireNonNullElse(inForce.undeclaredSince(), now).plus(keepUndeclared);
-        if (!end.isAfter(now)) {
+        if (!end.isAfter(now) || inForce.source().origin().equals(Declaration.SAMPLE)) {
             String reason = "no running receiver declares it";
             return Optional.of(() -> {
                 revisions.add(history, "", Map.of(), Source.NONE, null, reason);

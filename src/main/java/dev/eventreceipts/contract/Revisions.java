@@ -18,6 +18,11 @@ import tools.jackson.databind.json.JsonMapper;
 @Component
 class Revisions {
 
+    private static final String SELECT = """
+            select consumer, number, created_at, contract, schemas, declaration, origin, is_listener, host,
+                operator, reason, undeclared_since
+            from event_receipts_revision order by number""";
+
     private static final String INSERT = """
             insert into event_receipts_revision (consumer, number, created_at, contract, schemas,
                 declaration, origin, is_listener, host, operator, reason)
@@ -34,8 +39,7 @@ class Revisions {
     /** The history of each consumer, by its id. */
     Map<String, History> readAll() {
         Map<String, History> all = new TreeMap<>();
-        for (Revision revision :
-                database.reader().query("select * from event_receipts_revision order by number", Revisions::read)) {
+        for (Revision revision : database.reader().query(SELECT, Revisions::read)) {
             all.computeIfAbsent(revision.consumer(), id -> new History(id, new ArrayList<>()))
                     .revisions()
                     .add(revision);

@@ -18,6 +18,10 @@ import tools.jackson.databind.json.JsonMapper;
 @Component
 public class RunningReceivers {
 
+    private static final String SELECT = """
+            select id, started_at, seen_at, description, uses_cache, wants_change from event_receipts_receiver
+            where expires_at > current_timestamp order by started_at""";
+
     private static final String UPDATE = """
             update event_receipts_receiver set seen_at = current_timestamp, uses_cache = ?, wants_change = ?,
                 expires_at = current_timestamp + cast(? as integer) * interval '1' second, description = ?
@@ -90,7 +94,7 @@ public class RunningReceivers {
     public List<Receiver> list() {
         return database.reader()
                 .query(
-                        "select * from event_receipts_receiver where expires_at > current_timestamp order by started_at",
+                        SELECT,
                         (row, number) -> new Receiver(
                                 row.getObject("id", UUID.class),
                                 SqlValues.readInstant(row, "started_at"),

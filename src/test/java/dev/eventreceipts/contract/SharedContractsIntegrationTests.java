@@ -341,6 +341,23 @@ class SharedContractsIntegrationTests {
 
     @Test
     @Tag("slow")
+    void receiverThatIsBackFirstAfterAnOutageRollsNothingBack() {
+        String database = PostgresServer.newDatabase();
+        try (Node old = new Node(database, contract("orders", 1));
+                Node next = new Node(database, contract("orders", 2))) {
+            old.fallSilent();
+            next.fallSilent();
+            RunningReceivers receivers = old.running.bean(RunningReceivers.class);
+            await().atMost(TIMEOUT).until(() -> receivers.list().isEmpty());
+
+            old.running.bean(ContractRegistry.class).reload();
+
+            assertThat(old.deliver("orders", 2).status()).isEqualTo(201);
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void withTheEmbeddedDatabaseARestartTakesEffectAtOnceEvenAfterAKill() {
         String database = OnH2.Database.newDatabase();
         try (Node killed = new Node(database, contract("before", 1), "--event-receipts.receiver-timeout=1h")) {
