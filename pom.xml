@@ -713,12 +713,6 @@
               <artifactId>cloudevents-spring</artifactId>
             </exclude>
           </excludes>
-          <image>
-            <env>
-              <!-- the default would be java.version, 17, which has no virtual threads -->
-              <BP_JVM_VERSION>25</BP_JVM_VERSION>
-            </env>
-          </image>
         </configuration>
       </plugin>
     </plugins>

@@ -1,5 +1,5 @@
 # For "promtool test rules". Each alert is silent at first, and fires later.
-rule_files: [../../docs/alerts.yaml]
+rule_files: [../../deploy/chart/files/alerts.yaml]
 tests:
   - interval: 1m
     input_series:

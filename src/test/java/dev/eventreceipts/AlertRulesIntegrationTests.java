@@ -14,13 +14,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.http.HttpHeaders;
 
-/** promtool tests the rules on invented series. This test compares them with a real receiver. */
+/** promtool checks the rules and the dashboard's queries. This test compares their metrics with a real receiver. */
 class AlertRulesIntegrationTests {
 
     @Test
-    void everyMetricInTheRulesExists(@TempDir Path contracts) throws IOException {
-        List<String> metrics = Pattern.compile("\\w+_\\w+")
-                .matcher(Files.readString(Path.of("src/docs/alerts.yaml")))
+    void everyMetricInTheRulesAndTheDashboardExists(@TempDir Path contracts) throws IOException {
+        Path files = Path.of("src/deploy/chart/files");
+        // A metric has an underscore, and is neither a function nor one of Grafana's variables.
+        List<String> metrics = Pattern.compile("\\b[a-z]+_\\w++(?!\\()")
+                .matcher(Files.readString(files.resolve("alerts.yaml"))
+                        + Files.readString(files.resolve("dashboard.json")))
                 .results()
                 .map(name -> "# TYPE " + name.group() + " ")
                 .toList();

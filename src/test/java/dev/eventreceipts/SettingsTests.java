@@ -102,6 +102,7 @@ class SettingsTests {
             --event-receipts.topics.orders.group=a  | topics of targets need spring.kafka.bootstrap-servers
             --event-receipts.targets.orders.topic=a | topics of targets need spring.kafka.bootstrap-servers
             --spring.datasource.url=jdbc:h2:mem:a   | This H2 database would lose events
+            --standalone.image=true                 | Set SPRING_DATASOURCE_URL
             """)
     void wrongArgumentIsReported(String argument, String message, CapturedOutput output) {
         assertFailedStart(output, message, argument);

@@ -40,6 +40,7 @@ final class ProgramChecks {
                 keys.stream().filter(key -> !PREFIX.isAncestorOf(key)).forEach(this::refuseMisplaced);
             }
         }
+        requirePostgresInImage();
         requireDurableH2();
         requireBrokersForTopics();
     }
@@ -54,6 +55,16 @@ final class ProgramChecks {
         }
         if (!key.equals(PREFIX) && key.toString().matches("(events?\\W?)?rec(ei|ie).*")) {
             throw settings.mistake(first + " is not a setting. The settings of this program begin with event-receipts");
+        }
+    }
+
+    /** With a misspelt variable, each container would record events in an H2 of its own, and lose them with it. */
+    private void requirePostgresInImage() {
+        if (environment.getProperty("standalone.image", Boolean.class, false)
+                && !environment.getProperty("spring.datasource.url", "").startsWith("jdbc:postgresql:")) {
+            throw new InvalidSetupException(
+                    "The image needs the URL of a PostgreSQL database. Events in an embedded one would be lost with the container.",
+                    "Set SPRING_DATASOURCE_URL or spring.datasource.url, as in jdbc:postgresql://db.example/receipts");
         }
     }
 

@@ -1,5 +1,6 @@
 # Prometheus rules for what needs a person. Replace https://receipts.example with the address of your receiver, and name
-# the scrape job event-receipts. Receivers that share a database report the same gauges, hence "max".
+# the scrape job event-receipts; the Helm chart does both. Receivers that share a database report the same gauges,
+# hence "max".
 groups:
   - name: event-receipts
     rules:
@@ -20,7 +21,7 @@ groups:
           console: https://receipts.example/console
 
       - alert: EventsNotRecorded
-        expr: sum by (job) (increase(event_receipts_deliveries_total{state="unavailable"}[2m])) > 0
+        expr: sum by (job) (increase(event_receipts_deliveries_total{job="event-receipts",state="unavailable"}[2m])) > 0
         for: 3m
         labels: { severity: critical }
         annotations:
@@ -28,21 +29,21 @@ groups:
           console: https://receipts.example/console
 
       - alert: NoSpaceForRefusedEvents
-        expr: sum by (job) (increase(event_receipts_rejections_unkept_total[15m])) > 0
+        expr: sum by (job) (increase(event_receipts_rejections_unkept_total{job="event-receipts"}[15m])) > 0
         labels: { severity: critical }
         annotations:
           summary: Refused events are not kept. Close incidents or increase event-receipts.rejections.max-size
           console: https://receipts.example/console
 
       - alert: WebhookTooLarge
-        expr: sum by (job) (increase(event_receipts_webhooks_oversized_total[15m])) > 0
+        expr: sum by (job) (increase(event_receipts_webhooks_oversized_total{job="event-receipts"}[15m])) > 0
         labels: { severity: critical }
         annotations:
           summary: A webhook was too large and is not kept. Increase event-receipts.max-event-size
           console: https://receipts.example/console
 
       - alert: EventsRefused
-        expr: max by (job) (event_receipts_rejections_open) > 0
+        expr: max by (job) (event_receipts_rejections_open{job="event-receipts"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -50,7 +51,7 @@ groups:
           console: https://receipts.example/console
 
       - alert: AuthenticationFailing
-        expr: sum by (job) (increase(event_receipts_authentication_failures_total{reason!="wrong-password"}[10m])) > 0
+        expr: sum by (job) (increase(event_receipts_authentication_failures_total{job="event-receipts",reason!="wrong-password"}[10m])) > 0
         for: 15m
         labels: { severity: warning }
         annotations:
@@ -58,7 +59,7 @@ groups:
           console: https://receipts.example/console
 
       - alert: ContractInvalid
-        expr: max by (job) (event_receipts_contracts_invalid) > 0
+        expr: max by (job) (event_receipts_contracts_invalid{job="event-receipts"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -66,7 +67,7 @@ groups:
           console: https://receipts.example/console/consumers
 
       - alert: TargetFailing
-        expr: max by (job, target) (event_receipts_outbox_oldest_seconds > 300 or event_receipts_outbox_paused == 1)
+        expr: max by (job, target) (event_receipts_outbox_oldest_seconds{job="event-receipts"} > 300 or event_receipts_outbox_paused{job="event-receipts"} == 1)
         for: 5m
         labels: { severity: critical }
         annotations:
@@ -74,7 +75,7 @@ groups:
           console: https://receipts.example/console/outage?target={{ $labels.target | urlquery }}
 
       - alert: EventsUndecided
-        expr: max by (job, target) (event_receipts_outbox_messages{state=~"refused|uncertain"}) > 0
+        expr: max by (job, target) (event_receipts_outbox_messages{job="event-receipts",state=~"refused|uncertain"}) > 0
         labels: { severity: warning }
         annotations:
           summary: Events for {{ $labels.target }} are undecided

@@ -1,0 +1,9 @@
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{- include "event-receipts.labels" . | nindent 4 }}
+spec:
+  selector: {{- include "event-receipts.labels" . | nindent 4 }}
+  ports:
+    - { name: http, port: 80, targetPort: http }

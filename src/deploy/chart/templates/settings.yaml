@@ -1,0 +1,21 @@
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ .Release.Name }}-settings
+  labels: {{- include "event-receipts.labels" . | nindent 4 }}
+data:
+  # The second document has your settings, and overrides the first.
+  application.yaml: |
+    spring.datasource.url: {{ required "Set database.url, as in jdbc:postgresql://db.example/receipts" .Values.database.url | quote }}
+    spring.datasource.username: {{ .Values.database.username | quote }}
+    event-receipts.contracts: /etc/event-receipts/contracts
+    # Without credentials, this address stops the start with a message. Otherwise the probes would fail without one.
+    server.address: 0.0.0.0
+    server.request.header.forwarded.strategy: web-server
+    {{- if .Values.monitoring.enabled }}
+    event-receipts.operators.prometheus.role: metrics
+    {{- end }}
+    {{- with .Values.settings }}
+    ---
+    {{- toYaml . | nindent 4 }}
+    {{- end }}

@@ -1,0 +1,16 @@
+# The chart's values in .ci/run-deployment
+image: { repository: localhost/event-receipts }
+secret: event-receipts
+host: events.shop.test
+ingress: { enabled: true, className: any, tlsSecret: certificate }
+monitoring: { enabled: true, secret: event-receipts-metrics, labels: { release: prometheus } }
+settings:
+  event-receipts:
+    producers:
+      shop: { sources: ["urn:checkout:"] }
+contracts:
+  orders.yaml: |
+    id: from-the-chart@1
+    types: [com.example.order.status.changed]
+    reads:
+      - { field: orderId, type: string }
