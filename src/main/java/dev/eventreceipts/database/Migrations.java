@@ -93,7 +93,7 @@ final class Migrations {
             return 0;
         }
         if (history.current() != null) {
-            log.info("Migrating the database. The start waits for new indexes, and for backups that are running");
+            log.info("Migrating the database. While a backup or a query locks a table, this fails and is tried again");
         }
         return flyway.migrate().migrationsExecuted;
     }
