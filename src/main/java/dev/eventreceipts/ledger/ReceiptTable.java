@@ -47,7 +47,9 @@ class ReceiptTable {
         this.dialect = database.dialect();
         this.messages = messages;
         this.selectByIds = """
-                select r.*, e.source, e.event_id, e.type, e.subject, e.datacontenttype, e.producer, e.data_removed,
+                select r.id, r.event, r.consumer, r.schema_version, r.result_version, r.projection, r.projection_hash,
+                    r.adaptations, r.filtered_by, r.recorded_at, r.repeats, r.last_repeated_at, r.input_differed,
+                    e.source, e.event_id, e.type, e.subject, e.datacontenttype, e.producer, e.data_removed,
                     e.schema_version as named_version, %s as message_state
                 from event_receipts_receipt r join %s e on e.id = r.event
                 where r.id = any(?)""".formatted(messages.stateSql("r.id"), dialect.tableForJoin(EVENTS, "r.event"));
@@ -162,7 +164,10 @@ class ReceiptTable {
 
     /** The event with this key; empty if retention has removed it or its data. */
     Optional<ValidEvent> findEvent(SqlWriter writer, UUID key) {
-        String select = "select * from event_receipts_event where id = ? and not data_removed";
+        String select = """
+                select event_id, source, type, subject, event_time, dataschema, datacontenttype, extensions,
+                    data, data_is_json, schema_version
+                from event_receipts_event where id = ? and not data_removed""";
         return writer.jdbc().query(select, (row, number) -> readEvent(row), key).stream()
                 .findFirst();
     }
