@@ -44,6 +44,8 @@ public class Erasures implements JobKind<Criterion> {
 
     private static final int MAX_FINDINGS_IN_PREVIEW = 10_000;
 
+    private static final List<Place> PLACES = List.of(Place.values());
+
     // The results that a job counts and stores. The audit log shows them too.
     private static final String EVENTS = "events erased";
     private static final String MESSAGES = "undelivered messages dismissed";
@@ -78,7 +80,7 @@ public class Erasures implements JobKind<Criterion> {
     public Erasure.Preview preview(Erasure.Scope scope) {
         Findings found = new Findings(Criterion.from(scope));
         boolean isComplete = true;
-        for (Place place : Place.values()) {
+        for (Place place : PLACES) {
             Duration time = SEARCH_IN_PREVIEW.getOrDefault(place, SEARCH_IN_STEP);
             isComplete &= eraser.search(place, Eraser.HIGHEST_KEY, found, time, MAX_FINDINGS_IN_PREVIEW) == null;
         }
@@ -143,9 +145,8 @@ public class Erasures implements JobKind<Criterion> {
                 .split("-", 2);
         int place = Integer.parseInt(cursor[0]);
         Findings found = new Findings(criterion);
-        UUID last =
-                eraser.search(Place.values()[place], UUID.fromString(cursor[1]), found, SEARCH_IN_STEP, paging.size());
-        String nextPlace = place + 1 < Place.values().length ? toCursor(place + 1, Eraser.HIGHEST_KEY) : null;
+        UUID last = eraser.search(PLACES.get(place), UUID.fromString(cursor[1]), found, SEARCH_IN_STEP, paging.size());
+        String nextPlace = place + 1 < PLACES.size() ? toCursor(place + 1, Eraser.HIGHEST_KEY) : null;
         return new Step(List.of(), last == null ? nextPlace : toCursor(place, last), () -> {
             if (paging.cursor() == null) {
                 audit.add(job.operator(), "erase-start", path(job.id()), job.reason(), "running");

@@ -59,12 +59,12 @@ record SearchText(int length, short checksum, String salt, String hash) {
     /** Replaces each occurrence. Where one is encoded, the whole text goes. */
     String redact(String text) {
         StringBuilder rest = new StringBuilder();
-        int end = 0;
-        for (int start = indexIn(text, 0); start >= 0; start = indexIn(text, end)) {
-            rest.append(text, end, start).append(ERASED);
-            end = start + length;
+        int done = 0;
+        for (int found = indexIn(text, 0); found >= 0; found = indexIn(text, done)) {
+            rest.append(text, done, found).append(ERASED);
+            done = found + length;
         }
-        String redacted = rest.append(text, end, text.length()).toString();
+        String redacted = rest.append(text, done, text.length()).toString();
         return isIn(redacted) ? ERASED : redacted;
     }
 
