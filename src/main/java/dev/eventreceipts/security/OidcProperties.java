@@ -26,7 +26,7 @@ public record OidcProperties(
         String issuer,
         String clientId,
         @Nullable String clientSecret,
-        @DefaultValue("profile,email") List<String> scopes,
+        @DefaultValue({"profile", "email"}) List<String> scopes,
         @Nullable String audience,
         @Nullable String baseUrl,
         @DefaultValue("groups") String rolesClaim,

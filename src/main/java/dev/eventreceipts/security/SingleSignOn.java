@@ -275,6 +275,8 @@ final class SingleSignOn {
     void addToApi(HttpSecurity http) {
         http.oauth2ResourceServer(api -> api.authenticationManagerResolver(request -> this::verifyToken)
                 .authenticationEntryPoint((request, response, failure) -> {
+                    // Some clients send a password only after they have been asked for one.
+                    response.addHeader(HttpHeaders.WWW_AUTHENTICATE, "Basic realm=\"event-receipts\"");
                     response.addHeader(HttpHeaders.WWW_AUTHENTICATE, "Bearer realm=\"event-receipts\"");
                     response.sendError(failure.getCause() instanceof ProblemException ? 503 : 401);
                 }));

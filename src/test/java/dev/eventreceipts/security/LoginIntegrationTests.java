@@ -60,6 +60,12 @@ class LoginIntegrationTests {
         balancer = new RoundRobin(first, RunningReceiver.start(url, settings));
         stranger = balancer.client();
         console = balancer.url() + "/console";
+
+        // On a busy machine, the provider's first answers take longer than a receiver waits for keys.
+        Receiver script = stranger.as(provider.bearer("ci", "support"));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> script.get("/receipts").status() == 200
+                        && script.get("/receipts").status() == 200);
     }
 
     @AfterEach
@@ -142,7 +148,10 @@ class LoginIntegrationTests {
     @Test
     void answerOfTheProviderCountsOnlyInTheBrowserThatAsked() throws IOException {
         String authorize = stranger.get("/console/login/oidc").headers().get("Location");
-        assertThat(authorize).contains("code_challenge=", "redirect_uri=" + console + "/login/oidc/callback");
+        assertThat(authorize)
+                .contains(
+                        "scope=openid%20profile%20email&",
+                        "code_challenge=", "redirect_uri=" + console + "/login/oidc/callback");
 
         assertThat(browser.open(authorize).asNormalizedText()).contains("Single sign-on failed");
     }
