@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -33,10 +32,9 @@ class ConfigurationReferenceTests {
 
     private static String row(JsonNode property) {
         JsonNode value = property.path("defaultValue");
-        String text = value.isArray()
-                ? value.valueStream().map(JsonNode::asString).collect(Collectors.joining(","))
-                : value.asString("");
         return "| `%s` | %s |"
-                .formatted(property.path("name").stringValue(), value.isMissingNode() ? "none" : "`" + text + "`");
+                .formatted(
+                        property.path("name").stringValue(),
+                        value.isMissingNode() ? "none" : "`" + value.asString() + "`");
     }
 }
