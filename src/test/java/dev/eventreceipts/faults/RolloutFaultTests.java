@@ -119,9 +119,15 @@ class RolloutFaultTests {
         }
     }
 
-    /** After the rollback, no receiver has the listener or the target of the added consumers. */
+    /**
+     * After the rollback, no receiver has the listener or the target of the added consumers. The old listener refuses
+     * the events of version 2 that were still waiting for it.
+     */
     private void assertThatMessagesArriveOrAreAnIncident(JdbcClient jdbc, Receiver receiver) {
-        String unfinished = "select distinct target from event_receipts_outbox where state <> 'confirmed'";
+        String unfinished = """
+                select distinct target from event_receipts_outbox where state <> 'confirmed'
+                    and (target, state, coalesce(result, ''))
+                        <> ('changed-listener', 'refused', 'the event no longer fits the listener')""";
         await().atMost(Duration.ofMinutes(3)).untilAsserted(() -> {
             assertThat(jdbc.sql(unfinished).query(String.class).list())
                     .containsExactlyInAnyOrder("added-listener", "new-target");
