@@ -21,6 +21,7 @@ import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
 import dev.eventreceipts.ledger.Resolution;
 import dev.eventreceipts.outbox.MessageRetention;
+import dev.eventreceipts.security.SecurityProperties;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -105,6 +106,7 @@ class Eraser {
     private final JobRetention jobs;
     private final CloudEventReader reader;
     private final ContractRegistry contracts;
+    private final SecurityProperties security;
     private final DatabaseClock clock;
 
     Eraser(
@@ -117,6 +119,7 @@ class Eraser {
             JobRetention jobs,
             CloudEventReader reader,
             ContractRegistry contracts,
+            SecurityProperties security,
             DatabaseClock clock) {
         this.ledger = ledger;
         this.tables = tables;
@@ -127,6 +130,7 @@ class Eraser {
         this.jobs = jobs;
         this.reader = reader;
         this.contracts = contracts;
+        this.security = security;
         this.clock = clock;
     }
 
@@ -234,7 +238,7 @@ class Eraser {
             boolean matches = found.criterion.matches(rejection.delivery(), rejection.event());
             List<Delivery> batch = rejection.isValidEvent() ? List.of() : reader.splitBatch(rejection.delivery());
             if (matches && batch.isEmpty()) {
-                addRefused(rejection.read(reader, contracts.current()), rejection.event(), found);
+                addRefused(rejection, rejection.read(reader, contracts.current()), rejection.event(), found);
             }
             for (Delivery item : batch) {
                 ReadResult read = reader.read(item, contracts.current());
@@ -242,7 +246,7 @@ class Eraser {
                         ? invalid.event()
                         : read.events().get(0).event().summary();
                 if (found.criterion.matches(item, event)) {
-                    addRefused(read, event, found);
+                    addRefused(rejection, read, event, found);
                     matches = true;
                 }
             }
@@ -254,7 +258,11 @@ class Eraser {
         return lastKey(ids, LARGE_ROWS, id -> id);
     }
 
-    private static void addRefused(ReadResult read, EventSummary event, Findings found) {
+    private void addRefused(Rejection rejection, ReadResult read, EventSummary event, Findings found) {
+        // Otherwise one producer could have the next events of another answered as duplicates.
+        if (!security.maySend(rejection.delivery().producer(), event.source())) {
+            return;
+        }
         read.events().forEach(item -> found.marks.add(Ids.eventId(item.event())));
         if (event.source() != null && event.id() != null) {
             found.refused.add(Ids.identity(event.source(), event.id()));

@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.eventreceipts.Erasure;
 import dev.eventreceipts.OnH2;
 import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebServer;
+import dev.eventreceipts.cloudevent.Fingerprint;
 import dev.eventreceipts.contract.ContractDirectory;
 import dev.eventreceipts.listener.StripeEvents;
 import java.io.IOException;
@@ -41,6 +43,29 @@ class ErasureIntegrationTests {
     private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
     private static final Map<String, String> BATCH = Map.of("Content-Type", "application/cloudevents-batch+json");
     private static final String DUPLICATE = "200 duplicate-or-replay-suppressed";
+
+    @Test
+    void erasedInputOfOneProducerDoesNotSuppressTheEventOfAnother() {
+        String id = Receiver.newId();
+        String batch = """
+                [{"specversion":"1.0","id":"no type","source":"urn:other"},
+                 {"specversion":"1.0","id":"%s","source":"%s","type":"any","subject":"eve"}]""".formatted(id, Receiver.SOURCE);
+        try (RunningReceiver running = RunningReceiver.start(
+                OnH2.Database.newDatabase(),
+                "--event-receipts.producers.shop.sources=" + Receiver.SOURCE,
+                "--event-receipts.producers.shop.tokens=" + Fingerprint.sha256("shop".getBytes(UTF_8)),
+                "--event-receipts.producers.other.sources=urn:other",
+                "--event-receipts.producers.other.tokens=" + Fingerprint.sha256("other".getBytes(UTF_8)))) {
+            running.client().as("Bearer other").post("/events", BATCH, batch);
+            Erasures erasures = running.bean(Erasures.class);
+            UUID job = erasures.start(Erasure.Scope.bySubject("eve"), "ada", "a request");
+            await().until(() -> erasures.find(job).orElseThrow().counts().rejections() == 1);
+
+            Response answer = running.client().as("Bearer shop").binary(id, Receiver.data(1, "paid"));
+
+            assertThat(answer.line()).isEqualTo("201 effect-recorded");
+        }
+    }
 
     @Nested
     class OnH2Tests extends ErasureBehaviour {
