@@ -112,17 +112,21 @@ final class SecretFiles {
             changeDatabaseCredentials(database, databaseCredentials(environment));
         }
         settings.all().forEach(publisher::publishEvent);
-        if (!names(settings).equals(names(host.context().getBean(Settings.class)))) {
-            log.warn("Secret files add or remove a producer, an operator or a target. Restart to put that in force");
+        Settings atStart = host.context().getBean(Settings.class);
+        if (!names(settings).equals(names(atStart)) || !operators(atStart).containsAll(operators(settings))) {
+            log.warn("Secret files add an operator, or add or remove a producer or a target."
+                    + " Restart to put that in force");
         }
     }
 
     private static List<Set<String>> names(Settings settings) {
-        SecurityProperties security = settings.get(SecurityProperties.class);
         return List.of(
-                security.producers().keySet(),
-                security.operators().keySet(),
+                settings.get(SecurityProperties.class).producers().keySet(),
                 settings.get(TargetProperties.class).names());
+    }
+
+    private static Set<String> operators(Settings settings) {
+        return settings.get(SecurityProperties.class).operators().keySet();
     }
 
     /** New connections use them, also those of the pool for deliveries. */

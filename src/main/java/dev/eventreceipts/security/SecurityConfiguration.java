@@ -8,8 +8,6 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.context.ApplicationListener;
-import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
@@ -20,8 +18,9 @@ import org.springframework.security.config.annotation.web.configuration.EnableWe
 import org.springframework.security.config.annotation.web.configurers.CsrfConfigurer;
 import org.springframework.security.config.annotation.web.configurers.RequestCacheConfigurer;
 import org.springframework.security.core.userdetails.User;
+import org.springframework.security.core.userdetails.UserDetailsService;
+import org.springframework.security.core.userdetails.UsernameNotFoundException;
 import org.springframework.security.crypto.bcrypt.BCrypt;
-import org.springframework.security.provisioning.InMemoryUserDetailsManager;
 import org.springframework.security.web.SecurityFilterChain;
 import org.springframework.security.web.authentication.AuthenticationSuccessHandler;
 import org.springframework.security.web.authentication.Http403ForbiddenEntryPoint;
@@ -52,11 +51,15 @@ class SecurityConfiguration {
     private final SecurityProperties properties;
     private final boolean open;
     private final @Nullable SingleSignOn singleSignOn;
+    private volatile Collection<Operator> operators;
 
     SecurityConfiguration(SecurityProperties properties, LocalAccess local) throws MalformedURLException {
         this.properties = properties;
         this.open = local.isOpen();
         this.singleSignOn = properties.oidc() == null ? null : new SingleSignOn(properties.oidc());
+        this.operators = !properties.hasOperators() && !open
+                ? List.of(generateOperator())
+                : properties.operators().values();
     }
 
     /** The console has a login page, and a CSRF token in each form. A session begins only with a login. */
@@ -127,31 +130,25 @@ class SecurityConfiguration {
     }
 
     @Bean
-    InMemoryUserDetailsManager users() {
-        Collection<Operator> operators = !properties.hasOperators() && !open
-                ? List.of(generateOperator())
-                : properties.operators().values();
-        return new InMemoryUserDetailsManager(operators.stream()
+    UserDetailsService users() {
+        return name -> operators.stream()
+                .filter(operator -> operator.name().equalsIgnoreCase(name))
+                .findFirst()
                 .map(operator -> User.withUsername(operator.name())
                         .password(operator.password())
                         .authorities(operator.role().authorities())
                         .build())
-                .toList());
+                .orElseThrow(() -> new UsernameNotFoundException("No operator has this name"));
     }
 
-    /** Takes the operators' new passwords when secret files have changed. */
-    @Bean
-    ApplicationListener<PayloadApplicationEvent<SecurityProperties>> passwordChanges(InMemoryUserDetailsManager users) {
-        return changed -> changed.getPayload().operators().forEach((name, operator) -> {
-            if (properties.operators().containsKey(name)) {
-                users.updatePassword(users.loadUserByUsername(operator.name()), operator.password());
-            }
-        });
-    }
-
-    /** Takes the new secret for single sign-on when secret files have changed. */
+    /** Called when secret files have changed. An operator whom they no longer have loses access at once. */
     @EventListener
-    void changeClientSecret(SecurityProperties changed) {
+    void changeSecrets(SecurityProperties changed) {
+        if (!properties.operators().isEmpty()) {
+            operators = changed.operators().values().stream()
+                    .filter(operator -> properties.operators().containsKey(operator.name()))
+                    .toList();
+        }
         if (singleSignOn != null && changed.oidc() != null) {
             singleSignOn.useSecret(changed.oidc().clientSecret());
         }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.eventreceipts.cloudevent.Fingerprint;
 import dev.eventreceipts.database.Database;
 import dev.eventreceipts.host.Host;
+import dev.eventreceipts.security.SecurityProperties.Operator;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -17,6 +18,7 @@ import jakarta.servlet.http.HttpSession;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,10 +57,12 @@ public class Sessions implements Filter {
     private final JdbcIndexedSessionRepository repository;
     private final SessionRepositoryFilter<?> springSession;
     private final Clock clock;
-    private volatile SecurityProperties security;
+    private final SecurityProperties security;
+    private volatile Collection<Operator> operators;
 
     Sessions(Database database, Host host, SecurityProperties security, Clock clock) {
         this.security = security;
+        this.operators = security.operators().values();
         this.clock = clock;
         Binder settings = Binder.get(host.context().getEnvironment());
 
@@ -106,10 +110,10 @@ public class Sessions implements Filter {
         session.setAttribute(SETTINGS_AT_LOGIN, digestSettings(operator));
     }
 
-    /** A password in a secret file may change without a restart. */
+    /** Secret files change operators without a restart. The rules of single sign-on stay those of the start. */
     @EventListener
     void changeSettings(SecurityProperties changed) {
-        security = changed;
+        operators = changed.operators().values();
     }
 
     private void endIfOutdated(@Nullable HttpSession session) {
@@ -127,7 +131,7 @@ public class Sessions implements Filter {
 
     /** Changes with this operator's password or role, and with the rules of single sign-on. */
     private String digestSettings(Authentication operator) {
-        var configured = security.operators().values().stream()
+        var configured = operators.stream()
                 .filter(each -> each.name().equals(operator.getName()))
                 .toList();
         return Fingerprint.sha256((configured + " " + security.hasOperators() + " " + security.oidc()).getBytes(UTF_8));

@@ -43,8 +43,11 @@ class SecretFilesIntegrationTests {
     private static final String TOKENS = "event-receipts.producers.shop.tokens";
     private static final String SECRETS = "event-receipts.producers.mail.secrets";
     private static final String PASSWORD = "event-receipts.operators.ada.password";
+    private static final String ROLE = "event-receipts.operators.ada.role";
 
     private static final Map<String, String> AT_START = Map.of(
+            ROLE,
+            "look",
             TOKENS,
             Fingerprint.sha256("old-token".getBytes(UTF_8)),
             SECRETS,
@@ -102,6 +105,7 @@ class SecretFilesIntegrationTests {
     void restore() throws IOException {
         change(Map.of());
         await().until(() -> deliverWith("old-token") == 201 && webhookWith(OLD_KEY) == 200);
+        await().until(() -> readWith("old-password") == 200);
     }
 
     @Test
@@ -146,6 +150,18 @@ class SecretFilesIntegrationTests {
                         "sha256sum"));
         assertThat(output).doesNotContain("new-token");
         assertThat(deliverWith("old-token")).isEqualTo(201);
+    }
+
+    @Test
+    void operatorLosesARoleAndThenAllAccessWithoutARestart() throws IOException {
+        change(Map.of(ROLE, "metrics"));
+        await().until(() -> readWith("old-password") == 403);
+
+        Map<String, String> files = new HashMap<>(AT_START);
+        files.keySet().removeAll(List.of(ROLE, PASSWORD));
+        mount(files);
+
+        await().until(() -> readWith("old-password") == 401);
     }
 
     @Test
