@@ -77,7 +77,8 @@ class ReceiverConfiguration {
             }
         });
         scheduler.setThreadNamePrefix("event-receipts-");
-        scheduler.setPoolSize(8);
+        // One for each task. While the others wait for the application's pool, the sign of life must go on.
+        scheduler.setPoolSize(20);
         scheduler.setWaitForTasksToCompleteOnShutdown(true);
         scheduler.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         scheduler.setAwaitTerminationSeconds(10);

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 
 /** Receivers with different files share one PostgreSQL. Each test has a consumer of its own, named as its type. */
@@ -116,6 +117,17 @@ class SharedContractsIntegrationTests {
     static void stop() {
         one.close();
         two.close();
+    }
+
+    @Test
+    void signOfLifeHasAThreadWhileAllOtherTasksWaitForAConnection() {
+        int threads = one.running
+                .bean(ThreadPoolTaskScheduler.class)
+                .getScheduledThreadPoolExecutor()
+                .getCorePoolSize();
+
+        assertThat(one.running.bean(ScheduledTaskHolder.class).getScheduledTasks())
+                .hasSizeLessThan(threads);
     }
 
     @Test
