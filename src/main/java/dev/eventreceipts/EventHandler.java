@@ -6,7 +6,8 @@ import io.cloudevents.CloudEvent;
  * Your code that gets recorded events. Declare it as a Spring bean, and name the bean in a contract's
  * {@code deliver-to}.
  *
- * <p>Several threads call a handler at the same time, and events can come in any order.
+ * <p>Several threads call a handler at the same time, and events come in any order unless the contract has an
+ * {@link Order}.
  */
 @FunctionalInterface
 public interface EventHandler {

@@ -24,6 +24,8 @@ import tools.jackson.databind.json.JsonMapper;
  * @param projection a JSON object with the fields that the contract reads, in the same form for every schema version;
  *     decimal numbers are exact
  * @param recordedAt when the receipt was recorded
+ * @param overtaken whether a newer event with the same {@linkplain Order key} has been confirmed already; true only in
+ *     a receipt that a listener or a handler gets
  */
 public record Receipt(
         UUID id,
@@ -35,7 +37,8 @@ public record Receipt(
         @Nullable String schemaVersionName,
         int resultVersion,
         JsonNode projection,
-        Instant recordedAt) {
+        Instant recordedAt,
+        boolean overtaken) {
 
     /**
      * Creates a receipt for a unit test of a handler:
@@ -60,6 +63,7 @@ public record Receipt(
                 null,
                 1,
                 JsonMapper.shared().valueToTree(projection),
-                Instant.now());
+                Instant.now(),
+                false);
     }
 }

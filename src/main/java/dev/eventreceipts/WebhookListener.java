@@ -58,4 +58,16 @@ public @interface WebhookListener {
      * is not called.
      */
     String[] when() default {};
+
+    /**
+     * What its events are ordered by: a component of the record, {@code subject}, or the name of an extension. Events
+     * with the same source and key are handled one at a time. By default there is no order.
+     */
+    String key() default "";
+
+    /** In which order the events of a {@link #key} are handled. */
+    Order order() default Order.ONE_AT_A_TIME;
+
+    /** An integer component of the record that replaces the event's time in that order, such as a revision. */
+    String by() default "";
 }

@@ -25,7 +25,7 @@ class TableOwnershipTests {
             "database", List.of("history", "turn"),
             "job", List.of("job"),
             "ledger", List.of("erased", "event", "receipt", "rejection", "retention"),
-            "outbox", List.of("outbox"),
+            "outbox", List.of("outbox", "sequencer"),
             "security", List.of("session"),
             "traffic", List.of("traffic", "traffic_minute"));
 

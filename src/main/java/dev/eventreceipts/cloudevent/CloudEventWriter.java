@@ -8,7 +8,6 @@ import io.cloudevents.jackson.JsonCloudEventData;
 import io.cloudevents.jackson.JsonFormat;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -72,17 +71,9 @@ public final class CloudEventWriter {
         HttpMessageFactory.createWriter(headers, body -> {}).writeBinary(builder.build());
     }
 
-    /**
-     * The event for Java code. Java has no leap second, which becomes second 59, and no time with an offset above 18
-     * hours.
-     */
+    /** The event for Java code, with its time {@linkplain ValidEvent#parseTime as Java has it}. */
     public static io.cloudevents.CloudEvent toSdkEvent(ValidEvent event) {
-        CloudEventBuilder builder = withoutTime(event);
-        if (event.time() != null && !event.time().matches(".*[+-](18:(?!00)|19:|2.:)..")) {
-            builder.withTime(
-                    OffsetDateTime.parse(event.time().replace(":60", ":59").replaceFirst("(\\.\\d{9})\\d+", "$1")));
-        }
-        return builder.build();
+        return withoutTime(event).withTime(event.parseTime()).build();
     }
 
     /** Gives the SDK the time as an extension, because it would reformat the attribute. */

@@ -132,6 +132,15 @@ public final class Ids {
         return Instant.EPOCH.plus(eventKey.getMostSignificantBits(), ChronoUnit.MICROS);
     }
 
+    /**
+     * The id that the messages of one consumer, source and key share.
+     *
+     * @param measure what they are sorted by. Times, counts and arrivals cannot be compared with each other
+     */
+    public static UUID laneId(String consumer, String source, String key, String measure) {
+        return id(source, key, rest -> rest.text(consumer).text(measure));
+    }
+
     private static void addContent(ValidEvent event, Fingerprint parts) {
         parts.text(event.type()).text(event.subject());
         if (event.schemaVersion() == null) {

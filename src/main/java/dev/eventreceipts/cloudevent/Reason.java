@@ -25,6 +25,7 @@ public enum Reason {
     MISSING_DATA_FIELD("missing-data-<name>"),
     INVALID_DATA_FIELD("invalid-data-<name>"),
     DATA_VIOLATES_SCHEMA("data-violates-schema"),
+    MISSING_KEY("missing-key-<name>"),
     IDENTITY_CONFLICT("identity-conflict");
 
     private final String code;

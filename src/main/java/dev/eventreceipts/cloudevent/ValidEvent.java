@@ -1,6 +1,8 @@
 package dev.eventreceipts.cloudevent;
 
+import java.time.OffsetDateTime;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -36,6 +38,9 @@ public record ValidEvent(
     /** The extension in which the event of a provider's webhook has the provider's API version. */
     public static final String SCHEMA_VERSION = "schemaversion";
 
+    private static final Pattern OFFSET_TOO_LARGE = Pattern.compile(".*[+-](18:(?!00)|19:|2.:)..");
+    private static final Pattern BEYOND_NANOSECONDS = Pattern.compile("(?<=\\.\\d{9})\\d+");
+
     /** An attribute or extension as text; null if the event has none of this name. */
     public @Nullable String attribute(String name) {
         return switch (name) {
@@ -48,6 +53,17 @@ public record ValidEvent(
             case "datacontenttype" -> datacontenttype;
             default -> extensions.containsKey(name) ? String.valueOf(extensions.get(name)) : null;
         };
+    }
+
+    /**
+     * The {@code time} as Java has it; null if there is none. Java has no leap second, which becomes second 59, and no
+     * offset above 18 hours, which counts as no time.
+     */
+    public @Nullable OffsetDateTime parseTime() {
+        return time == null || OFFSET_TOO_LARGE.matcher(time).matches()
+                ? null
+                : OffsetDateTime.parse(
+                        BEYOND_NANOSECONDS.matcher(time.replace(":60", ":59")).replaceFirst(""));
     }
 
     /** The text by which the producer has named the schema version; null if it has named it in another way. */

@@ -81,11 +81,17 @@ class OutboxPages {
     record Form(@Nullable List<UUID> message, @Nullable String all, Decision decision, String reason, Instant seenAt) {}
 
     @PostMapping("/console/outbox")
-    String decide(Form form, MessageFilter filter, Paging paging, Model model, RedirectAttributes next) {
+    String decide(
+            @RequestParam(defaultValue = "undecided") String show,
+            Form form,
+            MessageFilter filter,
+            Paging paging,
+            Model model,
+            RedirectAttributes next) {
         ProblemType.INVALID_PARAMETER.throwIf(form.decision == null || form.seenAt == null, "Choose a decision.");
         String target = filter.target();
         List<MessageState> states =
-                "safe".equals(form.all) ? outbox.statesSafeToRetry(target) : filter.stateOr(MessageState.UNDECIDED);
+                "safe".equals(form.all) ? outbox.statesSafeToRetry(target) : filter.stateOr(findStates(show));
         Command command = new Command(form.decision, states, form.seenAt, Operators.actingAs(null), form.reason);
         if (form.all != null && target != null) {
             Job job = decisions.decideAll(filter, command);
@@ -96,14 +102,15 @@ class OutboxPages {
             return "redirect:/console/outage";
         }
         if (form.message == null) {
-            return outbox(
-                    states.equals(List.of(MessageState.PENDING)) ? "waiting" : "undecided",
-                    filter,
-                    paging,
-                    model.addAttribute("mistake", "Select at least one event."));
+            return outbox(show, filter, paging, model.addAttribute("mistake", "Select at least one event."));
         }
         decisions.decide(form.message, command);
         return "redirect:/console/outbox";
+    }
+
+    /** The states of a tab in which a person can decide about a message. */
+    private static List<MessageState> findStates(String tab) {
+        return tab.equals("waiting") ? List.of(MessageState.WAITING, MessageState.PENDING) : MessageState.UNDECIDED;
     }
 
     @GetMapping("/console/outage")

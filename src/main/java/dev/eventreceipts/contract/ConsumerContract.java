@@ -28,6 +28,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
  * @param resultVersion the version of the projection, at least 1
  * @param accepts the schema versions that it accepts, at least one
  * @param reads the fields that it reads, in the order of the projection; nothing else is compared or recorded
+ * @param order how the events of a key reach the target; null if they may overtake each other
  * @param deliverTo the name of the target that gets each recorded event; null if there is none
  * @param binding builds the record of a listener; null for other consumers
  */
@@ -40,6 +41,7 @@ public record ConsumerContract(
         int resultVersion,
         List<AcceptedVersion> accepts,
         List<Field> reads,
+        @Nullable Ordering order,
         @Nullable String deliverTo,
         @JsonIgnore @Nullable Binding binding) {
 
@@ -65,6 +67,9 @@ public record ConsumerContract(
         Checks.distinct("/accepts", accepts, "/version", each -> each.hasNumber() ? each.version() : null);
         Checks.distinct("/accepts", accepts, "/name", AcceptedVersion::name);
         Checks.distinct("/reads", reads, "/field", Field::name);
+        if (order != null) {
+            order.check(reads);
+        }
         for (int i = 0; i < accepts.size(); i++) {
             List<Adapter> adapters = accepts.get(i).adapt();
             for (int j = 0; j < adapters.size(); j++) {
@@ -88,6 +93,7 @@ public record ConsumerContract(
             @Nullable List<AcceptedVersion> accepts,
             @Nullable List<String> versions,
             List<Field> reads,
+            @Nullable Ordering order,
             @Nullable String deliverTo) {
         Checks.require(
                 accepts == null || versions == null, "/versions", "is a short form of accepts. Write only one of them");
@@ -100,13 +106,14 @@ public record ConsumerContract(
                 Objects.requireNonNullElse(resultVersion, 1),
                 accepts == null ? AcceptedVersion.fromNames(names) : accepts,
                 reads,
+                order,
                 deliverTo,
                 null);
     }
 
     /** This contract with other accepted versions. */
     public ConsumerContract withAccepts(List<AcceptedVersion> versions) {
-        return new ConsumerContract(id, from, types, when, resultVersion, versions, reads, deliverTo, binding);
+        return new ConsumerContract(id, from, types, when, resultVersion, versions, reads, order, deliverTo, binding);
     }
 
     private static void checkAdapter(String place, AcceptedVersion version, Adapter adapter, List<Field> reads) {
@@ -190,11 +197,18 @@ public record ConsumerContract(
                 return filtered(version, condition);
             }
         }
-        return new ProjectionBuilder(this, accepted, version, data).build(event.dataschema());
+        return new ProjectionBuilder(this, accepted, version, data).build(event);
+    }
+
+    /** The value by which this contract orders an event; empty if it has no order, or does not read the event. */
+    public Optional<String> findKey(ValidEvent event) {
+        return order != null && verdict(event) instanceof Verdict.Accepted accepted
+                ? Optional.ofNullable(accepted.key()).map(Ordering.Key::value)
+                : Optional.empty();
     }
 
     private Verdict filtered(long version, Condition unmet) {
-        return new Verdict.Accepted(id, version, resultVersion, "{}", null, null, unmet.toString(), null);
+        return new Verdict.Accepted(id, version, resultVersion, "{}", null, null, null, unmet.toString(), null);
     }
 
     /** The version of an event if it is a number. */

@@ -48,7 +48,19 @@ final class ContractYaml {
      * misspelt key has already been reported as missing.
      */
     static final Map<String, List<String>> KEYS = Map.of(
-            "", List.of("id", "from", "types", "when", "result-version", "accepts", "versions", "reads", "deliver-to"),
+            "",
+                    List.of(
+                            "id",
+                            "from",
+                            "types",
+                            "when",
+                            "result-version",
+                            "accepts",
+                            "versions",
+                            "reads",
+                            "order",
+                            "deliver-to"),
+            "/order", List.of("key", "mode", "by"),
             "/accepts", List.of("version", "name", "dataschema", "schema", "avro", "avro-id", "adapt"),
             "/accepts/adapt", List.of("field", "pointer", "values"),
             "/accepts/adapt/values", List.of("from", "to"),

@@ -1,6 +1,7 @@
 package dev.eventreceipts.contract;
 
 import dev.eventreceipts.cloudevent.Reason;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.contract.AcceptedVersion.Adapter;
 import dev.eventreceipts.contract.Binding.Found;
@@ -37,8 +38,9 @@ final class ProjectionBuilder {
         this.data = data;
     }
 
-    Verdict build(@Nullable String dataschema) {
+    Verdict build(ValidEvent event) {
         String consumer = contract.id();
+        String dataschema = event.dataschema();
         if (dataschema != null && accepted.dataschema() != null && !dataschema.equals(accepted.dataschema())) {
             String detail = "For schema version %s, %s accepts only the dataschema %s."
                     .formatted(accepted.label(), consumer, accepted.dataschema());
@@ -48,6 +50,9 @@ final class ProjectionBuilder {
         if (accepted.schema() != null) {
             violations.addAll(accepted.schema().violations(data, consumer, accepted.label()));
         }
+        Ordering order = contract.order();
+        Ordering.Key key =
+                order != null && violations.isEmpty() ? order.read(consumer, event, fields, violations) : null;
         if (!violations.isEmpty()) {
             return new Verdict.Refused(consumer, violations);
         }
@@ -63,6 +68,7 @@ final class ProjectionBuilder {
                 result.projection().toString(),
                 adaptations(),
                 contract.deliverTo(),
+                key,
                 null,
                 result.value());
     }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * PostgreSQL with Citus and schema-based sharding. The receiver's schema may be on another node, which has settings of
@@ -28,9 +29,10 @@ final class CitusDialect extends PostgresDialect {
 
     /** Names the schema, because this also runs after a handler, which may have changed the search path. */
     @Override
-    String lockTimeoutSql(Duration timeout) {
-        return "%s; select set_config('lock_timeout', '%s', true), %s from %s.event_receipts_turn"
-                .formatted(super.lockTimeoutSql(timeout), timeout.toMillis(), durable(), schema);
+    public void beginWriting(JdbcTemplate jdbc, Duration lockTimeout) {
+        super.beginWriting(jdbc, lockTimeout);
+        String onNodeOfSchema = settingsSql() + " from " + schema + ".event_receipts_turn";
+        jdbc.query(onNodeOfSchema, row -> {}, Long.toString(lockTimeout.toMillis()));
     }
 
     /** Several inserts in one statement would involve all nodes, so that the outage of any would stop deliveries. */

@@ -118,14 +118,19 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
         return "commit";
     }
 
+    /**
+     * The settings hold for this transaction alone: behind pgbouncer, others use the same connection. Scans are
+     * switched off because a plan that was made while a table was small is still used after a burst has filled it.
+     */
     @Override
     public void beginWriting(JdbcTemplate jdbc, Duration lockTimeout) {
-        jdbc.execute(lockTimeoutSql(lockTimeout) + "; select " + durable());
+        jdbc.query(settingsSql(), row -> {}, Long.toString(lockTimeout.toMillis()));
     }
 
-    /** Sets the timeout for this transaction alone: behind pgbouncer, others use the same connection. */
-    String lockTimeoutSql(Duration timeout) {
-        return "set local lock_timeout = " + timeout.toMillis();
+    /** Its parameter is the timeout for locks, in milliseconds. Without scans, the JIT compiler could start. */
+    final String settingsSql() {
+        return "select set_config('lock_timeout', ?, true), set_config('enable_seqscan', 'off', true),"
+                + " set_config('jit', 'off', true), " + durable();
     }
 
     /**

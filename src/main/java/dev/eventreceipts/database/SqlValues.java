@@ -22,6 +22,7 @@ public final class SqlValues {
             Long.class, "bigint",
             Integer.class, "integer",
             Boolean.class, "boolean",
+            OffsetDateTime.class, "timestamp with time zone",
             byte[].class, "bytea");
 
     private SqlValues() {}

@@ -33,7 +33,13 @@ final class DeliverySpans {
             var span = new EventSpan(registry, "delivery", valid.event().summary(), consumers, parent);
             Delivery traced = handOver(span, valid.delivery());
             return new Candidate.Valid(
-                    valid.event(), traced, valid.verdicts(), valid.contracts(), valid.eventId(), valid.receiptIds());
+                    valid.event(),
+                    traced,
+                    valid.verdicts(),
+                    valid.contracts(),
+                    valid.eventId(),
+                    valid.receiptIds(),
+                    null);
         }
         var invalid = (Candidate.Invalid) candidate;
         Delivery delivery = invalid.delivery();

@@ -6,8 +6,10 @@ import dev.eventreceipts.cloudevent.ReadResult;
 import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.contract.Contracts;
 import dev.eventreceipts.contract.Verdict;
+import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An event, or an invalid delivery, that waits to be recorded. The constructors compute the ids. That way the request
@@ -28,6 +30,7 @@ public sealed interface Candidate {
      * @param contracts the snapshot that has given the verdicts
      * @param eventId see {@link Ids#eventId}
      * @param receiptIds for each verdict, the id that its consumer's receipt has or would have
+     * @param arrivedAt when a stored event was first delivered; null for one that arrives now
      */
     record Valid(
             ValidEvent event,
@@ -35,11 +38,24 @@ public sealed interface Candidate {
             List<Verdict> verdicts,
             Contracts contracts,
             UUID eventId,
-            List<UUID> receiptIds)
+            List<UUID> receiptIds,
+            @Nullable Instant arrivedAt)
             implements Candidate {
 
         public Valid(ValidEvent event, Delivery delivery, List<Verdict> verdicts, Contracts contracts) {
-            this(event, delivery, List.copyOf(verdicts), contracts, Ids.eventId(event), receiptIds(event, verdicts));
+            this(
+                    event,
+                    delivery,
+                    List.copyOf(verdicts),
+                    contracts,
+                    Ids.eventId(event),
+                    receiptIds(event, verdicts),
+                    null);
+        }
+
+        /** This event as a stored one. In the order of its key, it keeps the time of its first delivery. */
+        public Valid withArrival(Instant firstDelivered) {
+            return new Valid(event, delivery, verdicts, contracts, eventId, receiptIds, firstDelivered);
         }
 
         private static List<UUID> receiptIds(ValidEvent event, List<Verdict> verdicts) {

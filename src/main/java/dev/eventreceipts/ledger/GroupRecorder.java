@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -192,7 +193,7 @@ final class GroupRecorder {
      * Proposes a receipt for each consumer that accepts an event and is not known to have one. The first event wins.
      */
     private Map<UUID, NewReceipt> proposeReceipts(List<Candidate.Valid> events, KnownReceipts known) {
-        Map<UUID, NewReceipt> proposed = new HashMap<>();
+        Map<UUID, NewReceipt> proposed = new LinkedHashMap<>();
         for (Candidate.Valid event : events) {
             NewEvent row = toEventRow(event, known);
             for (Verdict.Accepted verdict : event.acceptances()) {
@@ -282,14 +283,17 @@ final class GroupRecorder {
 
     private void claim(Collection<NewReceipt> proposed, List<UUID> unlessErased, KnownReceipts known) {
         Map<UUID, Kind> actualKinds = new HashMap<>();
-        Map<UUID, NewMessage> newMessages = new HashMap<>();
+        Map<UUID, NewMessage> newMessages = new LinkedHashMap<>();
         for (NewReceipt receipt : proposed) {
             actualKinds.put(receipt.id(), receipt.kind(now));
-            String target = receipt.verdict().deliverTo();
-            if (mode == Mode.DELIVERY && target != null) {
+            if (mode == Mode.DELIVERY && receipt.verdict().deliverTo() != null) {
                 newMessages.put(
                         receipt.id(),
-                        new NewMessage(receipt.id(), receipt.verdict().consumer(), target));
+                        new NewMessage(
+                                receipt.id(),
+                                receipt.verdict(),
+                                receipt.candidate().event(),
+                                now));
             }
         }
         kinds.putAll(traffic.register(writer, actualKinds, now));
@@ -305,7 +309,8 @@ final class GroupRecorder {
         for (NewReceipt receipt : proposed) {
             if (won.contains(receipt.id())) {
                 winners.put(receipt.id(), receipt.candidate());
-                String messageState = newMessages.containsKey(receipt.id()) ? messages.initialState() : null;
+                NewMessage message = newMessages.get(receipt.id());
+                String messageState = message == null ? null : messages.initialState(message);
                 known.addNew(
                         receipt.asRecorded(now, messageState),
                         receipt.candidate().event());

@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import org.springframework.context.ApplicationEventPublisher;
@@ -142,11 +143,12 @@ public class Ledger implements AutoCloseable {
         return new GroupRecorder(mode, writer, clock.instant(), receipts, rejections, messages, traffic);
     }
 
-    private static List<NewMessage> messagesOf(Candidate.Valid event) {
+    private List<NewMessage> messagesOf(Candidate.Valid event) {
+        Instant arrivedAt = Objects.requireNonNullElseGet(event.arrivedAt(), clock::instant);
         List<NewMessage> messages = new ArrayList<>();
         for (Verdict.Accepted verdict : event.acceptances()) {
             if (verdict.deliverTo() != null) {
-                messages.add(new NewMessage(event.receiptId(verdict), verdict.consumer(), verdict.deliverTo()));
+                messages.add(new NewMessage(event.receiptId(verdict), verdict, event.event(), arrivedAt));
             }
         }
         return messages;

@@ -1,7 +1,11 @@
 package dev.eventreceipts.ledger;
 
+import dev.eventreceipts.cloudevent.ValidEvent;
+import dev.eventreceipts.contract.Verdict;
 import dev.eventreceipts.database.Rows;
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 
@@ -11,14 +15,27 @@ import java.util.UUID;
  */
 public interface MessageTable {
 
-    /** A message about a receipt, for the target that the consumer's contract names. */
-    record NewMessage(UUID receipt, String consumer, String target) {}
+    /**
+     * A message about a receipt, for the target that the consumer's contract names.
+     *
+     * @param arrivedAt when the event was first delivered
+     */
+    record NewMessage(UUID receipt, Verdict.Accepted verdict, ValidEvent event, Instant arrivedAt) {
 
-    /** The rows that the claim inserts. Their keys are the ids of the receipts. */
+        public String consumer() {
+            return verdict.consumer();
+        }
+
+        public String target() {
+            return Objects.requireNonNull(verdict.deliverTo());
+        }
+    }
+
+    /** The rows that the claim inserts for messages in the order of their arrival. Their keys are the receipts' ids. */
     Rows<?> toRows(List<NewMessage> messages);
 
-    /** The state of those rows, as responses show it. */
-    String initialState();
+    /** The state of such a row, as responses show it. */
+    String initialState(NewMessage message);
 
     /** Inserts the messages that do not exist yet, in the caller's transaction. They become due in the given order. */
     void addInOrder(List<NewMessage> messages);

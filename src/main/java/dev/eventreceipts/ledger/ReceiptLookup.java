@@ -64,6 +64,7 @@ public class ReceiptLookup {
                 ReceiptTable.readVersionName(row),
                 row.getInt("result_version"),
                 JsonValues.parse(row.getString("projection")),
-                row.getObject("recorded_at", OffsetDateTime.class).toInstant());
+                row.getObject("recorded_at", OffsetDateTime.class).toInstant(),
+                false);
     }
 }

@@ -192,7 +192,8 @@ final class Listener implements Handler {
                 stored.schemaVersionName(),
                 stored.resultVersion(),
                 projection,
-                stored.recordedAt());
+                stored.recordedAt(),
+                stored.overtaken());
     }
 
     /** The class and the name of the method. */

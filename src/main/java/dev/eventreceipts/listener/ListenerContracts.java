@@ -1,10 +1,12 @@
 package dev.eventreceipts.listener;
 
+import dev.eventreceipts.Order;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.contract.AcceptedVersion;
 import dev.eventreceipts.contract.Condition;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.InvalidContractException;
+import dev.eventreceipts.contract.Ordering;
 import dev.eventreceipts.security.SecurityProperties.Producer;
 import dev.eventreceipts.webhook.PayloadStyle;
 import dev.eventreceipts.webhook.Webhook;
@@ -47,8 +49,20 @@ final class ListenerContracts {
                 1,
                 findVersions(annotation, producers),
                 binding == null ? List.of() : binding.fields(),
+                findOrdering(annotation),
                 annotation.id(),
                 binding);
+    }
+
+    private static @Nullable Ordering findOrdering(WebhookListener annotation) {
+        String by = annotation.by().isEmpty() ? null : annotation.by();
+        if (annotation.key().isEmpty()) {
+            Assert.isTrue(
+                    annotation.order() == Order.ONE_AT_A_TIME && by == null,
+                    "order and by need a key, as in key = \"customer\"");
+            return null;
+        }
+        return new Ordering(annotation.key(), annotation.order(), by);
     }
 
     /** The producers that can reach the listener. */

@@ -88,6 +88,15 @@ record Attempt(Outcome outcome, Availability availability, String result, String
                 : Math.min(date.getEpochSecond() - now.getEpochSecond(), MAX_RETRY_AFTER_SECONDS);
     }
 
+    boolean isConfirmed() {
+        return outcome == Outcome.CONFIRMED;
+    }
+
+    /** Whether the target may still be working on the message. With 500 or 503, it has said that it has given up. */
+    boolean mayStillRun() {
+        return outcome == Outcome.UNKNOWN && !result.equals("status 500") && !result.equals("status 503");
+    }
+
     Attempt withAnswer(String whole) {
         String beginning = whole.substring(0, Math.min(MAX_ANSWER, whole.length()));
         return new Attempt(outcome, availability, result, beginning, retryAfter);

@@ -4,7 +4,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Published in the receiver's context when the result of an attempt is stored, so that a test can wait for it.
+ * Published in the receiver's context when the result of an attempt is stored or a message is superseded, so that a
+ * test can wait for it.
  *
  * @param receipt the id of the receipt and its message
  * @param state the state that follows from the attempt

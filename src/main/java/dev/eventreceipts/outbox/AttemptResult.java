@@ -12,7 +12,6 @@ import java.time.Duration;
 enum AttemptResult {
     // for all targets
     NOT_SENT("not sent", Outcome.NOT_PROCESSED, Availability.UNAVAILABLE),
-    TOO_SLOW("not sent: the receiver was too slow", Outcome.NOT_PROCESSED, Availability.AVAILABLE),
     DATA_REMOVED(
             "not sent: retention or an erasure has removed the event's data", Outcome.REFUSED, Availability.AVAILABLE),
     LOST("sent, no result: the receiver was stopped", Outcome.UNKNOWN, Availability.AVAILABLE),

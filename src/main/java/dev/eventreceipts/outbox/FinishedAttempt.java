@@ -27,6 +27,10 @@ record FinishedAttempt(
         return new FinishedAttempt(message, attempt, startedAt, Duration.between(startedAt, Instant.now()), failure);
     }
 
+    boolean isShorterThan(Duration limit) {
+        return duration != null && duration.compareTo(limit) < 0;
+    }
+
     AttemptEnded toEvent(Target target) {
         MessageState state = attempt.nextState(message.attempts(), target.isIdempotent());
         Throwable thrown = failure;

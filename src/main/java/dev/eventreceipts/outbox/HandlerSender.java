@@ -88,7 +88,7 @@ final class HandlerSender implements Sender {
         StoredReceipt stored = message.receipt();
         try {
             return run(
-                    handler.prepare(toReceipt(stored), stored.event().toCloudEvent(), contracts.current()),
+                    handler.prepare(toReceipt(message), stored.event().toCloudEvent(), contracts.current()),
                     message,
                     span);
         } catch (EventRefusedException e) {
@@ -118,8 +118,8 @@ final class HandlerSender implements Sender {
             throws InterruptedException, ExecutionException {
         Transaction transaction = transactions.newTransaction(target.timeout());
         Instant start = Instant.now();
-        Future<?> call = threads.submit(() -> span.run(
-                () -> transaction.run(() -> runUnchecked(prepared), () -> store.confirm(target, message, start))));
+        Future<?> call = threads.submit(() ->
+                span.run(() -> transaction.run(() -> runUnchecked(prepared), () -> store.confirm(message, start))));
         try {
             call.get(target.timeout().plus(ABORT_DELAY).toMillis(), TimeUnit.MILLISECONDS);
             return AttemptResult.HANDLED.toAttempt();
@@ -153,7 +153,8 @@ final class HandlerSender implements Sender {
         return AttemptResult.HANDLER_LOST;
     }
 
-    private static Receipt toReceipt(StoredReceipt stored) {
+    private static Receipt toReceipt(OutboxMessage message) {
+        StoredReceipt stored = message.receipt();
         RecordedEvent event = stored.event();
         return new Receipt(
                 stored.id(),
@@ -165,7 +166,8 @@ final class HandlerSender implements Sender {
                 event.versionName(),
                 stored.resultVersion(),
                 JsonValues.parse(stored.projection()),
-                stored.recordedAt());
+                stored.recordedAt(),
+                message.overtaken());
     }
 
     private static void runUnchecked(Handler.Call call) {

@@ -144,6 +144,9 @@ final class HttpSender implements Sender {
         Delivery delivery = toDelivery(message.receipt());
         HttpPost request = toRequest(delivery, message.id());
         span.handOver("send", Kind.CLIENT).forEach(request::addHeader);
+        if (message.overtaken()) {
+            request.addHeader(OVERTAKEN, "true");
+        }
         // Until the client writes the body, the target cannot have processed the message.
         AtomicBoolean isSent = new AtomicBoolean();
         request.setEntity(new EntityTemplate(delivery.body().length, null, null, stream -> {

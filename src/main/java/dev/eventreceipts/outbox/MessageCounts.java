@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -68,6 +69,15 @@ class MessageCounts {
 
     CappedCount count(String target, List<MessageState> states) {
         return countChangedSince(target, states, Instant.EPOCH);
+    }
+
+    /** How many messages wait behind the head of a lane. */
+    CappedCount countWaiting(UUID lane) {
+        return new CappedCount(
+                jdbc.sql("""
+                        select count(*) from (
+                            select 1 as one from event_receipts_outbox where lane = ? and state = 'waiting'
+                            order by lane, state, version, arrived_at limit ?) counted""").params(lane, CappedCount.LIMIT).query(Long.class).single());
     }
 
     /** One statement counts all the states. Two would miss the messages that change their state in between. */

@@ -38,18 +38,22 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
                 then receipt end
             from event_receipts_outbox where receipt = any(?) order by receipt for update""".formatted(MessageRoutes.IS_OF_CONSUMERS);
 
-    /** The message starts afresh in the queue of new messages. It stays a part of its outage until it is confirmed. */
+    /**
+     * The message starts afresh in the queue of new messages. It stays a part of its outage until it is confirmed. One
+     * that was superseded is wanted after all, so it is not superseded again.
+     */
     private static final String RETRY = """
             update event_receipts_outbox
-            set state = ?, due_at = current_timestamp, attempts = 0, retry = false, claim = null,
+            set state = ?, due_at = current_timestamp, attempts = 0, retry = false, claim = null, %s,
+                order_mode = case when state = 'superseded' then 'ONE_AT_A_TIME' else order_mode end,
                 changed_at = case when state = ? then changed_at else (select current_timestamp) end
-            where receipt = any(?)""";
+            where receipt = any(?)""".formatted(Sequencer.REJOIN_LANE);
 
     private static final String FINISH = """
             update event_receipts_outbox
-            set state = ?, due_at = null, failed_at = null, retry = false, claim = null,
+            set state = ?, due_at = null, failed_at = null, retry = false, claim = null, %s,
                 changed_at = case when state = ? then changed_at else (select current_timestamp) end
-            where receipt = any(?)""";
+            where receipt = any(?)""".formatted(Sequencer.LEAVE_LANE);
 
     private final Database database;
     private final JdbcTemplate jdbc;

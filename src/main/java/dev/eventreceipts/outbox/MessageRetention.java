@@ -77,8 +77,8 @@ public class MessageRetention implements FreeTexts {
         return jdbc.update("""
                 update event_receipts_outbox
                 set state = 'dismissed', result = 'dismissed by an erasure', due_at = null, failed_at = null,
-                    retry = false, claim = null, changed_at = current_timestamp
-                where receipt = any(?) and %s is not true""".formatted(IS_FINISHED), SqlValues.ids(receipts));
+                    retry = false, claim = null, changed_at = current_timestamp, %s
+                where receipt = any(?) and %s is not true""".formatted(Sequencer.LEAVE_LANE, IS_FINISHED), SqlValues.ids(receipts));
     }
 
     @Override

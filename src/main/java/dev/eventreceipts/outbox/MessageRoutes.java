@@ -48,6 +48,9 @@ class MessageRoutes {
     /** The messages of a route. With "consumer = ?", PostgreSQL would search a large route in the table itself. */
     private static final String ON_ROUTE = "keeps_data = ? and state = ? and target = ? and consumer between ? and ?";
 
+    private static final String AFRESH =
+            ", due_at = current_timestamp, attempts = 0, retry = false, failed_at = null, " + Sequencer.REJOIN_LANE;
+
     private static final Logger log = LoggerFactory.getLogger(MessageRoutes.class);
 
     private final ContractRegistry contracts;
@@ -75,10 +78,9 @@ class MessageRoutes {
     /**
      * The consumers whose contracts name this target now. A listener is left to the receivers whose code is in force.
      */
-    List<String> findConsumersOf(String target) {
+    List<ConsumerContract> findConsumersOf(String target) {
         return contracts.current().all().stream()
                 .filter(contract -> target.equals(contract.deliverTo()) && !contracts.hasOtherListener(contract.id()))
-                .map(ConsumerContract::id)
                 .toList();
     }
 
@@ -135,9 +137,8 @@ class MessageRoutes {
      * and the new target's worker then treats it as an attempt without a result.
      */
     private int moveBatch(Route route, String target) {
-        boolean isPending = route.state == MessageState.PENDING;
-        String afresh = isPending ? ", due_at = current_timestamp, attempts = 0, retry = false, failed_at = null" : "";
-        String expired = isPending ? "" : "and due_at < current_timestamp";
+        String afresh = route.state == MessageState.PENDING ? AFRESH : "";
+        String expired = route.state == MessageState.SENDING ? "and due_at < current_timestamp" : "";
         String sql = """
                 update event_receipts_outbox set target = ? %s
                 where receipt = any(array(select receipt from event_receipts_outbox where %s %s

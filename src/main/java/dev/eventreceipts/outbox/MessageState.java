@@ -12,6 +12,8 @@ import java.util.Locale;
  * needs a migration that changes the table's {@code check}.
  */
 public enum MessageState {
+    /** Waits behind another message with the same key. */
+    WAITING,
     /** Waits for its first or its next attempt. */
     PENDING,
     /** A receiver has claimed it, and has not stored a result yet. */
@@ -23,16 +25,18 @@ public enum MessageState {
     /** The target has processed it, or a person has said so. */
     CONFIRMED,
     /** A person has decided that it is never sent. */
-    DISMISSED;
+    DISMISSED,
+    /** A newer event of its key was confirmed, and its consumer wants only the latest. */
+    SUPERSEDED;
 
     /** The receiver sends these without anybody's help. */
-    public static final List<MessageState> ON_THE_WAY = List.of(PENDING, SENDING);
+    public static final List<MessageState> ON_THE_WAY = List.of(WAITING, PENDING, SENDING);
 
     /** These wait for a person. */
     public static final List<MessageState> UNDECIDED = List.of(REFUSED, UNCERTAIN);
 
-    public static final List<MessageState> UNFINISHED = List.of(PENDING, SENDING, REFUSED, UNCERTAIN);
-    public static final List<MessageState> FINISHED = List.of(CONFIRMED, DISMISSED);
+    public static final List<MessageState> UNFINISHED = List.of(WAITING, PENDING, SENDING, REFUSED, UNCERTAIN);
+    public static final List<MessageState> FINISHED = List.of(CONFIRMED, DISMISSED, SUPERSEDED);
 
     /** @throws ProblemException with 400 if the text is not the name of a state in lower case */
     static MessageState parse(String text) {

@@ -1,16 +1,26 @@
 package dev.eventreceipts.outbox;
 
+import dev.eventreceipts.Order;
+import dev.eventreceipts.cloudevent.Ids;
+import dev.eventreceipts.contract.Ordering;
+import dev.eventreceipts.contract.Ordering.Key;
 import dev.eventreceipts.database.Database;
 import dev.eventreceipts.database.Rows;
 import dev.eventreceipts.database.SqlValues;
 import dev.eventreceipts.database.SqlWriter;
 import dev.eventreceipts.ledger.MessageTable;
+import java.time.OffsetDateTime;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
@@ -25,9 +35,10 @@ class MessagesOfReceipts implements MessageTable {
 
     private static final String RESEND = """
             update event_receipts_outbox set target = ?, consumer = ?, state = 'pending', due_at = current_timestamp,
-                attempts = 0, retry = false, claim = null, result = null, failed_at = null, changed_at = current_timestamp
+                attempts = 0, retry = false, claim = null, result = null, failed_at = null, changed_at = current_timestamp,
+                %s
             where receipt = any(?) and target <> ? and state <> 'sending'
-                and (state in ('pending', 'refused') or target = any(?))""";
+                and (state in ('waiting', 'pending', 'refused') or target = any(?))""".formatted(Sequencer.REJOIN_LANE);
 
     private final SqlWriter writer;
 
@@ -37,23 +48,70 @@ class MessagesOfReceipts implements MessageTable {
         this.writer = database.shared();
     }
 
-    /** All other columns have defaults, which make the message pending and due now. */
+    /**
+     * The other columns have defaults. They make a message without order pending and due now. The database also gives
+     * the time of arrival, because the clocks of receivers differ.
+     */
     @Override
-    public Rows<?> toRows(List<NewMessage> messages) {
-        return new Rows<>("event_receipts_outbox", messages, "receipt", NewMessage::receipt)
+    public Rows<NewMessage> toRows(List<NewMessage> messages) {
+        Rows<NewMessage> rows = new Rows<>("event_receipts_outbox", messages, "receipt", NewMessage::receipt)
                 .column("consumer", String.class, NewMessage::consumer)
                 .column("target", String.class, NewMessage::target);
+        if (messages.stream().allMatch(message -> message.verdict().key() == null)) {
+            return rows;
+        }
+        Map<UUID, Integer> places = new HashMap<>();
+        messages.forEach(message -> places.putIfAbsent(message.receipt(), places.size()));
+        return rows.column("state", String.class, this::initialState)
+                .column("lane", UUID.class, ifOrdered(MessagesOfReceipts::findLane))
+                .column(
+                        "order_mode",
+                        String.class,
+                        ifOrdered((message, key) -> key.order().mode().name()))
+                .column("version", Long.class, ifOrdered(MessagesOfReceipts::findVersion))
+                .column("is_counted", Boolean.class, ifOrdered((message, key) -> key.count() != null))
+                .column("place", Integer.class, ifOrdered((message, key) -> places.get(message.receipt())))
+                .column("check_at", OffsetDateTime.class, ifOrdered((message, key) -> justBefore(message)));
+    }
+
+    private static <V> Function<NewMessage, @Nullable V> ifOrdered(BiFunction<NewMessage, Key, @Nullable V> value) {
+        return message -> {
+            Key key = message.verdict().key();
+            return key == null ? null : value.apply(message, key);
+        };
+    }
+
+    private static UUID findLane(NewMessage message, Key key) {
+        Ordering order = key.order();
+        String measure = order.by() != null ? "by " + order.by() : order.mode() == Order.STRICT ? "arrival" : "time";
+        return Ids.laneId(message.consumer(), message.event().source(), key.value(), measure);
+    }
+
+    private static long findVersion(NewMessage message, Key key) {
+        if (key.count() != null) {
+            return key.count();
+        }
+        OffsetDateTime time = message.event().parseTime();
+        return time == null || key.order().mode() == Order.STRICT
+                ? Sequencer.NO_VERSION
+                : TimeUnit.SECONDS.toMicros(time.toEpochSecond()) + TimeUnit.NANOSECONDS.toMicros(time.getNano());
+    }
+
+    /** A time that has surely passed on the database's clock too. */
+    private static OffsetDateTime justBefore(NewMessage message) {
+        return SqlValues.timestamp(message.arrivedAt().minusSeconds(1));
     }
 
     @Override
-    public String initialState() {
-        return MessageState.PENDING.toString();
+    public String initialState(NewMessage message) {
+        return (message.verdict().key() == null ? MessageState.PENDING : MessageState.WAITING).toString();
     }
 
     /** The messages of one transaction would all be due at the same time. Each is delayed by its place in the list. */
     @Override
     public void addInOrder(List<NewMessage> messages) {
-        writer.insertMissing(toRows(messages));
+        writer.insertMissing(toRows(messages)
+                .column("arrived_at", OffsetDateTime.class, message -> SqlValues.timestamp(message.arrivedAt())));
         List<UUID> receipts =
                 messages.stream().map(NewMessage::receipt).distinct().toList();
         List<Object[]> delays = IntStream.range(1, receipts.size())

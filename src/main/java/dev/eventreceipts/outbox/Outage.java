@@ -9,12 +9,14 @@ import org.jspecify.annotations.Nullable;
  * A target with unfinished messages that have failed, or whose consumer has no target any more.
  *
  * @param causes first consumers without a target, then causes that are still retried, and of these the largest first
+ * @param blockedKeys the ten keys in strict order whose heads have failed last
  * @param trend how many of the unfinished messages came in each five minutes of the last two hours
  * @param lastFailed the five messages that have failed last
  */
 public record Outage(
         TargetStatus target,
         List<Cause> causes,
+        List<BlockedKey> blockedKeys,
         @Nullable Instant nextAttemptAt,
         List<Long> trend,
         List<OutboxMessage> lastFailed) {

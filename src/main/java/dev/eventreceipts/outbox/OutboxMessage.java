@@ -1,8 +1,11 @@
 package dev.eventreceipts.outbox;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
+import dev.eventreceipts.Order;
 import dev.eventreceipts.cloudevent.EventSummary;
+import dev.eventreceipts.contract.Contracts;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.web.Links;
@@ -10,6 +13,8 @@ import dev.eventreceipts.web.Sized;
 import jakarta.persistence.Column;
 import jakarta.persistence.Convert;
 import jakarta.persistence.Entity;
+import jakarta.persistence.EnumType;
+import jakarta.persistence.Enumerated;
 import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
@@ -17,6 +22,7 @@ import jakarta.persistence.OneToOne;
 import jakarta.persistence.Table;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
@@ -66,6 +72,14 @@ public class OutboxMessage implements Sized {
     private @Nullable Instant failedAt;
 
     private Instant changedAt;
+
+    // These are null without order; see Sequencer.
+
+    @Enumerated(EnumType.STRING)
+    private @Nullable Order orderMode;
+
+    private @Nullable UUID holds;
+    private @Nullable Boolean overtaken;
 
     @OneToOne(fetch = FetchType.LAZY, optional = false)
     @JoinColumn(name = "receipt", insertable = false, updatable = false)
@@ -154,6 +168,32 @@ public class OutboxMessage implements Sized {
 
     public StoredReceipt receipt() {
         return receipt;
+    }
+
+    @Nullable
+    Order orderMode() {
+        return orderMode;
+    }
+
+    /** The value that the consumer orders by. It is read from the event: the table keeps only a hash of it. */
+    Optional<String> findKey(Contracts contracts) {
+        return contracts
+                .find(consumer())
+                .filter(contract -> contract.order() != null && !receipt.lacksData())
+                .flatMap(contract -> contract.findKey(receipt.event().toCloudEvent()));
+    }
+
+    /** The lane whose head this message is; null if it is no head. */
+    @Nullable
+    UUID holds() {
+        return holds;
+    }
+
+    /** Whether a newer event of its key was confirmed before this one had its turn. */
+    @JsonProperty
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    public boolean overtaken() {
+        return Boolean.TRUE.equals(overtaken);
     }
 
     /** The claim whose result may still be stored; null if there is none. */

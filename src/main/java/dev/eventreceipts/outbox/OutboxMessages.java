@@ -31,6 +31,14 @@ public interface OutboxMessages extends Repository<OutboxMessage, UUID>, JpaSpec
     @EntityGraph(attributePaths = "receipt.event")
     List<OutboxMessage> findTop5ByTargetAndFailedAtNotNullOrderByFailedAtDesc(String target);
 
+    /** The ten messages of a target that have blocked their keys last, with their data. */
+    @Query("""
+            select m from OutboxMessage m join fetch m.receipt r join fetch r.event e join fetch e.content
+            where m.target = ?1 and m.failedAt is not null and m.holds is not null
+                and m.orderMode = dev.eventreceipts.Order.STRICT
+            order by m.failedAt desc limit 10""")
+    List<OutboxMessage> findBlocking(String target);
+
     /**
      * The messages of a claim that has not expired, with everything that a sender needs. The order makes PostgreSQL
      * choose the index {@code outbox_by_due}, also when its statistics are old.
@@ -39,7 +47,7 @@ public interface OutboxMessages extends Repository<OutboxMessage, UUID>, JpaSpec
             select m from OutboxMessage m join fetch m.receipt r join fetch r.event e join fetch e.content
             where m.target = ?1 and m.state = dev.eventreceipts.outbox.MessageState.SENDING and m.retry = false
                 and m.dueAt > current_timestamp and m.claim = ?2
-            order by m.dueAt""")
+            order by m.dueAt, m.changedAt""")
     List<OutboxMessage> findClaimed(String target, UUID claim);
 
     /** The database's time. */

@@ -1,13 +1,15 @@
 package dev.eventreceipts.outbox;
 
+import dev.eventreceipts.Order;
+import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.database.Database;
 import dev.eventreceipts.database.SqlValues;
 import dev.eventreceipts.outbox.ClaimQuota.Queue;
 import dev.eventreceipts.outbox.TargetProperties.Target;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -39,16 +41,29 @@ class OutboxStore {
     /** Each queue of a target is one range of the index {@code outbox_by_due}. */
     private static final String CLAIM = """
             update event_receipts_outbox
-            set state = 'sending', claim = ?, due_at = %s, attempts = attempts + 1, retry = false
+            set state = 'sending', claim = ?, due_at = %s, attempts = attempts + 1, retry = false, check_at = null
             where receipt = any(array(
                 select receipt from event_receipts_outbox
                 where target = ? and state = 'pending' and retry = %s and due_at <= current_timestamp and %s
+                    and case when %s then true end
                 order by due_at limit ? for update skip locked))""";
 
-    /** Names the schema, because it also runs after a handler, which may have changed the search path. */
-    private static final String STORE_RESULTS = """
+    /** The message gets back its place at the front of its queue. */
+    private static final String GIVE_BACK = """
+            update event_receipts_outbox
+            set state = 'pending', claim = null, due_at = changed_at, attempts = attempts - 1, retry = attempts > 1
+            where receipt = ? and claim = ?""";
+
+    /** Names the schema, because it runs after a handler, which may have changed the search path. */
+    private static final String CONFIRM = """
             update %s.event_receipts_outbox
-            set state = ?, due_at = %s, result = ?, retry = true, claim = null,
+            set state = 'confirmed', due_at = null, result = ?, history = ?, claim = null, failed_at = null,
+                changed_at = current_timestamp, %s
+            where receipt = ? and claim = ?""";
+
+    private static final String STORE_RESULTS = """
+            update event_receipts_outbox
+            set state = ?, due_at = %1$s, check_at = %1$s, result = ?, retry = true, claim = null,
                 changed_at = case when ? = 'pending' then changed_at else (select current_timestamp) end,
                 failed_at = case when ? <> 'confirmed' then (select current_timestamp) end,
                 history = (select h.entries from unnest(cast(? as uuid array), cast(? as varchar array)) h (id, entries)
@@ -60,10 +75,11 @@ class OutboxStore {
             where target = ? and state = 'sending' and retry = false and due_at < current_timestamp
             order by due_at limit 200 for update skip locked""";
 
-    /** Leaves the claim in the row, so that a result that comes after all is still stored. */
+    /** Leaves the claim in the row, so that a late result is still stored, unless the message has given up its lane. */
     private static final String STORE_LOST = """
             update event_receipts_outbox
-            set state = ?, due_at = %s, result = ?, retry = true, history = ?, failed_at = current_timestamp,
+            set state = ?, due_at = %1$s, check_at = %1$s, result = ?, retry = true, history = ?,
+                failed_at = current_timestamp,
                 changed_at = case when ? = 'pending' then changed_at else (select current_timestamp) end
             where receipt = ?""";
 
@@ -73,57 +89,111 @@ class OutboxStore {
     private final JdbcTemplate jdbc;
     private final OutboxMessages messages;
     private final MessageRoutes routes;
+    private final Sequencer sequencer;
+    private final String confirm;
 
     /**
      * What an attempt changes in its message. Most attempts change the same, and one statement stores all of those.
      *
      * @param delaySeconds null unless the message is pending
+     * @param holdSeconds how long the message still holds its lane; null without order, or if it keeps the lane
      */
-    private record Change(MessageState state, @Nullable Double delaySeconds, String result) {
+    private record Change(
+            MessageState state,
+            @Nullable Double delaySeconds,
+            @Nullable Double holdSeconds,
+            String result) {
 
         static Change after(FinishedAttempt finished, Target target) {
             Attempt attempt = finished.attempt();
             int attempts = finished.message().attempts();
+            Order order = finished.message().orderMode();
             MessageState state = attempt.nextState(attempts, target.isIdempotent());
-            Double delay = state == MessageState.PENDING ? toSeconds(attempt.delay(attempts)) : null;
-            return new Change(state, delay, attempt.result());
+            // A lost attempt has outlasted its claim, so its timeout has passed.
+            boolean mayStillRun =
+                    finished.duration() != null && (attempt.mayStillRun() || state == MessageState.UNCERTAIN);
+            double quiet = order != null && mayStillRun ? toSeconds(target.timeout()) : 0;
+            Double delay = state == MessageState.PENDING ? Math.max(quiet, toSeconds(attempt.delay(attempts))) : null;
+            boolean freesLane = order != null && (order != Order.STRICT || attempt.isConfirmed());
+            return new Change(state, delay, freesLane ? quiet : null, attempt.result());
         }
     }
 
-    OutboxStore(Database database, JdbcTemplate jdbc, OutboxMessages messages, MessageRoutes routes) {
+    /**
+     * What a worker wants to claim.
+     *
+     * @param id by which {@link #findClaimed} finds the messages
+     * @param limit how many messages it may take in all
+     * @param quotas are filled in this order
+     */
+    record Claim(UUID id, int limit, List<ClaimQuota> quotas) {}
+
+    OutboxStore(
+            Database database, JdbcTemplate jdbc, OutboxMessages messages, MessageRoutes routes, Sequencer sequencer) {
         this.database = database;
         this.jdbc = jdbc;
         this.messages = messages;
         this.routes = routes;
+        this.sequencer = sequencer;
+        this.confirm = CONFIRM.formatted(database.schema(), Sequencer.LEAVE_LANE);
     }
 
     /**
-     * Stores results and claims due messages, in one transaction. It claims only messages whose consumer still has this
-     * target.
+     * What a round has done.
      *
-     * @param claim by which {@link #findClaimed} finds the messages
-     * @param slots how many messages it may claim in all
-     * @param quotas fill the slots in this order
+     * @param claimed how many messages
      */
-    void storeResultsAndClaim(
-            Target target, List<FinishedAttempt> results, UUID claim, int slots, List<ClaimQuota> quotas) {
-        double claimSeconds = toSeconds(claimDuration(target));
-        SqlArrayValue consumers = SqlValues.array(String.class, routes.findConsumersOf(target.name()));
-        database.runInWriteTransaction(() -> {
+    record Round(int claimed, Sequencer.Progress lanes) {}
+
+    /**
+     * Stores results, gives lanes their next heads and claims due messages, in one transaction. It claims only messages
+     * whose consumer still has this target.
+     */
+    Round storeResultsAndClaim(Target target, List<FinishedAttempt> results, Claim claim) {
+        List<ConsumerContract> consumers = routes.findConsumersOf(target.name());
+        return database.inWriteTransaction(() -> {
             storeResults(target, results);
-            int freeSlots = slots;
-            for (ClaimQuota quota : quotas) {
-                int limit = Math.min(freeSlots, quota.limit());
-                if (limit > 0) {
-                    String sql = claimSql(quota.queue());
-                    freeSlots -= jdbc.update(sql, claim, claimSeconds, target.name(), consumers, limit);
-                }
-            }
+            Sequencer.Progress lanes = consumers.stream()
+                    .filter(consumer -> consumer.order() != null || sequencer.knows(consumer.id()))
+                    .map(consumer -> sequencer.advance(consumer.id()))
+                    .reduce(Sequencer.Progress.NONE, Sequencer.Progress::plus);
+            return new Round(claim(target, consumers, claim), lanes);
         });
     }
 
+    private int claim(Target target, List<ConsumerContract> consumers, Claim claim) {
+        double claimSeconds = toSeconds(claimDuration(target));
+        SqlArrayValue ids = SqlValues.array(
+                String.class, consumers.stream().map(ConsumerContract::id).toList());
+        int claimed = 0;
+        for (ClaimQuota quota : claim.quotas) {
+            int limit = Math.min(claim.limit - claimed, quota.limit());
+            if (limit > 0) {
+                claimed += jdbc.update(claimSql(quota.queue()), claim.id, claimSeconds, target.name(), ids, limit);
+            }
+        }
+        return claimed;
+    }
+
+    /**
+     * Ordered messages may be left from a contract that has no order any more. From now on, each round sees to them.
+     */
+    void findLeftLanes(Target target) {
+        routes.findConsumersOf(target.name()).forEach(consumer -> sequencer.lookAt(consumer.id()));
+    }
+
+    /** Makes claimed messages pending again, as if they had not been claimed. */
+    void giveBack(List<OutboxMessage> unsent) {
+        List<Object[]> rows = unsent.stream()
+                .sorted(Comparator.comparing(OutboxMessage::id))
+                .map(message -> new Object[] {message.id(), Objects.requireNonNull(message.claim())})
+                .toList();
+        database.runInWriteTransaction(() -> jdbc.batchUpdate(GIVE_BACK, rows));
+    }
+
     static String claimSql(Queue queue) {
-        return CLAIM.formatted(IN_SECONDS, queue == Queue.RETRIES, MessageRoutes.IS_OF_CONSUMERS);
+        return CLAIM.formatted(
+                IN_SECONDS, queue == Queue.RETRIES, MessageRoutes.IS_OF_CONSUMERS, Sequencer.HAS_ITS_TURN);
     }
 
     /** The messages of a claim, with their receipts, events and data. */
@@ -136,26 +206,21 @@ class OutboxStore {
      *
      * @throws IllegalStateException if the message was claimed again, or an operator has decided about it
      */
-    void confirm(Target target, OutboxMessage message, Instant startedAt) {
+    void confirm(OutboxMessage message, Instant startedAt) {
         var handled = FinishedAttempt.endingNow(message, AttemptResult.HANDLED.toAttempt(), startedAt, null);
         database.joinAsWriter();
-        if (storeResults(target, List.of(handled)) == 0) {
+        if (jdbc.update(confirm, handled.attempt().result(), handled.history(), message.id(), message.claim()) == 0) {
             throw new IllegalStateException("The handler took too long, or somebody has decided about the message");
         }
     }
 
-    /** Returns how many of the messages still had their claims. */
-    private int storeResults(Target target, List<FinishedAttempt> results) {
-        Map<Change, List<FinishedAttempt>> byChange =
-                results.stream().collect(Collectors.groupingBy(each -> Change.after(each, target)));
-        int stored = 0;
-        for (var group : byChange.entrySet()) {
-            stored += store(group.getKey(), group.getValue());
-        }
-        return stored;
+    private void storeResults(Target target, List<FinishedAttempt> results) {
+        results.stream()
+                .collect(Collectors.groupingBy(each -> Change.after(each, target)))
+                .forEach(this::store);
     }
 
-    private int store(Change change, List<FinishedAttempt> results) {
+    private void store(Change change, List<FinishedAttempt> results) {
         List<UUID> ids = results.stream().map(each -> each.message().id()).toList();
         List<String> histories = results.stream().map(FinishedAttempt::history).toList();
         List<UUID> claims = results.stream()
@@ -163,10 +228,11 @@ class OutboxStore {
                 .distinct()
                 .toList();
         String state = change.state.toString();
-        return jdbc.update(
-                STORE_RESULTS.formatted(database.schema(), IN_SECONDS),
+        jdbc.update(
+                STORE_RESULTS.formatted(IN_SECONDS),
                 state,
                 change.delaySeconds,
+                change.holdSeconds,
                 change.result,
                 state,
                 state,
@@ -205,6 +271,7 @@ class OutboxStore {
                 STORE_LOST.formatted(IN_SECONDS),
                 state,
                 change.delaySeconds,
+                change.holdSeconds,
                 change.result,
                 lost.history(),
                 state,

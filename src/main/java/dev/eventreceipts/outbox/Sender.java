@@ -7,6 +7,9 @@ import java.util.concurrent.ExecutionException;
 /** Carries messages to one target: a URL, a topic or a handler. Several threads use it at the same time. */
 interface Sender {
 
+    /** The header that says {@code true} if a message is {@linkplain OutboxMessage#overtaken overtaken}. */
+    String OVERTAKEN = "receipt-overtaken";
+
     /**
      * Makes one attempt, and returns after the target's timeout at the latest. It may throw an exception only if the
      * target has not processed the message.

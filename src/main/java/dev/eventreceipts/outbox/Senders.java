@@ -67,7 +67,7 @@ class Senders implements AutoCloseable {
                 SslBundles bundles = host.find(SslBundles.class).orElseGet(DefaultSslBundleRegistry::new);
                 byTarget.put(target, new HttpSender(target, bundles, json, clock));
             } else if (target.topic() != null) {
-                byTarget.put(target, new TopicSender(target, host));
+                byTarget.put(target, new TopicSender(target, contracts, host));
             } else {
                 handlers.add(target);
             }

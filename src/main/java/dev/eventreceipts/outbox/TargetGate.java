@@ -23,6 +23,9 @@ import org.slf4j.LoggerFactory;
  * <p><b>New messages go first</b>, so that events that keep failing do not hold up the others. Retries go first in
  * every fourth claim, and never take more than half of the slots.
  *
+ * <p><b>A quick handler gets messages in advance</b>, so that it can take the next one at once. Each quick success adds
+ * one for each slot, up to sixteen. One slow or failed attempt ends that.
+ *
  * <p><b>A target is paused</b> when it was unavailable for five different messages in a row. It then gets single
  * messages, the probes, and the others wait without using up attempts. Each queue has its own probes, because the fault
  * may lie in the messages that have failed. The first attempt that finds the target available ends the pause.
@@ -31,6 +34,7 @@ final class TargetGate {
 
     private static final int FAILURES_UNTIL_PAUSE = 5;
     private static final int CLAIMS_PER_RETRY_TURN = 4;
+    private static final int MAX_MESSAGES_PER_SLOT = 16;
 
     /** The time until a paused target gets the next new message. The last value repeats. */
     private static final List<Duration> NEW_PROBE_DELAYS =
@@ -44,11 +48,12 @@ final class TargetGate {
     private final int concurrency;
     private final InstantSource clock;
 
-    /** The messages that are being sent, and the queue that each has come from. */
+    /** The messages that are claimed, and the queue that each has come from. */
     private final Map<UUID, Queue> sending = new HashMap<>();
 
     private final Set<UUID> failedInARow = new HashSet<>();
     private long claims;
+    private int messagesPerSlot = 1;
 
     private boolean isPaused;
     private int newProbes;
@@ -62,21 +67,17 @@ final class TargetGate {
         this.clock = clock;
     }
 
-    synchronized int freeSlots() {
-        return concurrency - sending.size();
-    }
-
     /**
      * Plans the next claim.
      *
-     * @param slots how many messages can be sent now, at most {@link #freeSlots}
-     * @return the quotas, which fill the slots in this order; empty if nothing may be claimed
+     * @param messages how many messages it may take in all
+     * @return the quotas, which are filled in this order; empty if nothing may be claimed
      */
-    synchronized List<ClaimQuota> planClaim(int slots) {
-        if (slots == 0) {
+    synchronized List<ClaimQuota> planClaim(int messages) {
+        if (messages == 0) {
             return List.of();
         }
-        int newLimit = slots;
+        int newLimit = messages;
         int retryLimit = Math.max(1, concurrency / 2) - Collections.frequency(sending.values(), Queue.RETRIES);
         if (isPaused) {
             Instant now = clock.instant();
@@ -84,11 +85,21 @@ final class TargetGate {
             retryLimit = now.isBefore(nextRetryProbeAt) ? 0 : Math.min(1, retryLimit);
         }
         ClaimQuota newMessages = new ClaimQuota(Queue.NEW, newLimit);
-        ClaimQuota retries = new ClaimQuota(Queue.RETRIES, Math.min(slots, retryLimit));
+        ClaimQuota retries = new ClaimQuota(Queue.RETRIES, Math.min(messages, retryLimit));
         claims++;
         boolean isRetryTurn = !isPaused && claims % CLAIMS_PER_RETRY_TURN == 0;
         Stream<ClaimQuota> quotas = isRetryTurn ? Stream.of(retries, newMessages) : Stream.of(newMessages, retries);
         return quotas.filter(quota -> quota.limit() > 0).toList();
+    }
+
+    synchronized int messagesPerSlot() {
+        return messagesPerSlot;
+    }
+
+    /** A claim does not keep the order of its messages. With one slot, users expect that order. */
+    synchronized void handlerEnded(boolean isQuickSuccess) {
+        boolean mayGrow = isQuickSuccess && concurrency > 1;
+        messagesPerSlot = mayGrow ? Math.min(messagesPerSlot + 1, MAX_MESSAGES_PER_SLOT) : 1;
     }
 
     synchronized boolean isSending(UUID message) {
@@ -100,6 +111,12 @@ final class TargetGate {
         if (isPaused) {
             scheduleProbe(queue);
         }
+    }
+
+    /** A message was claimed, and goes back without an attempt. */
+    synchronized void attemptCancelled(UUID message) {
+        sending.remove(message);
+        messagesPerSlot = 1;
     }
 
     synchronized void attemptEnded(UUID message, Availability availability) {

@@ -1,5 +1,7 @@
 package dev.eventreceipts.outbox;
 
+import dev.eventreceipts.Order;
+import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.outbox.MessageCounts.Group;
 import java.time.Clock;
 import java.time.Duration;
@@ -7,6 +9,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -24,9 +27,17 @@ public class TargetReports {
     private final MessageCounts counts;
     private final OutboxMessages messages;
     private final MessageRoutes routes;
+    private final ContractRegistry contracts;
     private final Clock clock;
 
-    TargetReports(Outbox outbox, MessageCounts counts, OutboxMessages messages, MessageRoutes routes, Clock clock) {
+    TargetReports(
+            Outbox outbox,
+            MessageCounts counts,
+            OutboxMessages messages,
+            MessageRoutes routes,
+            ContractRegistry contracts,
+            Clock clock) {
+        this.contracts = contracts;
         this.outbox = outbox;
         this.counts = counts;
         this.messages = messages;
@@ -81,9 +92,26 @@ public class TargetReports {
                 .map(target -> new Outage(
                         target,
                         causes.getOrDefault(target.name(), List.of()),
+                        findBlockedKeys(target.name()),
                         counts.findFirstDue(target.name()).orElse(null),
                         findTrend(target.name()),
                         messages.findTop5ByTargetAndFailedAtNotNullOrderByFailedAtDesc(target.name())))
+                .toList();
+    }
+
+    private List<BlockedKey> findBlockedKeys(String target) {
+        boolean isStrict = contracts.current().all().stream()
+                .anyMatch(each -> target.equals(each.deliverTo())
+                        && each.order() != null
+                        && each.order().mode() == Order.STRICT);
+        if (!isStrict) { // The search would read all failed messages, and find none.
+            return List.of();
+        }
+        return messages.findBlocking(target).stream()
+                .map(head -> new BlockedKey(
+                        head.findKey(contracts.current()).orElse(""),
+                        head,
+                        counts.countWaiting(Objects.requireNonNull(head.holds()))))
                 .toList();
     }
 

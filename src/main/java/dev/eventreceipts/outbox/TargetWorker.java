@@ -2,13 +2,15 @@ package dev.eventreceipts.outbox;
 
 import dev.eventreceipts.host.VitalThreads;
 import dev.eventreceipts.outbox.ClaimQuota.Queue;
+import dev.eventreceipts.outbox.OutboxStore.Claim;
+import dev.eventreceipts.outbox.OutboxStore.Round;
 import dev.eventreceipts.outbox.TargetProperties.Target;
-import dev.eventreceipts.trace.EventSpan;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
@@ -16,19 +18,20 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
-import org.slf4j.spi.LoggingEventBuilder;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.dao.DataAccessException;
 import org.springframework.transaction.TransactionException;
 
 /**
  * Sends the messages of one target. Its thread works in rounds: it stores the results of the attempts that have ended,
- * claims as many messages as the {@link TargetGate} allows, and starts a thread for each. A round begins when an
- * attempt has ended or new messages were recorded, and otherwise after a second.
+ * claims as many messages as the {@link TargetGate} allows, and starts a thread for each free slot. Such a thread sends
+ * claimed messages until none is left. A round begins when a slot has become free or new messages were recorded, and
+ * otherwise after a second.
  *
  * <p>A worker runs once. After a pause of the application, a new one takes its place.
  */
@@ -37,14 +40,18 @@ final class TargetWorker {
     /** Nothing wakes the worker when a retry becomes due, or when another receiver records a message. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** Lets attempts that end at about the same time share a transaction. */
-    private static final Duration MIN_ROUND = Duration.ofMillis(5);
+    /** The next round begins this soon if lanes are left, mostly because another receiver was working on them. */
+    private static final Duration LANES_INTERVAL = Duration.ofMillis(2);
+
+    private static final Duration QUICK_ATTEMPT = Duration.ofMillis(50);
+
+    /** A message that no slot has taken by then goes back, so that another receiver can send it. */
+    private static final Duration MAX_WAIT_FOR_SLOT = Duration.ofSeconds(1);
 
     /** A message that has waited longer since its claim is not sent, because the attempt could outlast the claim. */
     private static final Duration MAX_WAIT_AFTER_CLAIM = OutboxStore.CLAIM_GRACE.minusSeconds(5);
 
     private static final Duration STUCK_AFTER = Duration.ofSeconds(10);
-    private static final Duration STACK_TRACE_INTERVAL = Duration.ofSeconds(10);
 
     /** Measures intervals only. Unlike the system's clock, it never jumps. */
     private static final InstantSource STEADY_CLOCK = () -> Instant.EPOCH.plusNanos(System.nanoTime());
@@ -56,34 +63,40 @@ final class TargetWorker {
     private final OutboxStore store;
     private final Executor senderThreads;
     private final ApplicationEventPublisher publisher;
-    private final ObservationRegistry observations;
+    private final AttemptRunner attempts;
     private final TargetGate gate;
     private final Thread thread;
 
     private final Semaphore wakeUps = new Semaphore(0);
 
-    /** The senders' threads hand their results to the worker's thread here. */
+    private final AtomicInteger busySlots = new AtomicInteger();
+
+    /** The messages of the last claim that no slot has taken yet. */
+    private final BlockingQueue<OutboxMessage> ready = new LinkedBlockingQueue<>();
+
+    private volatile Instant readyUntil = Instant.MIN;
+
+    /** The slots' threads hand their results to the worker's thread here. */
     private final BlockingQueue<FinishedAttempt> finished = new LinkedBlockingQueue<>();
 
-    // Only the worker's thread uses the next three fields.
+    // Only the worker's thread uses the next five fields. The lists keep their items until the database has taken them.
 
-    /** Results stay here until the database has taken them. */
     private final List<FinishedAttempt> unstored = new ArrayList<>();
+    private final List<OutboxMessage> unsent = new ArrayList<>();
 
     /**
      * Outlives its round only if the database has failed. It may have been committed then, so its messages are sent.
      */
-    private @Nullable Claim openClaim;
+    private @Nullable OpenClaim openClaim;
 
     private Instant expiredAt = Instant.MIN;
+    private boolean areLanesLeft;
 
     private volatile Instant lastRoundAt = STEADY_CLOCK.instant();
-    private volatile Instant nextStackTraceAt = Instant.MIN;
     private volatile boolean isStopping;
     private volatile boolean isAbandoned;
 
-    /** @param slots what the sender has reserved for the claim's messages */
-    private record Claim(UUID id, Instant at, int slots) {}
+    private record OpenClaim(UUID id, Instant at) {}
 
     TargetWorker(
             Target target,
@@ -93,7 +106,7 @@ final class TargetWorker {
             ApplicationEventPublisher publisher,
             ObservationRegistry observations) {
         this.publisher = publisher;
-        this.observations = observations;
+        this.attempts = new AttemptRunner(target, sender, observations, this::attemptEnded);
         this.target = target;
         this.sender = sender;
         this.store = store;
@@ -140,150 +153,151 @@ final class TargetWorker {
 
     private void run() {
         while (!isDone()) {
-            Instant start = STEADY_CLOCK.instant();
             runRound();
             if (!isDone()) {
-                awaitNextRound(start);
+                awaitNextRound();
             }
-        }
-        if (openClaim != null) {
-            sender.release(openClaim.slots);
         }
     }
 
     private boolean isDone() {
-        boolean hasWorkLeft = gate.freeSlots() < target.concurrency() || !unstored.isEmpty() || openClaim != null;
+        boolean hasWorkLeft = busySlots.get() > 0
+                || openClaim != null
+                || !Stream.of(ready, finished, unstored, unsent).allMatch(Collection::isEmpty);
         return isAbandoned || (isStopping && !hasWorkLeft);
     }
 
     private void runRound() {
+        int slots = 0;
         try {
-            collectResults();
-            expireLostAttempts();
+            areLanesLeft = false;
+            giveBackUnsent();
+            tidyUp();
+            slots = isStopping ? 0 : sender.reserve(target.concurrency() - busySlots.get());
             if (openClaim == null) {
-                storeResultsAndClaim();
+                // The worker may have been stopped while the sender waited for a slot.
+                storeResultsAndClaim(isStopping || !ready.isEmpty() ? 0 : slots * gate.messagesPerSlot());
             }
             if (openClaim != null) {
-                startAttempts(openClaim);
+                loadClaimed(openClaim);
+            }
+            for (int wanted = ready.size(); wanted > 0 && slots > 0; wanted--, slots--) {
+                startSlot();
             }
             lastRoundAt = STEADY_CLOCK.instant();
         } catch (DataAccessException | TransactionException e) {
             log.debug("The outbox cannot use the database, and tries again", e);
         } catch (Throwable e) { // Without this thread, the target would get nothing until a restart.
             log.error("The outbox of {} has failed and goes on", target, e);
+        } finally {
+            sender.release(slots);
         }
     }
 
-    private void awaitNextRound(Instant lastStart) {
+    private void awaitNextRound() {
         try {
-            boolean unused = wakeUps.tryAcquire(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-            TimeUnit.MILLISECONDS.sleep(Duration.between(STEADY_CLOCK.instant(), lastStart.plus(MIN_ROUND))
-                    .toMillis());
+            Duration interval = areLanesLeft ? LANES_INTERVAL : POLL_INTERVAL;
+            boolean unused = wakeUps.tryAcquire(interval.toMillis(), TimeUnit.MILLISECONDS);
             wakeUps.drainPermits();
         } catch (InterruptedException e) { // The flag stays cleared: H2 closes its file under an interrupted thread.
             log.debug("The outbox of {} was interrupted, and goes on until it is stopped", target, e);
         }
     }
 
-    private void collectResults() {
-        for (FinishedAttempt each = finished.poll(); each != null; each = finished.poll()) {
-            gate.attemptEnded(each.message().id(), each.attempt().availability());
-            unstored.add(each);
+    private void giveBackUnsent() {
+        if (!mayTakeReady()) {
+            ready.drainTo(unsent);
+        }
+        if (!unsent.isEmpty()) {
+            store.giveBack(unsent);
+            unsent.forEach(message -> gate.attemptCancelled(message.id()));
+            unsent.clear();
         }
     }
 
-    private void expireLostAttempts() {
+    private void tidyUp() {
         if (hasPassed(POLL_INTERVAL, expiredAt)) {
             store.expireClaims(target, sender.resultOfLostAttempt());
+            store.findLeftLanes(target);
             expiredAt = STEADY_CLOCK.instant();
         }
     }
 
-    private void storeResultsAndClaim() throws InterruptedException {
-        int slots = isStopping ? 0 : sender.reserve(gate.freeSlots());
-        // The worker may have been stopped while the sender waited for a slot.
-        List<ClaimQuota> quotas = isStopping ? List.of() : gate.planClaim(slots);
+    private void storeResultsAndClaim(int limit) {
+        finished.drainTo(unstored);
+        List<ClaimQuota> quotas = gate.planClaim(limit);
         if (quotas.isEmpty() && unstored.isEmpty()) {
-            sender.release(slots);
             return;
         }
-        openClaim = new Claim(UUID.randomUUID(), STEADY_CLOCK.instant(), slots);
-        store.storeResultsAndClaim(target, unstored, openClaim.id, slots, quotas);
+        Claim claim = new Claim(UUID.randomUUID(), limit, quotas);
+        openClaim = quotas.isEmpty() ? null : new OpenClaim(claim.id(), STEADY_CLOCK.instant());
+        Round round = store.storeResultsAndClaim(target, unstored, claim);
+        if (round.claimed() == 0) {
+            openClaim = null;
+        }
+        areLanesLeft = round.lanes().hasMore();
         unstored.forEach(each -> publisher.publishEvent(each.toEvent(target)));
         unstored.clear();
+        for (UUID message : round.lanes().superseded()) {
+            publisher.publishEvent(new AttemptEnded(message, MessageState.SUPERSEDED, "", "", null));
+        }
     }
 
-    private void startAttempts(Claim claim) {
+    private void loadClaimed(OpenClaim claim) {
         List<OutboxMessage> claimed = store.findClaimed(target, claim.id);
         openClaim = null; // From now on, no later round may find these messages and send them again.
-        int unusedSlots = claim.slots;
-        try {
-            for (OutboxMessage message : claimed) {
-                if (!gate.isSending(message.id())) { // An earlier attempt may have outlasted its claim.
-                    EventSpan span = startSpan(message);
-                    senderThreads.execute(() -> span.run(() -> send(message, claim, span)));
-                    gate.attemptStarted(message.id(), message.attempts() > 1 ? Queue.RETRIES : Queue.NEW);
-                    unusedSlots--;
-                }
+        boolean isTooLate = hasPassed(MAX_WAIT_AFTER_CLAIM, claim.at);
+        readyUntil = STEADY_CLOCK.instant().plus(MAX_WAIT_FOR_SLOT);
+        for (OutboxMessage message : claimed) {
+            if (!gate.isSending(message.id())) { // An earlier attempt may have outlasted its claim.
+                gate.attemptStarted(message.id(), message.attempts() > 1 ? Queue.RETRIES : Queue.NEW);
+                (isTooLate ? unsent : ready).add(message);
             }
-        } finally {
-            sender.release(unusedSlots);
         }
     }
 
-    private EventSpan startSpan(OutboxMessage message) {
-        return new EventSpan(
-                        observations,
-                        "attempt",
-                        message.event(),
-                        message.consumer(),
-                        message.receipt().event().trace())
-                .with("target", target.name())
-                .with("attempt", String.valueOf(message.attempts()));
+    private boolean mayTakeReady() {
+        return !isStopping && STEADY_CLOCK.instant().isBefore(readyUntil);
     }
 
-    /** Runs on a sender's thread. It always hands over a result, even if an exception cannot be described. */
-    private void send(OutboxMessage message, Claim claim, EventSpan span) {
-        Instant start = Instant.now();
-        Attempt attempt = sender.resultOfException().toAttempt();
-        Throwable failure = null;
+    private void startSlot() {
+        busySlots.incrementAndGet();
         try {
-            if (hasPassed(MAX_WAIT_AFTER_CLAIM, claim.at)) {
-                attempt = AttemptResult.TOO_SLOW.toAttempt();
-            } else if (message.receipt().lacksData()) { // Somebody has retried an old, dismissed message.
-                attempt = AttemptResult.DATA_REMOVED.toAttempt();
-            } else {
-                attempt = sender.send(message, span);
+            senderThreads.execute(this::sendReady);
+        } catch (RuntimeException | Error e) { // There is no thread to be had.
+            busySlots.decrementAndGet();
+            throw e;
+        }
+    }
+
+    /** Runs on a slot's thread. The slot goes on only while its handler is quick; otherwise the worker decides. */
+    private void sendReady() {
+        try {
+            OutboxMessage message = mayTakeReady() ? ready.poll() : null;
+            while (message != null) {
+                attempts.run(message);
+                message = mayTakeReady() && gate.messagesPerSlot() > 1 ? ready.poll() : null;
             }
-        } catch (Throwable e) {
-            failure = e;
-            attempt = attempt.withAnswer(sender.describe(Attempt.findRootCause(e)));
-            logFailure(message, attempt, e);
         } finally {
             sender.release(1);
-            finished.add(FinishedAttempt.endingNow(message, attempt, start, failure));
+            busySlots.decrementAndGet();
             wakeUp();
-            boolean isConfirmed = attempt.outcome() == Attempt.Outcome.CONFIRMED;
-            log.atLevel(isConfirmed || failure != null ? Level.DEBUG : Level.INFO)
-                    .log("Attempt {} to deliver to {}: {}", message.attempts(), target, attempt.result());
-            span.end(attempt.result(), isConfirmed);
         }
     }
 
-    /** A handler may throw for every event, so only one line in ten seconds has a stack trace. */
-    private void logFailure(OutboxMessage message, Attempt attempt, Throwable failure) {
-        LoggingEventBuilder line = log.atWarn();
-        Instant now = STEADY_CLOCK.instant();
-        if (now.isAfter(nextStackTraceAt)) {
-            nextStackTraceAt = now.plus(STACK_TRACE_INTERVAL);
-            line = line.setCause(failure);
+    /** Runs on a slot's thread. A handler that has succeeded has stored its result itself. */
+    private void attemptEnded(FinishedAttempt ended) {
+        boolean isHandler = target.handler() != null;
+        boolean isConfirmed = ended.attempt().isConfirmed();
+        gate.attemptEnded(ended.message().id(), ended.attempt().availability());
+        if (isHandler) {
+            gate.handlerEnded(isConfirmed && ended.isShorterThan(QUICK_ATTEMPT));
         }
-        line.log(
-                "Attempt {} to deliver {} to {} has failed: {}",
-                message.attempts(),
-                message.describeEvent(),
-                target,
-                attempt.answer().replaceAll("\\p{Cntrl}", " "));
+        if (isHandler && isConfirmed) {
+            publisher.publishEvent(ended.toEvent(target));
+        } else {
+            finished.add(ended);
+        }
     }
 
     private static boolean hasPassed(Duration duration, Instant since) {

@@ -2,6 +2,7 @@ package dev.eventreceipts.outbox;
 
 import dev.eventreceipts.cloudevent.CloudEventWriter;
 import dev.eventreceipts.cloudevent.ValidEvent;
+import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.host.Host;
 import dev.eventreceipts.outbox.TargetProperties.Target;
 import dev.eventreceipts.security.SecurityProperties.Topic;
@@ -11,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -27,9 +29,10 @@ import org.springframework.kafka.core.ProducerFactory;
 final class TopicSender implements Sender {
 
     private final Target target;
+    private final ContractRegistry contracts;
     private final ProducerFactory<byte[], byte[]> producers;
 
-    TopicSender(Target target, Host host) {
+    TopicSender(Target target, ContractRegistry contracts, Host host) {
         ProducerFactory<?, ?> configured = host.find(ProducerFactory.class).orElseThrow(Topic::missingKafka);
         // Many threads send at the same time, so batches fill without any lingering.
         Map<String, Object> settings = new HashMap<>(Map.of("linger.ms", 0, "max.block.ms", 10_000));
@@ -37,6 +40,7 @@ final class TopicSender implements Sender {
         settings.remove("transactional.id");
         settings.put("acks", "all");
         this.target = target;
+        this.contracts = contracts;
         this.producers =
                 new DefaultKafkaProducerFactory<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
     }
@@ -49,13 +53,18 @@ final class TopicSender implements Sender {
     @Override
     public Attempt send(OutboxMessage message, EventSpan span) throws InterruptedException {
         ValidEvent event = message.receipt().event().toCloudEvent();
-        Object key = event.extensions().getOrDefault("partitionkey", event.subject());
-        var record = new ProducerRecord<>(target.topic(), key == null ? null : utf8(key.toString()), event.data());
+        String key = message.findKey(contracts.current())
+                .or(() -> Optional.ofNullable(event.attribute("partitionkey")))
+                .orElse(event.subject());
+        var record = new ProducerRecord<>(target.topic(), key == null ? null : utf8(key), event.data());
         CloudEventWriter.writeHeaders(event, (name, value) -> {
             record.headers().add(name.toLowerCase(Locale.ROOT).replaceFirst("^ce-", "ce_"), utf8(value));
         });
         span.handOver("send", Kind.PRODUCER)
                 .forEach((name, value) -> record.headers().add(name, utf8(value)));
+        if (message.overtaken()) {
+            record.headers().add(OVERTAKEN, utf8("true"));
+        }
         try {
             // The factory returns one shared producer. It is created late, because that fails while DNS knows no
             // broker.

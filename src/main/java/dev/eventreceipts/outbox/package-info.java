@@ -11,7 +11,7 @@
  *       before retries, and pauses a target that is unavailable.
  *   <li>{@link OutboxStore} claims that many due messages. They are {@code sending} now, so no other receiver takes
  *       them.
- *   <li>A {@link Sender} makes an {@link Attempt} for each message, on a thread of its own.
+ *   <li>A {@link Sender} makes an {@link Attempt} for each message, on the thread of one of the target's slots.
  *   <li>The worker stores the result in its next round. The attempt decides the message's next {@link MessageState}.
  * </ol>
  *
@@ -29,13 +29,14 @@
  * <h2>Around that</h2>
  *
  * <ul>
+ *   <li>{@link Sequencer}: a message with a key is inserted as {@code waiting}, and becomes pending when it is next.
  *   <li>{@link MessageDecisions}: a person retries, confirms or dismisses messages.
  *   <li>{@link MessageRoutes}: messages follow their consumer when its contract names another target.
  *   <li>{@link MessageRetention}: unfinished messages keep their events from expiring.
  *   <li>{@link MessageSearch}, {@link TargetReports} and {@link OutboxMetrics} only read.
  * </ul>
  *
- * <p>This package owns the table {@code event_receipts_outbox}.
+ * <p>This package owns the tables {@code event_receipts_outbox} and {@code event_receipts_sequencer}.
  */
 @NullMarked
 @ApplicationModule(

@@ -96,7 +96,7 @@ public class Incidents {
                     consumer + " does not accept schema version " + (schemaVersion == null ? "none" : schemaVersion);
                 case TYPE_NOT_IN_CONTRACT -> "No consumer takes " + events;
                 case DATASCHEMA_MISMATCH -> consumer + " does not accept the dataschema of " + events;
-                case MISSING_DATA_FIELD -> consumer + " finds no " + name + " in " + events;
+                case MISSING_DATA_FIELD, MISSING_KEY -> consumer + " finds no " + name + " in " + events;
                 case INVALID_DATA_FIELD -> consumer + " does not accept " + name + " in " + events;
                 case DATA_VIOLATES_SCHEMA -> consumer + " finds that its JSON Schema is violated by " + events;
                 case IDENTITY_CONFLICT -> consumer + " has recorded other events with the ids of " + events;

@@ -77,7 +77,8 @@ class EventReplayer {
     private static Candidate.Valid toCandidate(RecordedEvent recorded, ConsumerContract consumer, Contracts snapshot) {
         ValidEvent event = recorded.toCloudEvent();
         Delivery empty = new Delivery(recorded.producer(), List.of(), new byte[0]).withTrace(recorded.trace());
-        return new Candidate.Valid(event, empty, List.of(consumer.verdict(event)), snapshot);
+        return new Candidate.Valid(event, empty, List.of(consumer.verdict(event)), snapshot)
+                .withArrival(recorded.receivedAt());
     }
 
     /** A rejection keeps an input, so a refused event is written as a delivery again. */

@@ -108,10 +108,7 @@ public class Replayer {
     List<Result> replayForListeners(List<StoredInput> inputs, List<DeployedListener> listeners) {
         List<Result> results = new ArrayList<>();
         Iterator<Outcome> outcomes = ledger.replay(
-                        inputs.stream()
-                                .flatMap(input -> input.validEvents().stream())
-                                .toList(),
-                        true)
+                        inputs.stream().flatMap(StoredInput::eventsToRecord).toList(), true)
                 .iterator();
         for (StoredInput input : inputs) {
             List<Outcome> own =
@@ -143,7 +140,7 @@ public class Replayer {
     /** Writes the receipts and the rejections that are missing. Returns the ids of the new receipts. */
     private Set<UUID> write(List<StoredInput> inputs) {
         List<Outcome> outcomes = ledger.replay(
-                inputs.stream().flatMap(input -> input.validEvents().stream()).toList(), true);
+                inputs.stream().flatMap(StoredInput::eventsToRecord).toList(), true);
         if (outcomes.stream().anyMatch(outcome -> !outcome.refusals().isEmpty())) {
             keeper.keepFromReplay(dryRuns.run(inputs).stream()
                     .flatMap(run -> run.refusedByOthers().stream())

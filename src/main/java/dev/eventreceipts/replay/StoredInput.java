@@ -22,6 +22,11 @@ record StoredInput(
         return read instanceof ReadResult.Valid;
     }
 
+    /** The valid events, as having arrived when the input was first refused. */
+    Stream<Candidate.Valid> eventsToRecord() {
+        return validEvents.stream().map(event -> event.withArrival(rejection.firstSeenAt()));
+    }
+
     Stream<EventSummary> allEvents() {
         return Stream.concat(validEvents.stream().map(valid -> valid.event().summary()), invalidEvents.stream());
     }

@@ -39,6 +39,13 @@ public final class DeliveryAssert extends AbstractAssert<DeliveryAssert, Deliver
     }
 
     /**
+     * Verifies that the listener was not called, because it wants only the latest event of a key and has a newer one.
+     */
+    public DeliveryAssert isSupersededFor(String listener) {
+        return expect(listener, Kind.SUPERSEDED, "", fate -> true);
+    }
+
+    /**
      * Verifies that the event does not fit the listener's record or versions, and is kept.
      *
      * @param reason a part of the reason, such as the name of a component

@@ -22,6 +22,7 @@ record Fate(
         HANDLED("is handled by"),
         DUPLICATE("is a duplicate for"),
         FILTERED("is filtered by"),
+        SUPERSEDED("is superseded for"),
         RECORDED("is recorded, without a listener, for"),
         REFUSED_BY_CONTRACT("is refused by the contract of"),
         REFUSED("is refused by"),
@@ -48,11 +49,14 @@ record Fate(
     /** @param attempt null if none has ended in time */
     static Fate afterAttempt(String event, String consumer, @Nullable AttemptEnded attempt) {
         if (attempt == null) {
-            String reason = "No attempt has ended in time. Does another process use the same database?";
+            String reason =
+                    "No attempt has ended in time. Does it wait behind another event of its key, or does another"
+                            + " process use the same database?";
             return new Fate(event, consumer, Kind.UNFINISHED, reason);
         }
         return switch (attempt.state()) {
             case CONFIRMED -> new Fate(event, consumer, Kind.HANDLED, "");
+            case SUPERSEDED -> new Fate(event, consumer, Kind.SUPERSEDED, "A newer event of its key was handled.");
             case REFUSED -> new Fate(event, consumer, Kind.REFUSED, attempt.answer());
             default ->
                 new Fate(event, consumer, Kind.FAILED, attempt.result() + ": " + attempt.answer(), attempt.failure());

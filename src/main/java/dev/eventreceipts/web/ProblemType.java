@@ -23,6 +23,7 @@ public enum ProblemType {
     MISSING_DATA_FIELD(422, "A field that the consumer reads is missing"),
     INVALID_DATA_FIELD(422, "A field does not match the contract"),
     DATA_VIOLATES_SCHEMA(422, "The data violates the JSON Schema of its version"),
+    MISSING_KEY(422, "The attribute that the consumer orders by is missing"),
     IDENTITY_CONFLICT(409, "The source and id belong to another event"),
     REQUEST_TIMEOUT(408, "The request took too long to arrive"),
     EVENT_TOO_LARGE(413, "The event is too large"),

@@ -137,7 +137,7 @@ class ContractFilesTests {
         reload(contracts, 5);
 
         String message = directory.resolve("orders.yaml")
-                + ", line 5, column 1: unknown key read; allowed are id, from, types, when, result-version, accepts, versions, reads, deliver-to";
+                + ", line 5, column 1: unknown key read; allowed are id, from, types, when, result-version, accepts, versions, reads, order, deliver-to";
         assertThat(contracts.current()).isEqualTo(before);
         assertThat(contracts.problem()).contains(message);
         assertThat(output).containsOnlyOnce(message);

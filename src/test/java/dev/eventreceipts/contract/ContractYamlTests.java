@@ -56,6 +56,10 @@ class ContractYamlTests {
     /** Replaces a text in the contract above. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            result-version: 1 | order: { key: customerId } | line 3, column 15: key must be subject, the name of an extension, or one of the fields that the consumer reads: [status, count]
+            result-version: 1 | order: { mode: latest } | line 3, column 8: key is missing
+            result-version: 1 | order: { key: orderId, mode: fifo } | line 3, column 30: mode must be one of [one-at-a-time, strict, latest], not fifo
+            result-version: 1 | order: { key: orderId, mode: strict, by: status } | line 3, column 42: by does not go with strict, which keeps the order of arrival
             id: orders-projection@1 | id:                     | line 1, column 4: id is missing
             id: orders-projection@1 | # none                  | line 2, column 1: id is missing
             id: orders-projection@1 | id: [a]                 | line 1, column 5: id must be text
@@ -65,7 +69,7 @@ class ContractYamlTests {
             types: [com.example.order.status.changed] | types: []    | line 2, column 8: types must list at least one event type; "*" is any
             types: [com.example.order.status.changed] | types: [a, b, a] | line 2, column 15: types a is used twice
             types: [com.example.order.status.changed] | types: [a, null] | line 2, column 12: types must not be empty
-            types: [com.example.order.status.changed] | type: [a]    | line 2, column 1: unknown key type; allowed are id, from, types, when, result-version, accepts, versions, reads, deliver-to
+            types: [com.example.order.status.changed] | type: [a]    | line 2, column 1: unknown key type; allowed are id, from, types, when, result-version, accepts, versions, reads, order, deliver-to
             types:                  | id:                     | line 2, column 1: the key id appears twice
             result-version: 1       | result-version: 0       | line 3, column 17: result-version must be a whole number from 1
             result-version: 1       | result-version: 2147483648 | line 3, column 17: result-version is a number out of range

@@ -26,7 +26,7 @@ class MigrationRulesTests {
             "create (unique )?index concurrently if not exists .*|drop index concurrently if exists .*");
     private static final Pattern HARMLESS_CHANGE = Pattern.compile(String.join(
             "|",
-            "add column (?!.*(not null|unique|primary key|references|check|serial|generated|default)).*",
+            "add column (?!.*\\b(not null|unique|primary key|references|check|\\w*serial|generated|default)\\b).*",
             "add column \\w+ [\\w ()]+ default ('[^']*'|\\w+)( not null)?",
             "add constraint .* not valid",
             "alter column \\w+ (drop not null|set default .*)",

@@ -58,7 +58,7 @@ final class Candidates {
     }
 
     static Verdict accepted(String consumer, String status) {
-        return new Verdict.Accepted(consumer, 1, 1, "{\"status\":\"" + status + "\"}", null, null, null, null);
+        return new Verdict.Accepted(consumer, 1, 1, "{\"status\":\"" + status + "\"}", null, null, null, null, null);
     }
 
     static Verdict refusing(String consumer) {

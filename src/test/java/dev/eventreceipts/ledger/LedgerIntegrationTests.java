@@ -469,7 +469,7 @@ class LedgerIntegrationTests {
         }
 
         private static Verdict reading(String projection) {
-            return new Verdict.Accepted("orders@1", 1, 1, projection, null, null, null, null);
+            return new Verdict.Accepted("orders@1", 1, 1, projection, null, null, null, null, null);
         }
 
         @Test

@@ -119,7 +119,7 @@ class ListenersTests {
                 "evt_1", "urn:a", "invoice.paid", null, null, null, null, Map.of(), null, body, named, null);
         Receipt old = new Receipt("book", Map.of("total", 1));
         var receipt = new Receipt(
-                old.id(), "book", "urn:a", "evt_1", "stripe", 1, null, 1, old.projection(), old.recordedAt());
+                old.id(), "book", "urn:a", "evt_1", "stripe", 1, null, 1, old.projection(), old.recordedAt(), false);
         find(books)
                 .handlers()
                 .get(0)

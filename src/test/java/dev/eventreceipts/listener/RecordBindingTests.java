@@ -294,7 +294,7 @@ class RecordBindingTests {
         var binding = new RecordBinding("shop", ResolvableType.forClass(type), style);
         List<AcceptedVersion> versions = AcceptedVersion.fromNames(List.of("1"));
         var contract = new ConsumerContract(
-                "shop", List.of(), List.of("*"), List.of(), 1, versions, binding.fields(), null, binding);
+                "shop", List.of(), List.of("*"), List.of(), 1, versions, binding.fields(), null, null, binding);
         return contract.verdict(new ValidEvent(
                 "1",
                 "urn:a",

@@ -10,6 +10,7 @@ import dev.eventreceipts.outbox.Attempt.Availability;
 import dev.eventreceipts.outbox.ClaimQuota.Queue;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -22,13 +23,17 @@ class TargetGateTests {
     private Instant now = Instant.parse("2026-10-21T07:26:00Z");
     private final TargetGate gate = new TargetGate("billing", 16, () -> now);
 
+    private final List<UUID> started = new ArrayList<>();
+
     private List<ClaimQuota> planClaim() {
-        return gate.planClaim(gate.freeSlots());
+        return gate.planClaim(
+                16 - (int) started.stream().filter(gate::isSending).count());
     }
 
     private UUID start(Queue queue) {
         UUID message = UUID.randomUUID();
         gate.attemptStarted(message, queue);
+        started.add(message);
         return message;
     }
 
@@ -52,6 +57,18 @@ class TargetGateTests {
             }
         }
         return probes;
+    }
+
+    @Test
+    void quickHandlerGetsMessagesInAdvanceUntilItIsSlowOnce() {
+        gate.handlerEnded(true);
+        assertThat(gate.messagesPerSlot()).isEqualTo(2);
+        Collections.nCopies(100, true).forEach(gate::handlerEnded);
+        assertThat(gate.messagesPerSlot()).isEqualTo(16);
+
+        gate.handlerEnded(false);
+
+        assertThat(gate.messagesPerSlot()).isOne();
     }
 
     @Test
