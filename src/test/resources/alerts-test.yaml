@@ -148,3 +148,17 @@ tests:
             exp_annotations:
               summary: Events do not reach billing
               console: https://receipts.example/console/outage?target=billing
+
+  - interval: 1m
+    input_series:
+      - { series: 'event_receipts_secrets_invalid{job="event-receipts",instance="one"}', values: 0x17 1x30 }
+      - { series: 'event_receipts_secrets_invalid{job="event-receipts",instance="two"}', values: 0x48 }
+    alert_rule_test:
+      - { alertname: SecretFileInvalid, eval_time: 19m }
+      - alertname: SecretFileInvalid
+        eval_time: 21m
+        exp_alerts:
+          - exp_labels: { job: event-receipts, severity: critical, instance: one }
+            exp_annotations:
+              summary: The previous secrets stay in use on one. Its log names the invalid file
+              console: https://receipts.example/console/receivers

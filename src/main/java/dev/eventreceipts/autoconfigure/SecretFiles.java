@@ -7,6 +7,9 @@ import dev.eventreceipts.host.Host;
 import dev.eventreceipts.host.InvalidSetupException;
 import dev.eventreceipts.outbox.TargetProperties;
 import dev.eventreceipts.security.SecurityProperties;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +37,7 @@ import org.springframework.scheduling.annotation.Scheduled;
  *
  * <p>It compares contents instead of watching the directory, because Kubernetes replaces a symbolic link.
  */
-final class SecretFiles {
+final class SecretFiles implements MeterBinder {
 
     private static final Logger log = LoggerFactory.getLogger(SecretFiles.class);
 
@@ -46,7 +49,8 @@ final class SecretFiles {
     /** What was read last, valid or not; null before the first reading. */
     private @Nullable Map<String, String> contents;
 
-    private String lastProblem = "";
+    /** Empty while the files are in use. */
+    private volatile String lastProblem = "";
 
     /** Null in another application, whose pool is its own matter. */
     private @Nullable Credentials database;
@@ -57,6 +61,13 @@ final class SecretFiles {
         this.publisher = publisher;
         this.original = (ConfigurableEnvironment) host.context().getEnvironment();
         this.database = host.isProgram() ? databaseCredentials(original) : null;
+    }
+
+    @Override
+    public void bindTo(MeterRegistry registry) {
+        Gauge.builder("event_receipts.secrets.invalid", () -> lastProblem.isEmpty() ? 0 : 1)
+                .description("1 if a secret file is invalid or unreadable, so that the previous secrets stay in use")
+                .register(registry);
     }
 
     @Scheduled(fixedDelay = 2, timeUnit = TimeUnit.SECONDS)
@@ -70,9 +81,9 @@ final class SecretFiles {
             Map<String, String> now = new HashMap<>();
             ConfigurableEnvironment environment = copyEnvironment(now);
             contents = now;
-            if (!now.equals(before)) {
-                lastProblem = "";
+            if (!now.equals(before) || !lastProblem.isEmpty()) {
                 apply(environment);
+                lastProblem = "";
                 if (before != null) {
                     log.info("Secret files have changed, and their secrets are in use. Other settings need a restart");
                 }

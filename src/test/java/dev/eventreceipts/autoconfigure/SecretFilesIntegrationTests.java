@@ -11,6 +11,8 @@ import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebServer;
 import dev.eventreceipts.cloudevent.Fingerprint;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,7 +131,7 @@ class SecretFilesIntegrationTests {
     }
 
     @Test
-    void numberedFilesKeepTwoSecretsValid() throws IOException {
+    void numberedFilesKeepTwoSecretsValidUntilTheOldOneIsRemoved() throws IOException {
         Map<String, String> files = new HashMap<>(AT_START);
         files.put(SECRETS + ".0", files.remove(SECRETS));
         files.put(SECRETS + ".1", NEW_KEY);
@@ -137,6 +139,12 @@ class SecretFilesIntegrationTests {
 
         await().until(() -> webhookWith(NEW_KEY) == 200);
         assertThat(webhookWith(OLD_KEY)).isEqualTo(200);
+
+        files.remove(SECRETS + ".0");
+        mount(files);
+
+        await().until(() -> webhookWith(OLD_KEY) == 401);
+        assertThat(webhookWith(NEW_KEY)).isEqualTo(200);
     }
 
     @Test
@@ -162,6 +170,19 @@ class SecretFilesIntegrationTests {
         mount(files);
 
         await().until(() -> readWith("old-password") == 401);
+    }
+
+    @Test
+    void gaugeIsOneUntilTheInvalidFileIsCorrected() throws IOException {
+        Gauge invalid = running.bean(MeterRegistry.class)
+                .get("event_receipts.secrets.invalid")
+                .gauge();
+
+        change(Map.of(PASSWORD, "not-a-hash"));
+        await().until(() -> invalid.value() == 1);
+
+        change(Map.of());
+        await().until(() -> invalid.value() == 0);
     }
 
     @Test

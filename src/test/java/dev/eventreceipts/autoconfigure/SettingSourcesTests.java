@@ -99,6 +99,17 @@ class SettingSourcesTests {
     }
 
     @Test
+    void numbersOfSecretFilesMayHaveGaps(@TempDir Path secret) throws IOException {
+        Files.writeString(secret.resolve("event-receipts.producers.github.secrets.1"), "first-secret");
+        Files.writeString(secret.resolve("event-receipts.producers.github.secrets.2027"), "second-secret");
+        Files.writeString(secret.resolve("event-receipts.producers.stripe.secrets[3]"), "whsec_third-secret");
+        environment.getPropertySources().addFirst(new ConfigTreePropertySource("secret", secret));
+
+        assertThat(producer("github").secrets()).containsExactly("first-secret", "second-secret");
+        assertThat(producer("stripe").secrets()).containsExactly("whsec_third-secret");
+    }
+
+    @Test
     void namesKeepTheirSpelling() throws IOException {
         addYaml("""
                 event-receipts:
