@@ -77,7 +77,8 @@ public record Erasure(
      * @param undeliveredMessages outbox messages of these events that are dismissed, and so never delivered
      * @param rejections refused inputs that are deleted
      * @param openRejections those of the rejections that could still have been replayed
-     * @param quotes other places that lose the text: targets' answers, reasons in the audit log, and jobs
+     * @param quotes other places that lose the text: targets' answers about other events, reasons in the audit log, and
+     *     jobs
      */
     public record Counts(long events, long undeliveredMessages, long rejections, long openRejections, long quotes) {}
 

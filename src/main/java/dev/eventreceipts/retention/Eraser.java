@@ -271,8 +271,10 @@ class Eraser {
 
     private static @Nullable UUID searchTexts(FreeTexts table, UUID before, Findings found) {
         List<FreeTexts.Text> rows = table.findTextsBefore(before, SMALL_ROWS);
+        // An erasure removes these answers with their events, before it searches here. A preview must skip them.
+        Set<UUID> erased = found.receipts.stream().map(OldReceipt::id).collect(Collectors.toSet());
         for (FreeTexts.Text row : rows) {
-            if (row.text() != null && found.criterion.isIn(row.text())) {
+            if (row.text() != null && !erased.contains(row.id()) && found.criterion.isIn(row.text())) {
                 found.redactions.add(() -> table.redact(row, found.criterion::redact));
             }
         }

@@ -189,6 +189,9 @@ class ErasureIntegrationTests {
                 assertThat(each.body().path("counts").toString())
                         .startsWith("{\"events\":4,\"undeliveredMessages\":1,\"rejections\":8,\"openRejections\":7,");
             }
+            assertThat(preview.at("/counts/quotes"))
+                    .isEqualTo(erasure.at("/counts/quotes"))
+                    .isEqualTo("2");
             assertThat(erasure.at("/reason")).isEqualTo("for [erased]");
             assertThat(receiver.get("/audit?target=" + erasure.at("/href")).text())
                     .contains("undelivered messages dismissed: 1", "open rejections deleted");
