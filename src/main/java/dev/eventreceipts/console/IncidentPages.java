@@ -310,6 +310,7 @@ class IncidentPages {
                 .map(violations -> violations.get(0))
                 .orElse(texts.firstViolation(newest.get(0)));
         boolean byProducer = (why.kind() == Reason.MISSING_DATA_FIELD || why.kind() == Reason.INVALID_DATA_FIELD)
+                && !incidents.isProvider(cause.producer)
                 && questions.stream().allMatch(question -> question.candidates().isEmpty());
         model.addAttribute("why", why)
                 .addAttribute("byProducer", byProducer)

@@ -121,7 +121,8 @@ public class Incidents {
 
     /**
      * Who can fix a rejection. The attributes of a provider's webhook come from our description of that provider, so
-     * mistakes in them are fixed in the configuration.
+     * mistakes in them are fixed in the configuration. A provider does not change its data for us, so the contract
+     * must.
      */
     public String fixedBy(String reason, @Nullable String producer) {
         return switch (Reason.fromCode(reason)) {
@@ -129,6 +130,8 @@ public class Incidents {
             case SOURCE_OUTSIDE_BOUNDARY, EVENT_TOO_LARGE -> "configuration";
             case MISSING_ATTRIBUTE, INVALID_ATTRIBUTE, IDENTITY_CONFLICT ->
                 isProvider(producer) ? "configuration" : "producer";
+            case MISSING_DATA_FIELD, INVALID_DATA_FIELD, DATA_VIOLATES_SCHEMA ->
+                isProvider(producer) ? "contract" : "producer";
             default -> "producer";
         };
     }

@@ -512,6 +512,26 @@ class WebhookIntegrationTests {
         assertThat(log).doesNotContain("ProblemDetail");
     }
 
+    @ParameterizedTest
+    @CsvSource({"paused, other", "resumed, current_period_ends"})
+    void fieldThatAProviderDoesNotSendIsFixedInTheContract(String action, String member) throws Exception {
+        String body = subscription("2025-02-24.acacia", "{\"%s\":1}".formatted(member));
+        stripe("stripe-test", "whsec_test-secret", body.replace("updated", action));
+        JsonNode incident = ada.get("/incidents")
+                .body()
+                .path("items")
+                .valueStream()
+                .filter(each -> each.path("type").asString("").endsWith(action))
+                .findFirst()
+                .orElseThrow();
+        String page = "/console/incident?consumer=subscriptions@1&producer=stripe-test&schemaVersion=2025-02-24.acacia"
+                + "&type=customer.subscription." + action + "&reason="
+                + incident.path("reason").asString();
+
+        assertThat(incident.path("fixedBy").asString()).isEqualTo("contract");
+        assertThat(consolePage(page)).contains("you, in the contract").doesNotContain("Tell stripe-test");
+    }
+
     @Test
     void proposedContractReadsNothingThatChangesInARetry() throws Exception {
         stripe(
