@@ -44,12 +44,14 @@ public class RunningReceivers {
     /**
      * What a receiver says about itself.
      *
+     * @param processId tells receivers on one host apart
      * @param version of Event Receipts
      * @param declarations the {@link Declaration#revision} of each consumer that it declares
      * @param targets the names of its targets, handlers and listeners
      */
     public record Description(
             String host,
+            Long processId,
             String version,
             Map<String, String> declarations,
             Set<String> targets,
@@ -111,7 +113,8 @@ public class RunningReceivers {
 
     /** Gives a sign of life. It uses the connections of deliveries, so that slow queries cannot hold it up. */
     void report(Map<String, String> declarations, boolean usesCache, boolean wantsChange) {
-        var own = new Description(host, version, declarations, targets.names(), producers.names());
+        var own = new Description(
+                host, ProcessHandle.current().pid(), version, declarations, targets.names(), producers.names());
         Object[] values = {
             usesCache, wantsChange, timeoutSeconds, JsonMapper.shared().writeValueAsString(own), ownId
         };

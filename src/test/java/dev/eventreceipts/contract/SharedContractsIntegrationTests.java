@@ -167,6 +167,7 @@ class SharedContractsIntegrationTests {
                 assertThat(old.client.get("/outages").body().path("items")).isEmpty();
                 assertThat(read(browser, next, "/console/receivers"))
                         .contains("2 running receivers", "Target or listener billing\t2")
+                        .contains(", process " + ProcessHandle.current().pid())
                         .containsPattern("Consumer other, declared as \\w{8}\t1")
                         .doesNotContain("Consumer early");
             }
