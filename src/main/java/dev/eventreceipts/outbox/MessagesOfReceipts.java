@@ -3,7 +3,6 @@ package dev.eventreceipts.outbox;
 import dev.eventreceipts.Order;
 import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.contract.Ordering;
-import dev.eventreceipts.contract.Ordering.Key;
 import dev.eventreceipts.database.Database;
 import dev.eventreceipts.database.Rows;
 import dev.eventreceipts.database.SqlValues;
@@ -74,20 +73,21 @@ class MessagesOfReceipts implements MessageTable {
                 .column("check_at", OffsetDateTime.class, ifOrdered((message, key) -> justBefore(message)));
     }
 
-    private static <V> Function<NewMessage, @Nullable V> ifOrdered(BiFunction<NewMessage, Key, @Nullable V> value) {
+    private static <V> Function<NewMessage, @Nullable V> ifOrdered(
+            BiFunction<NewMessage, Ordering.Key, @Nullable V> value) {
         return message -> {
-            Key key = message.verdict().key();
+            Ordering.Key key = message.verdict().key();
             return key == null ? null : value.apply(message, key);
         };
     }
 
-    private static UUID findLane(NewMessage message, Key key) {
+    private static UUID findLane(NewMessage message, Ordering.Key key) {
         Ordering order = key.order();
         String measure = order.by() != null ? "by " + order.by() : order.mode() == Order.STRICT ? "arrival" : "time";
         return Ids.laneId(message.consumer(), message.event().source(), key.value(), measure);
     }
 
-    private static long findVersion(NewMessage message, Key key) {
+    private static long findVersion(NewMessage message, Ordering.Key key) {
         if (key.count() != null) {
             return key.count();
         }

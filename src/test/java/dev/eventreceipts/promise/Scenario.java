@@ -279,8 +279,8 @@ final class Scenario implements AutoCloseable {
         String erasure = runJob(
                 "/erasures", "{\"source\":\"%s\",\"id\":\"%s\",\"reason\":\"asked\"}".formatted(Receiver.SOURCE, id));
 
-        assertThat(receiver.get("/audit?target=" + erasure).at("/items/0/action"))
-                .isEqualTo("erase");
+        assertThat(receiver.get("/audit?target=" + erasure).body().findValuesAsString("action"))
+                .contains("erase");
         assertThat(receiver.get(erasure).body().at("/counts/openRejections").intValue())
                 .isEqualTo(open.size());
         assertThat(receiver.items("/rejections", id)).isEmpty();

@@ -150,7 +150,7 @@ class QueryIntegrationTests {
                 /receipts?limit=201            | limit must be an integer from 1 to 200.
                 /rejections?state=open         | state must be rejected or contract-update-required. For open rejections, use resolution.
                 /rejections?resolution=closed  | resolution must be open, resolved or dismissed.
-                /outbox?state=failed           | state must be one of pending, sending, refused, uncertain, confirmed, dismissed.
+                /outbox?state=failed           | state must be one of waiting, pending, sending, refused, uncertain, confirmed, dismissed, superseded.
                 /rejections?cursor=x           | cursor must be a cursor that a page returned as next.
                 """)
         void badParameterIsExplained(String path, String detail) {
