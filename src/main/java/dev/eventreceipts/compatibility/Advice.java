@@ -8,6 +8,7 @@ import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Declaration;
 import dev.eventreceipts.contract.Field;
+import dev.eventreceipts.contract.Ordering;
 import dev.eventreceipts.contract.Verdict;
 import dev.eventreceipts.host.Host;
 import dev.eventreceipts.security.SecurityProperties;
@@ -165,7 +166,17 @@ public class Advice {
     }
 
     private static List<Violation> findViolations(ConsumerContract contract, ValidEvent event) {
-        return contract.verdict(event) instanceof Verdict.Refused refused ? refused.violations() : List.of();
+        return contract.verdict(event) instanceof Verdict.Refused refused
+                ? refused.violations().stream()
+                        .filter(violation -> !ordersBy(contract, Reason.nameIn(violation.reason())))
+                        .toList()
+                : List.of();
+    }
+
+    /** Making such a field optional would not help: an event without it is refused all the same. */
+    private static boolean ordersBy(ConsumerContract contract, String field) {
+        Ordering order = contract.order();
+        return order != null && (field.equals(order.key()) || field.equals(order.by()));
     }
 
     private static List<String> changesInYaml(ConsumerContract contract, ValidEvent event, List<Question> questions) {
@@ -181,7 +192,7 @@ public class Advice {
             JsonPointer place = question.likelyPlace().orElse(null);
             if (place != null) {
                 changes.add("adapt: [%s] for this version".formatted(ContractDraft.adapter(field, place)));
-            } else if (value.isMissingNode() || value.isNull()) {
+            } else if ((value.isMissingNode() || value.isNull()) && !ordersBy(contract, field)) {
                 changes.add("default: null for the field " + field);
             }
         }

@@ -1,16 +1,19 @@
 package dev.eventreceipts.compatibility;
 
+import dev.eventreceipts.Order;
 import dev.eventreceipts.contract.AcceptedVersion;
 import dev.eventreceipts.contract.AcceptedVersion.Adapter;
 import dev.eventreceipts.contract.Condition;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.Field;
+import dev.eventreceipts.contract.Ordering;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonPointer;
 
 /** Writes contracts as the Java that declares them. */
@@ -21,7 +24,8 @@ public final class ListenerCode {
     /** The annotation of a listener with this contract, and those of the components that have adapters. */
     public static String declare(ConsumerContract contract) {
         List<String> when = contract.when().stream().map(Condition::toString).toList();
-        String annotation = annotation(contract.id(), contract.from(), contract.types(), versionNames(contract), when);
+        String annotation = annotation(
+                contract.id(), contract.from(), contract.types(), versionNames(contract), when, contract.order());
         return Stream.concat(
                         Stream.of(annotation),
                         contract.reads().stream()
@@ -32,15 +36,28 @@ public final class ListenerCode {
 
     /** Leaves out the attributes whose lists are empty. */
     static String annotation(
-            String id, List<String> from, List<String> types, List<String> versions, List<String> when) {
+            String id,
+            List<String> from,
+            List<String> types,
+            List<String> versions,
+            List<String> when,
+            @Nullable Ordering order) {
         return Stream.of(
                         attribute("id", List.of(id)),
                         attribute("from", from),
                         attribute("type", types),
                         attribute("versions", versions),
-                        attribute("when", when))
+                        attribute("when", when),
+                        order == null ? "" : attributes(order))
                 .filter(attribute -> !attribute.isEmpty())
                 .collect(Collectors.joining(", ", "@WebhookListener(", ")"));
+    }
+
+    private static String attributes(Ordering order) {
+        String mode = order.mode() == Order.ONE_AT_A_TIME
+                ? ""
+                : ", order = Order." + order.mode().name();
+        return "key = " + literal(order.key()) + mode + (order.by() == null ? "" : ", by = " + literal(order.by()));
     }
 
     /** Such as {@code versions = {"*.acacia", "*.basil"}}. */

@@ -96,7 +96,8 @@ final class ListenerDraft {
                 producer == null ? List.of() : List.of(producer),
                 List.of(type),
                 isDefault ? List.of() : versions,
-                List.of());
+                List.of(),
+                null);
     }
 
     /** The whole class, with its imports. Call it once. */

@@ -309,7 +309,8 @@ class IncidentPages {
                 .findFirst()
                 .map(violations -> violations.get(0))
                 .orElse(texts.firstViolation(newest.get(0)));
-        boolean byProducer = (why.kind() == Reason.MISSING_DATA_FIELD || why.kind() == Reason.INVALID_DATA_FIELD)
+        boolean byProducer = List.of(Reason.MISSING_DATA_FIELD, Reason.INVALID_DATA_FIELD, Reason.MISSING_KEY)
+                        .contains(why.kind())
                 && !incidents.isProvider(cause.producer)
                 && questions.stream().allMatch(question -> question.candidates().isEmpty());
         model.addAttribute("why", why)

@@ -71,14 +71,17 @@ public class MessageRetention implements FreeTexts {
 
     /**
      * Dismisses the messages of erased events, and returns how many. One that is being sent loses its claim, so its
-     * answer is not stored, and its handler's transaction is rolled back.
+     * answer is not stored, and its handler's transaction is rolled back. It keeps its lane until the claim would have
+     * ended, because the target may still be working on it.
      */
     public int dismissUnfinished(List<UUID> receipts) {
         return jdbc.update("""
                 update event_receipts_outbox
                 set state = 'dismissed', result = 'dismissed by an erasure', due_at = null, failed_at = null,
-                    retry = false, claim = null, changed_at = current_timestamp, %s
-                where receipt = any(?) and %s is not true""".formatted(Sequencer.LEAVE_LANE, IS_FINISHED), SqlValues.ids(receipts));
+                    retry = false, claim = null, changed_at = current_timestamp,
+                    check_at = case when lane is null then null when state = 'sending' then due_at
+                        else (select current_timestamp) end
+                where receipt = any(?) and %s is not true""".formatted(IS_FINISHED), SqlValues.ids(receipts));
     }
 
     @Override
@@ -91,8 +94,17 @@ public class MessageRetention implements FreeTexts {
         removeAttempts(List.of(attempts.id()));
     }
 
+    /** If the {@link Sequencer} has not yet seen that one of them has finished, the next in its lane calls for it. */
     public void remove(List<UUID> receipts) {
+        List<UUID> lanes = jdbc.queryForList(
+                "select lane from event_receipts_outbox where receipt = any(?) and (check_at is not null) is true",
+                UUID.class,
+                SqlValues.ids(receipts));
         update("delete from event_receipts_outbox where receipt = any(?)", receipts);
+        lanes.forEach(lane -> jdbc.update("""
+                update event_receipts_outbox set check_at = current_timestamp
+                where receipt = (select receipt from event_receipts_outbox where lane = ? and state = 'waiting'
+                    order by lane, state, version, arrived_at, place limit 1) and (state = 'waiting') is true""", lane));
     }
 
     private void update(String sql, List<UUID> receipts) {

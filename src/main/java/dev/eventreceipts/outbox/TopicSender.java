@@ -39,6 +39,11 @@ final class TopicSender implements Sender {
         settings.putAll(configured.getConfigurationProperties());
         settings.remove("transactional.id");
         settings.put("acks", "all");
+        // By default, Kafka would try a record for two minutes. It could then arrive after the next event of its key.
+        int timeout = Math.toIntExact(target.timeout().toMillis());
+        int linger = Integer.parseInt(String.valueOf(settings.get("linger.ms")).strip());
+        settings.put("request.timeout.ms", timeout);
+        settings.put("delivery.timeout.ms", linger + timeout + timeout / 2);
         this.target = target;
         this.contracts = contracts;
         this.producers =

@@ -130,7 +130,7 @@ public class Incidents {
             case SOURCE_OUTSIDE_BOUNDARY, EVENT_TOO_LARGE -> "configuration";
             case MISSING_ATTRIBUTE, INVALID_ATTRIBUTE, IDENTITY_CONFLICT ->
                 isProvider(producer) ? "configuration" : "producer";
-            case MISSING_DATA_FIELD, INVALID_DATA_FIELD, DATA_VIOLATES_SCHEMA ->
+            case MISSING_DATA_FIELD, INVALID_DATA_FIELD, MISSING_KEY, DATA_VIOLATES_SCHEMA ->
                 isProvider(producer) ? "contract" : "producer";
             default -> "producer";
         };

@@ -19,12 +19,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -65,7 +67,7 @@ class TopicIntegrationTests {
 
     @BeforeAll
     static void start() {
-        broker = new EmbeddedKafkaKraftBroker(1, 1, "orders", "events");
+        broker = new EmbeddedKafkaKraftBroker(1, 1, "orders", "events", "steps");
         // refuses the classic protocol with Kafka's own session timeout of 45 s
         broker.brokerProperties(
                 Map.of("group.max.session.timeout.ms", "10000", "group.initial.rebalance.delay.ms", "0"));
@@ -76,7 +78,8 @@ class TopicIntegrationTests {
                 "--spring.kafka.bootstrap-servers=" + broker.getBrokersAsString(),
                 "--event-receipts.contracts=src/test/resources/topic-contracts",
                 "--event-receipts.topics.orders.producer=shop",
-                "--event-receipts.targets.events.topic=events");
+                "--event-receipts.targets.events.topic=events",
+                "--event-receipts.targets.steps.topic=steps");
         producer = running.client().as("Bearer shop-token");
         operator = running.client()
                 .as("Basic "
@@ -269,6 +272,32 @@ class TopicIntegrationTests {
             assertThat(KafkaMessageFactory.createReader(record.headers(), record.value())
                             .toEvent())
                     .isEqualTo(event);
+        }
+    }
+
+    @Test
+    void strictKeepsTheOrderOfAPartitionAndGivesRecordsTheKey() {
+        List<String> ids = Stream.generate(Receiver::newId).limit(150).toList();
+        OffsetDateTime time = OffsetDateTime.parse("2026-01-01T00:00:00Z");
+        for (int i = 0; i < ids.size(); i++) {
+            send(CloudEventBuilder.from(event(ids.get(i), SOURCE, 1))
+                    .withType("step")
+                    .withTime(time.minusSeconds(i))
+                    .build());
+        }
+
+        Map<String, Object> settings = KafkaTestUtils.consumerProps(broker, "steps", true);
+        settings.put("session.timeout.ms", "10000");
+        try (Consumer<String, byte[]> consumer = new DefaultKafkaConsumerFactory<>(
+                        settings, new StringDeserializer(), new ByteArrayDeserializer())
+                .createConsumer()) {
+            broker.consumeFromAnEmbeddedTopic(consumer, "steps");
+
+            assertThat(KafkaTestUtils.getRecords(consumer, Duration.ofSeconds(30), ids.size()))
+                    .allMatch(record -> record.key().equals("order-104"))
+                    .map(record ->
+                            new String(record.headers().lastHeader("ce_id").value(), StandardCharsets.UTF_8))
+                    .containsExactlyElementsOf(ids);
         }
     }
 

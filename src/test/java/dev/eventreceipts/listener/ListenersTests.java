@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.eventreceipts.EventRefusedException;
+import dev.eventreceipts.Order;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.autoconfigure.Settings;
@@ -179,6 +180,26 @@ class ListenersTests {
         void listen() {}
     }
 
+    static class NoKey {
+        @WebhookListener(id = "a", from = "github", type = "a", order = Order.STRICT)
+        void listen() {}
+    }
+
+    static class UnknownKey {
+        @WebhookListener(id = "a", from = "github", type = "a", key = "customerId")
+        void listen(Invoice invoice) {}
+    }
+
+    static class UnknownCount {
+        @WebhookListener(id = "a", from = "github", type = "a", key = "id", by = "revision")
+        void listen(Invoice invoice) {}
+    }
+
+    static class StrictCount {
+        @WebhookListener(id = "a", from = "github", type = "a", key = "id", order = Order.STRICT, by = "amountPaid")
+        void listen(Invoice invoice) {}
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             Twice           | have the same id, a.
@@ -190,6 +211,10 @@ class ListenersTests {
             OtherComponent  | Dated.created has the type java.util.Date, which cannot be read. Use
             AnyProducer     | write their payloads in different ways. Say which one it listens to
             NoCondition     | when = "/livemode" must compare a JSON Pointer or an attribute with a value
+            NoKey           | order and by need a key
+            UnknownKey      | must be subject, the name of an extension, or one of the fields that the consumer reads
+            UnknownCount    | must be one of the fields that the consumer reads: [id, amountPaid, number]
+            StrictCount     | does not go with strict
             """)
     void listenerThatCannotWorkStopsTheStartWithItsNameAndTheCure(String name, String message) throws Exception {
         Class<?> type = Class.forName(getClass().getName() + "$" + name);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.At;
+import dev.eventreceipts.Order;
 import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.WebhookListener;
@@ -105,7 +106,13 @@ class PayloadChangeIntegrationTests {
             add("greet", subscription.id(), subscription.status());
         }
 
-        @WebhookListener(id = "pause", from = "stripe", type = "customer.subscription.paused", versions = "*")
+        @WebhookListener(
+                id = "pause",
+                from = "stripe",
+                type = "customer.subscription.paused",
+                versions = "*",
+                key = "id",
+                order = Order.LATEST)
         void pause(Subscription subscription) {
             add("pause", subscription.id(), subscription.currentPeriodEnd().getEpochSecond());
         }
@@ -205,11 +212,16 @@ class PayloadChangeIntegrationTests {
 
         shared.send(event.replace("%s", "checked").replace(":\"active\"", ":\"cus_secret\""));
         shared.send(event.replace("%s", "absent").replace("\"product\":\"prod_1\",", ""));
+        shared.send(subscription("customer.subscription.paused", "sub_keyless", ACACIA)
+                .replace("\"sub_keyless\"", "null"));
         shared.send(event.replace("%s", "number").replace(":\"active\"", ":7"));
         shared.send(subscription("odd\\u2028\\\"type", "sub_odd", BASIL));
 
         assertThat(awaitWarning(log, "evt_sub_checked")).contains("the constructor of Active refuses");
         assertThat(awaitWarning(log, "evt_sub_absent")).contains("write @Nullable on plan.product");
+        assertThat(awaitWarning(log, "evt_sub_keyless"))
+                .contains("pause refuses")
+                .doesNotContain("@Nullable");
         assertThat(awaitWarning(log, "evt_sub_number")).contains("must be a string", "allows this number");
         assertThat(awaitWarning(log, "evt_sub_odd"))
                 .contains("No consumer takes", "(odd?\"type, ")
@@ -289,12 +301,15 @@ class PayloadChangeIntegrationTests {
     }
 
     @Test
-    void adapterIsForOneVersionOfAPattern() throws IOException, GeneralSecurityException {
+    void adapterIsForOneVersionOfAPatternAndKeepsTheOrder() throws IOException, GeneralSecurityException {
         String type = "customer.subscription.paused";
         shared.send(subscription(type, "sub_4", BASIL));
 
         try (WebClient browser = new WebClient()) {
-            applyFirstCandidate(shared.open(browser, incident("missing-data-currentPeriodEnd", "pause", type)));
+            HtmlPage page = shared.open(browser, incident("missing-data-currentPeriodEnd", "pause", type));
+            String order = "key = \"id\", order = Order.LATEST)";
+            assertThat(text(page, "#proposal")).contains(order);
+            assertThat(text(applyFirstCandidate(page), "#listener")).contains(order);
         }
 
         assertThat(shared.send(subscription(type, "sub_5", BASIL)).state()).isEqualTo("effect-recorded");

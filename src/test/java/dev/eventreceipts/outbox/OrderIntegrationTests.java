@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -146,6 +147,8 @@ class OrderIntegrationTests {
                     "--event-receipts.contracts=" + contracts.path(),
                     "--event-receipts.targets.crm.url=" + target.url(),
                     "--event-receipts.targets.crm.idempotent=true",
+                    "--event-receipts.targets.mail.url=" + target.url(),
+                    "--event-receipts.targets.mail.idempotent=false",
                     "--event-receipts.targets.crm.timeout=" + TIMEOUT_OF_TARGET);
             receiver = running.client();
         }
@@ -162,13 +165,17 @@ class OrderIntegrationTests {
         }
 
         private void declare(String consumer, String more) {
+            declare(consumer, "crm", more);
+        }
+
+        private void declare(String consumer, String deliverTo, String more) {
             contracts.write(consumer, """
                     id: %1$s
                     types: [%1$s]
                     reads: [{ field: customer, type: string }, { field: revision, type: integer }]
-                    deliver-to: crm
-                    %2$s
-                    """.formatted(consumer, more));
+                    deliver-to: %2$s
+                    %3$s
+                    """.formatted(consumer, deliverTo, more));
             if (running != null) {
                 ContractDirectory.reload(running.bean(ContractRegistry.class));
             }
@@ -347,6 +354,79 @@ class OrderIntegrationTests {
         }
 
         @Test
+        void uncertainHeadKeepsItsKeyInStrictUntilSomebodyDecides() throws InterruptedException {
+            declare("letters", "mail", "order: { key: customer, mode: strict }");
+            List.of("head", "next").forEach(name -> deliver("letters", name, 0));
+
+            expect("head").answer(500);
+
+            awaitState("head", "uncertain");
+            assertThat(running.bean(JdbcTemplate.class)
+                            .queryForList(
+                                    "select check_at from event_receipts_outbox where state = 'uncertain'",
+                                    Object.class))
+                    .as("the time at which the key would be free")
+                    .containsOnlyNulls();
+            assertThatOnlyOtherKeysGoOn("letters");
+            decide("head", "confirm");
+            expect("next").answer(200);
+        }
+
+        @Test
+        void erasureOfAHeadFreesItsKeyUnlessItIsUnderWay() throws InterruptedException {
+            List.of("refused", "under-way", "last").forEach(name -> deliver("strict", name, 0));
+            expect("refused").answer(422);
+            awaitState("refused", "refused");
+
+            erase("refused");
+            Request underWay = expect("under-way");
+            erase("under-way");
+
+            assertThatOnlyOtherKeysGoOn("strict");
+            awaitState("last", "waiting");
+            underWay.answer(200);
+            decide("last", "dismiss");
+        }
+
+        private void erase(String name) {
+            String request = "{\"source\":\"%s\", \"id\":\"%s:%s\", \"reason\":\"asked\"}";
+            receiver.post("/erasures", JSON, request.formatted(Receiver.SOURCE, key, name));
+            awaitState(name, "dismissed");
+        }
+
+        @Test
+        void keyGoesOnIfRetentionRemovesItsHeadTheMomentItHasFinished() throws InterruptedException {
+            List.of("head", "next").forEach(name -> deliver("strict", name, 0));
+            expect("head").answer(422);
+            awaitState("head", "refused");
+            assertThatOnlyOtherKeysGoOn("strict");
+            List<UUID> head = List.of(UUID.fromString(messages.get(key + "head").substring("/outbox/".length())));
+            MessageRetention retention = running.bean(MessageRetention.class);
+
+            running.bean(Database.class).runInWriteTransaction(() -> {
+                retention.dismissUnfinished(head);
+                retention.remove(head);
+            });
+
+            expect("next").answer(200);
+        }
+
+        @Test
+        void waitingEventsFollowTheirHeadToANewTarget() throws InterruptedException {
+            declare("moved", "mail", "order: { key: customer, mode: strict }");
+            List.of("a", "b", "c").forEach(name -> deliver("moved", name, 0));
+            Request atOldTarget = expect("a");
+
+            declare("moved", "crm", "order: { key: customer, mode: strict }");
+
+            assertThatOnlyOtherKeysGoOn("moved");
+            atOldTarget.answer(200);
+            expect("b").answer(200);
+            expect("c").answer(200);
+            assertThat(receiver.get(messages.get(key + "b")).at("/target")).isEqualTo("crm");
+        }
+
+        @Test
         void latestSupersedesEarlierSecondsOnly() throws InterruptedException {
             deliver("latest", "newest", 5.9);
             Request newest = expect("newest");
@@ -386,6 +466,9 @@ class OrderIntegrationTests {
         void eventWithoutAKeyIsRefused() throws InterruptedException {
             String event = event("tenants", "a", 0, 1);
             assertThat(post(event).line()).isEqualTo("422 contract-update-required missing-key-tenant");
+            String incident = "reason=missing-key-tenant&consumer=tenants&type=tenants&schemaVersion=1";
+            assertThat(receiver.get("/console/incident?" + incident).text())
+                    .contains("tenants finds no tenant in tenants", "Tell the producer", "order: { key: tenant }");
             assertThat(post(event("strict", "a", 0, 1).replace("\"customer\":\"" + key, "\"customer\":\""))
                             .reason())
                     .isEqualTo("invalid-data-customer");

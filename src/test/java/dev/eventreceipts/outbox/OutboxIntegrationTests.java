@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.TestConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -677,6 +679,36 @@ class OutboxIntegrationTests {
             awaitState(deliver(Receiver.newId(), "invoices", "order-1"), "confirmed");
             release(held);
             awaitState(message, "confirmed");
+        }
+
+        @ParameterizedTest
+        @ValueSource(booleans = {false, true})
+        void messagesClaimedInAdvanceGoBackIfTheHandlerHangsOrTheReceiverStops(
+                boolean stops, @Autowired Outbox outbox) {
+            removeMessages("invoices");
+            deliverMany(20, "invoices", "quick").forEach(message -> awaitState(message, "confirmed"));
+            List<String> ids = Stream.generate(Receiver::newId).limit(10).toList();
+            String event = """
+                    {"specversion":"1.0", "id":"%s", "source":"%s", "type":"invoices", "subject":"held", "data":%s}""";
+            receiver.post(
+                    "/events",
+                    Map.of("Content-Type", "application/cloudevents-batch+json"),
+                    ids.stream()
+                            .map(id -> event.formatted(id, Receiver.SOURCE, Receiver.data(1, "paid")))
+                            .toList()
+                            .toString());
+            await().until(() -> ids.stream().anyMatch(HELD::containsKey));
+
+            var stop = CompletableFuture.runAsync(stops ? outbox::stop : () -> {});
+            try {
+                await().until(() -> count("invoices", "state = 'pending' and attempts = 0") >= 6);
+            } finally {
+                ids.forEach(OutboxIntegrationTests::release);
+                stop.join();
+                outbox.start();
+            }
+
+            await().until(() -> count("invoices", "state = 'confirmed' and attempts = 1") == 30);
         }
 
         @Test

@@ -1,5 +1,6 @@
 package dev.eventreceipts.test;
 
+import static dev.eventreceipts.Order.LATEST;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -7,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.eventreceipts.EventRefusedException;
+import dev.eventreceipts.Receipt;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.autoconfigure.ReceiverContext;
@@ -61,6 +63,8 @@ class WebhookTesterIntegrationTests {
 
     record Order(String orderId) {}
 
+    record Plan(String id, long revision) {}
+
     record Payment(String pspReference) {}
 
     static class Shop {
@@ -85,6 +89,27 @@ class WebhookTesterIntegrationTests {
 
         @WebhookListener(id = "audit", from = "stripe", type = "invoice.paid", versions = "*.clover")
         void audit() {}
+
+        @WebhookListener(
+                id = "plan",
+                from = "stripe",
+                type = "plan.updated",
+                versions = "*",
+                key = "id",
+                order = LATEST,
+                by = "revision")
+        void keepLatest(Plan plan) {}
+
+        @WebhookListener(
+                id = "plan-log",
+                from = "stripe",
+                type = "plan.updated",
+                versions = "*",
+                key = "id",
+                by = "revision")
+        void log(Plan plan, Receipt receipt) {
+            jdbc.update("insert into effect values (?)", plan.id() + " " + plan.revision() + " " + receipt.overtaken());
+        }
 
         @WebhookListener(id = "triage", from = "github", type = "com.github.issues.opened")
         void triage() {}
@@ -150,6 +175,20 @@ class WebhookTesterIntegrationTests {
 
         assertThat(result).isFilteredBy("book").isHandledBy("audit");
         assertFails(() -> assertThat(result).isHandledBy("book")).withMessageContaining("is filtered by book");
+    }
+
+    @Test
+    void olderEventOfAKeyIsSupersededOrKnowsThatItIsOvertaken() {
+        String event = """
+                {"id": "evt_%1$s_%2$d", "type": "plan.updated", "api_version": "2025-09-30.clover",
+                 "data": {"object": {"id": "%1$s", "revision": %2$d}}}""";
+        assertThat(webhooks.send("stripe", event.formatted(id, 2))).isHandledBy("plan", "plan-log");
+
+        DeliveryResult older = webhooks.send("stripe", event.formatted(id, 1));
+
+        assertThat(older).isSupersededFor("plan").isHandledBy("plan-log");
+        assertFails(() -> assertThat(older).isHandledBy("plan")).withMessageContaining("is superseded for plan");
+        assertThat(effects()).containsExactlyInAnyOrder(id + " 2 false", id + " 1 true");
     }
 
     @Test
