@@ -2,6 +2,7 @@ package dev.eventreceipts.promise;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,9 +32,10 @@ final class Model {
      * @param from empty for all producers
      * @param status the only one that its {@code when} lets through; null for any
      * @param versions numbers, or the pattern {@code *}
+     * @param isOrdered whether it delivers to the {@link Target}, in order
      */
     record Contract(
-            Set<String> from, Set<String> types, @Nullable String status, Set<String> versions) {}
+            Set<String> from, Set<String> types, @Nullable String status, Set<String> versions, boolean isOrdered) {}
 
     /** One event for one consumer. */
     record Debt(String id, String consumer) {}
@@ -42,6 +44,9 @@ final class Model {
     record Rejection(String href, String consumer, Set<String> ids, String type, boolean isValid) {}
 
     final Map<String, Contract> contracts = new TreeMap<>();
+
+    /** The events that deliveries, not replays, have given to the {@link Target}, in the order of their arrival. */
+    final List<Debt> arrivals = new ArrayList<>();
 
     private final Set<Event> sent = new HashSet<>();
     private final Map<Debt, Event> receipts = new HashMap<>();
@@ -94,6 +99,9 @@ final class Model {
         }
         if (recorded == null) {
             record(debt, event);
+            if (contracts.get(consumer).isOrdered && !filtered.contains(debt)) {
+                arrivals.add(debt);
+            }
             return Set.of(201);
         }
         if (!recorded.status.equals(event.status)) {

@@ -43,6 +43,7 @@ class PromiseIntegrationTests {
                     }
                     scenario.step();
                 }
+                scenario.finishMessages();
             } catch (AssertionError e) {
                 System.out.println(scenario.history());
                 throw new AssertionError("Failed with -Dpromise.seed=" + seed + "; the output has the steps", e);

@@ -50,6 +50,7 @@ final class Scenario implements AutoCloseable {
 
     private final List<Operation> operations = List.of(
             new Operation(24, this::deliver),
+            new Operation(6, () -> repeat(8, this::deliver)),
             new Operation(8, this::deliverBatch),
             new Operation(3, this::deliverInvalidEvent),
             new Operation(6, this::deliverInvalidBatch),
@@ -64,6 +65,7 @@ final class Scenario implements AutoCloseable {
             new Operation(1, this::removeOldData));
 
     private final Model model = new Model();
+    private final Target target = new Target();
     private final ContractDirectory contracts = new ContractDirectory();
     private final List<String> history = new ArrayList<>();
 
@@ -81,8 +83,15 @@ final class Scenario implements AutoCloseable {
         this.database = database;
         this.random = random;
         // a directory without any contract is refused
-        contracts.write("other", yaml("other", new Contract(Set.of(), Set.of("other"), null, Set.of("1"))));
+        contracts.write("other", yaml("other", new Contract(Set.of(), Set.of("other"), null, Set.of("1"), false)));
         start();
+        repeat(5, this::changeContract);
+    }
+
+    private static void repeat(int times, Runnable action) {
+        for (int i = 0; i < times; i++) {
+            action.run();
+        }
     }
 
     /** Does one random thing, and checks the promise. */
@@ -101,10 +110,25 @@ final class Scenario implements AutoCloseable {
 
     /** Restarts the receiver with another default schema version. */
     void restart() {
+        finishMessages();
         running.close();
         defaultVersion = 3 - defaultVersion;
         history.add("restart with default version " + defaultVersion);
         start();
+    }
+
+    /** Lets the target answer until every message has ended, and checks what it has got. */
+    void finishMessages() {
+        history.add("the target answers");
+        target.answerDuring(() -> await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(readAll("/outbox?limit=200"))
+                        .as("unfinished messages")
+                        .isEmpty()));
+        Set<Debt> superseded = readAll("/outbox?state=superseded&limit=200").stream()
+                .map(Scenario::toDebt)
+                .collect(Collectors.toSet());
+        target.check(model.arrivals, superseded);
+        model.arrivals.clear();
     }
 
     String history() {
@@ -113,6 +137,7 @@ final class Scenario implements AutoCloseable {
 
     @Override
     public void close() {
+        target.close();
         running.close();
     }
 
@@ -127,6 +152,11 @@ final class Scenario implements AutoCloseable {
             String prefix = "--event-receipts.producers." + producer;
             settings.add(prefix + ".sources=" + Receiver.SOURCE);
             settings.add(prefix + ".tokens=" + Fingerprint.sha256(producer.getBytes(UTF_8)));
+        }
+        for (String consumer : CONSUMERS) {
+            String prefix = "--event-receipts.targets." + consumer;
+            settings.addAll(List.of(
+                    prefix + ".url=" + target.urlOf(consumer), prefix + ".idempotent=true", prefix + ".timeout=5m"));
         }
         settings.add("--event-receipts.keep-undeclared-consumers=0s");
         running = RunningReceiver.start(database, settings.toArray(String[]::new));
@@ -149,7 +179,8 @@ final class Scenario implements AutoCloseable {
         List<Event> events = randomBatch();
         history.add("deliver the batch " + events);
 
-        Response response = postBatch(events.get(0), events.stream().map(event -> json(event, "order")));
+        Response response =
+                postBatch(events.get(0), events.stream().map(event -> json(event, Target.keyOf(event.id()))));
 
         for (int i = 0; i < events.size(); i++) {
             assertThat(response.body().at("/items/" + i + "/status").intValue()).isIn(model.deliver(events.get(i)));
@@ -173,8 +204,9 @@ final class Scenario implements AutoCloseable {
         Event invalid = pick(events);
         history.add("deliver the batch %s without a subject in %s".formatted(events, invalid));
 
-        Response response =
-                postBatch(events.get(0), events.stream().map(event -> json(event, event == invalid ? "" : "order")));
+        Response response = postBatch(
+                events.get(0),
+                events.stream().map(event -> json(event, event == invalid ? "" : Target.keyOf(event.id()))));
 
         assertThat(response.reason()).isEqualTo("missing-subject");
         if (response.at("/rejection").isEmpty()) {
@@ -187,6 +219,7 @@ final class Scenario implements AutoCloseable {
     }
 
     private void changeContract() {
+        finishMessages();
         String consumer = pick(CONSUMERS);
         if (random.nextInt(6) == 0) {
             history.add("remove " + consumer);
@@ -197,7 +230,8 @@ final class Scenario implements AutoCloseable {
                     random.nextInt(3) == 0 ? Set.of(pick(PRODUCERS)) : Set.of(),
                     pickSome(TYPES),
                     random.nextInt(3) == 0 ? pick(STATUSES) : null,
-                    pickSome(List.of("1", "2", "3", "*")));
+                    pickSome(List.of("1", "2", "3", "*")),
+                    random.nextInt(4) > 0);
             history.add("give %s the %s".formatted(consumer, contract));
             model.contracts.put(consumer, contract);
             contracts.write(consumer, yaml(consumer, contract));
@@ -267,6 +301,7 @@ final class Scenario implements AutoCloseable {
 
     /** Erases one of the latest events, which are the ones that are delivered again. */
     private void erase() {
+        finishMessages();
         String id = randomEvent().id();
         List<Rejection> open = openRejections().stream()
                 .filter(each -> each.ids().contains(id))
@@ -305,11 +340,13 @@ final class Scenario implements AutoCloseable {
     }
 
     private void removeOldData() {
+        finishMessages();
         boolean receiptsToo = random.nextBoolean();
         history.add(receiptsToo ? "retention removes data and receipts" : "retention removes data");
         ManualRetention.removeAll(running, receiptsToo);
         if (receiptsToo) {
             model.removeReceipts();
+            target.forgetConfirmed();
         } else {
             model.removeData();
         }
@@ -353,20 +390,25 @@ final class Scenario implements AutoCloseable {
     private static Map<String, String> headers(Event event) {
         Map<String, String> headers = Receiver.headers(event.id());
         headers.put("ce-type", event.type());
-        headers.put("ce-subject", "order");
+        headers.put("ce-subject", Target.keyOf(event.id()));
+        headers.put("ce-time", Target.timeOf(event.id()).toString());
         return headers;
     }
 
     private static String json(Event event, String subject) {
         String template = """
-                {"specversion":"1.0","id":"%s","source":"%s","type":"%s","subject":"%s","data":%s}""";
-        return template.formatted(event.id(), Receiver.SOURCE, event.type(), subject, data(event));
+                {"specversion":"1.0","id":"%s","source":"%s","type":"%s","subject":"%s","time":"%s","data":%s}""";
+        return template.formatted(
+                event.id(), Receiver.SOURCE, event.type(), subject, Target.timeOf(event.id()), data(event));
     }
 
     private static String yaml(String consumer, Contract contract) {
         List<String> versions =
                 contract.versions().stream().map("'%s'"::formatted).toList();
         String when = contract.status() == null ? "" : "/status=" + contract.status();
+        String order = contract.isOrdered()
+                ? "deliver-to: %s\norder: { key: subject, mode: %s }".formatted(consumer, Target.MODES.get(consumer))
+                : "";
         return """
                 id: %s
                 from: %s
@@ -374,7 +416,8 @@ final class Scenario implements AutoCloseable {
                 when: [%s]
                 versions: %s
                 reads: [{ field: status, type: string }]
-                """.formatted(consumer, contract.from(), contract.types(), when, versions);
+                %s
+                """.formatted(consumer, contract.from(), contract.types(), when, versions, order);
     }
 
     private Receiver producerOf(Event event) {
@@ -391,10 +434,14 @@ final class Scenario implements AutoCloseable {
 
     private Set<Debt> filtered() {
         return readAll("/receipts?filtered=true&limit=200").stream()
-                .map(receipt -> new Debt(
-                        receipt.at("/event/id").stringValue(),
-                        receipt.at("/consumer").stringValue()))
+                .map(Scenario::toDebt)
                 .collect(Collectors.toSet());
+    }
+
+    private static Debt toDebt(JsonNode receiptOrMessage) {
+        return new Debt(
+                receiptOrMessage.at("/event/id").stringValue(),
+                receiptOrMessage.at("/consumer").stringValue());
     }
 
     /** A filtered event has the status that the condition does not name. */
@@ -408,9 +455,7 @@ final class Scenario implements AutoCloseable {
     private Map<Debt, Event> receipts() {
         Map<Debt, Event> receipts = new HashMap<>();
         for (JsonNode receipt : readAll("/receipts?limit=200")) {
-            Debt debt = new Debt(
-                    receipt.at("/event/id").stringValue(),
-                    receipt.at("/consumer").stringValue());
+            Debt debt = toDebt(receipt);
             Event event = new Event(
                     debt.id(),
                     receipt.at("/event/type").stringValue(),

@@ -1,0 +1,139 @@
+package dev.eventreceipts.promise;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpExchange;
+import dev.eventreceipts.WebServer;
+import dev.eventreceipts.promise.Model.Debt;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The URL of the consumers that have an order, and what they may expect. It holds its answers back most of the time, so
+ * that events wait behind each other.
+ */
+final class Target implements AutoCloseable {
+
+    static final Map<String, String> MODES = Map.of("billing", "strict", "mail", "latest", "shipping", "one-at-a-time");
+
+    private record Lane(String consumer, String key) {
+
+        Lane(Debt debt) {
+            this(debt.consumer(), keyOf(debt.id()));
+        }
+    }
+
+    private final WebServer server;
+    private final Set<Lane> busy = new HashSet<>();
+    private final Map<Lane, Instant> newestConfirmed = new HashMap<>();
+    private final List<String> violations = new ArrayList<>();
+
+    /** Since the last check, in their order. */
+    private final List<Debt> confirmed = new ArrayList<>();
+
+    private volatile CompletableFuture<Boolean> mayAnswer = new CompletableFuture<>();
+
+    Target() {
+        try {
+            server = new WebServer(this::receive);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Most events have the same key. */
+    static String keyOf(String id) {
+        return id.hashCode() % 5 == 0 ? "rare" : "frequent";
+    }
+
+    /** Times go back and forth, and some events share a second. */
+    static Instant timeOf(String id) {
+        return Instant.parse("2026-01-01T00:00:00Z").plusSeconds(Math.floorMod(id.hashCode() * 5L, 7));
+    }
+
+    String urlOf(String consumer) {
+        return server.url() + "/" + consumer;
+    }
+
+    private void receive(HttpExchange exchange) throws IOException {
+        Debt debt = new Debt(
+                exchange.getRequestHeaders().getFirst("ce-id"),
+                exchange.getRequestURI().getPath().substring(1));
+        begin(debt);
+        mayAnswer.join();
+        confirm(debt);
+        WebServer.answer(204).handle(exchange);
+    }
+
+    private synchronized void begin(Debt debt) {
+        if (!busy.add(new Lane(debt))) {
+            violations.add(debt + " came while another event of its key was under way");
+        }
+        if (isOutdated(debt)) {
+            violations.add(debt + " came after a newer event was confirmed");
+        }
+    }
+
+    private synchronized void confirm(Debt debt) {
+        busy.remove(new Lane(debt));
+        confirmed.add(debt);
+        newestConfirmed.merge(new Lane(debt), timeOf(debt.id()), (one, other) -> one.isAfter(other) ? one : other);
+    }
+
+    private boolean isOutdated(Debt debt) {
+        return "latest".equals(MODES.get(debt.consumer()))
+                && timeOf(debt.id()).isBefore(newestConfirmed.getOrDefault(new Lane(debt), Instant.MIN));
+    }
+
+    void answerDuring(Runnable waiting) {
+        mayAnswer.complete(true);
+        waiting.run();
+        mayAnswer = new CompletableFuture<>();
+    }
+
+    /**
+     * Checks what has come since the last check. All messages must have ended.
+     *
+     * @param arrivals these must be confirmed or superseded; replays may have added others
+     */
+    synchronized void check(List<Debt> arrivals, Set<Debt> superseded) {
+        assertThat(violations).isEmpty();
+        assertThat(superseded).as("superseded events").allMatch(this::isOutdated);
+        assertThat(confirmed)
+                .as("events that the target has got")
+                .doesNotHaveDuplicates()
+                .noneMatch(superseded::contains)
+                .containsAll(arrivals.stream()
+                        .filter(debt -> !superseded.contains(debt))
+                        .toList());
+        for (Lane lane : arrivals.stream().map(Lane::new).distinct().toList()) {
+            if ("strict".equals(MODES.get(lane.consumer))) {
+                assertThat(confirmed)
+                        .as("the order of %s", lane)
+                        .containsSubsequence(arrivals.stream()
+                                .filter(debt -> lane.equals(new Lane(debt)))
+                                .toList());
+            }
+        }
+        confirmed.clear();
+    }
+
+    /** Retention has removed all receipts, so the receiver no longer knows what was confirmed. */
+    synchronized void forgetConfirmed() {
+        newestConfirmed.clear();
+    }
+
+    @Override
+    public void close() {
+        mayAnswer.complete(true);
+        server.close();
+    }
+}
