@@ -62,12 +62,16 @@ class Sequencer {
                 select receipt from event_receipts_outbox
                 where receipt = any(?) and (check_at <= current_timestamp) is true for update skip locked))""";
 
-    /** For each lane without a head, its first waiting message and its newest confirmed one. */
+    /**
+     * For each lane without a head, its first waiting message and its newest confirmed one. The subqueries hide the
+     * states from PostgreSQL: if nothing waited when it last took statistics, it would read all waiting messages for
+     * each lane.
+     */
     private static final String FIND_NEXT = """
             select
-                (select receipt from event_receipts_outbox where lane = lanes.id and state = 'waiting'
+                (select receipt from event_receipts_outbox where lane = lanes.id and state = (select 'waiting')
                     order by lane, state, version, arrived_at, place limit 1),
-                (select receipt from event_receipts_outbox where lane = lanes.id and state = 'confirmed'
+                (select receipt from event_receipts_outbox where lane = lanes.id and state = (select 'confirmed')
                     order by lane desc, state desc, version desc, arrived_at desc, place desc limit 1)
             from unnest(cast(? as uuid array)) lanes (id)
             where (select 1 from event_receipts_outbox where holds = lanes.id) is null""";
