@@ -126,7 +126,8 @@ public final class CloudEventReader {
         var webhook = delivery.producer() == null ? null : webhooks.get(delivery.producer());
         return webhook == null
                 ? RawEvent.fromHeaders(delivery, contentType)
-                : new RawEvent(webhook.apply(delivery), false, true, contentType, delivery.body(), null, null);
+                : new RawEvent(
+                        webhook.apply(delivery), false, true, contentType, delivery.body(), delivery.json(), null);
     }
 
     /** Null unless the body is a whole event or a batch. Dapr sends such events to Kafka without a content type. */

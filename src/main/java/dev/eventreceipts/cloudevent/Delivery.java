@@ -3,6 +3,7 @@ package dev.eventreceipts.cloudevent;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * One request that carries events, as received. A replay processes the same delivery again.
@@ -11,8 +12,13 @@ import org.jspecify.annotations.Nullable;
  * @param headers only those that say something about the event: {@code Content-Type}, {@code Content-Encoding},
  *     {@code ce-*} and, of a provider's webhook, those that attributes come from. Also those of its
  *     {@link TraceContext}
+ * @param json what {@link StrictJson} has made of the body; null if nobody has parsed it yet
  */
-public record Delivery(@Nullable String producer, List<Header> headers, byte[] body) {
+public record Delivery(
+        @Nullable String producer,
+        List<Header> headers,
+        byte[] body,
+        @Nullable JsonNode json) {
 
     private static final List<Header> STRUCTURED = List.of(new Header("Content-Type", "application/cloudevents+json"));
 
@@ -21,6 +27,10 @@ public record Delivery(@Nullable String producer, List<Header> headers, byte[] b
 
     public Delivery {
         headers = List.copyOf(headers);
+    }
+
+    public Delivery(@Nullable String producer, List<Header> headers, byte[] body) {
+        this(producer, headers, body, null);
     }
 
     /** One event in structured mode. */
@@ -44,7 +54,7 @@ public record Delivery(@Nullable String producer, List<Header> headers, byte[] b
         List<Header> all = new ArrayList<>(headers);
         all.removeIf(header -> TraceContext.isHeader(header.name()));
         trace.toHeaders().forEach((name, value) -> all.add(new Header(name, value)));
-        return new Delivery(producer, all, body);
+        return new Delivery(producer, all, body, json);
     }
 
     /** The bytes of its headers and body. */

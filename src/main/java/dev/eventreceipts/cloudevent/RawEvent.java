@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
  * @param illegalName whether an attribute has an illegal name
  * @param contentType the {@code Content-Type} of a delivery in binary mode
  * @param data as received; null where the event has none. In binary mode there is always a body, perhaps an empty one
- * @param json the {@code data} member of an event in structured mode
+ * @param json the {@code data} member of an event in structured mode, or the body if it is parsed already
  * @param dataFault what is wrong with the members that carry the data
  */
 record RawEvent(

@@ -223,17 +223,15 @@ public record SignatureScheme(
         boolean isSecret = sendsSecret();
         String given = request.text(from);
         byte[] signed = isSecret ? new byte[0] : request.bytes(content, UnaryOperator.identity());
-        String proof = isSecret ? "the secret" : algorithm + " of " + content;
-        String expected = "Expected: %s as %s in %s.".formatted(proof, value, header == null ? from : header);
         if (given == null || signed == null || (timestamp != null && request.text(timestamp) == null)) {
             String missing = request.findMissing(from + content + timestamp);
-            return new Failure("no-credentials", "The %s is missing. %s".formatted(missing, expected));
+            return new Failure("no-credentials", "The %s is missing. %s".formatted(missing, describeProof()));
         }
         if (keys.stream()
                 .noneMatch(each -> isSecret
                         ? isSecret(each, given)
                         : signatures(given).anyMatch(signature -> hasSigned(each, signature, signed)))) {
-            return new Failure("wrong-signature", "No configured secret matches. " + expected);
+            return new Failure("wrong-signature", "No configured secret matches. " + describeProof());
         }
         String ambiguous = isSecret ? null : SignedText.findAmbiguous(this, request);
         if (ambiguous != null) {
@@ -242,6 +240,11 @@ public record SignatureScheme(
             return new Failure("wrong-signature", detail.formatted(content, ambiguous));
         }
         return timestamp == null || isFresh(request, now) ? null : EXPIRED;
+    }
+
+    private String describeProof() {
+        String proof = sendsSecret() ? "the secret" : algorithm + " of " + content;
+        return "Expected: %s as %s in %s.".formatted(proof, value, header == null ? from : header);
     }
 
     private boolean isFresh(WebhookRequest request, Instant now) {

@@ -30,7 +30,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.util.Assert;
-import org.springframework.util.CollectionUtils;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.StringNode;
@@ -253,9 +252,7 @@ public record Webhook(
     public List<Delivery> toDeliveries(String producer, WebhookRequest request, Collection<String> headerNames) {
         List<String> named = WebhookRequest.headerNames(id + type + time + subject + schemaVersion)
                 .toList();
-        List<String> likely = countEvents(request) > MAX_COPIES_OF_HEADERS
-                ? List.of()
-                : headerNames.stream().filter(this::isLikelyAttribute).toList();
+        Collection<String> others = countEvents(request) > MAX_COPIES_OF_HEADERS ? List.of() : headerNames;
         String credentials = schemes()
                 .filter(scheme -> scheme.sendsSecret() || scheme.outsideEvents())
                 .map(SignatureScheme::from)
@@ -266,7 +263,7 @@ public record Webhook(
                 .map(event -> event.toDelivery(
                         producer,
                         event.text(id + type) == null
-                                ? Stream.concat(named.stream(), likely.stream())
+                                ? Stream.concat(named.stream(), others.stream().filter(this::isLikelyAttribute))
                                 : named.stream()))
                 .toList();
     }
@@ -283,10 +280,7 @@ public record Webhook(
      * provider would correct it.
      */
     public Map<String, Object> attributes(String source, Delivery delivery) {
-        return attributes(
-                source,
-                new WebhookRequest(
-                        name -> CollectionUtils.firstElement(delivery.headers(name)), null, null, delivery.body()));
+        return attributes(source, WebhookRequest.fromDelivery(delivery));
     }
 
     /** The attributes that a request has; those without a value are left out. */

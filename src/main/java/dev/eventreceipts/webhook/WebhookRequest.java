@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.CollectionUtils;
 import org.springframework.util.MultiValueMap;
 import org.springframework.util.StringUtils;
 import tools.jackson.core.JsonPointer;
@@ -43,6 +44,8 @@ public final class WebhookRequest {
     /** A body is a form if it begins with a name and an equals sign, which JSON never does. */
     private static final Pattern FORM = Pattern.compile("[\\w.%+*~&\\[\\]-]++=");
 
+    private static final Pattern NO_HEADER = Pattern.compile("[/?'].*|body|hash|url|fields");
+    private static final Pattern EPOCH_TIME = Pattern.compile("\\d{1,13}");
     private static final Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");
 
     /** Stands for bytes that are not UTF-8. No attribute may contain it, so two such ids never become one. */
@@ -85,6 +88,14 @@ public final class WebhookRequest {
         return request;
     }
 
+    /** The request that a delivery was made of, as far as the delivery has kept it. */
+    static WebhookRequest fromDelivery(Delivery delivery) {
+        var request = new WebhookRequest(
+                name -> CollectionUtils.firstElement(delivery.headers(name)), null, null, delivery.body());
+        request.json = delivery.json();
+        return request;
+    }
+
     /** The same request with one of its events as the body. */
     WebhookRequest withBody(JsonNode event) {
         // UTF-8 has no bytes for a lone surrogate, so it stays an escape sequence.
@@ -92,9 +103,7 @@ public final class WebhookRequest {
                 .matcher(event.toString())
                 .replaceAll(found -> Matcher.quoteReplacement(
                         "\\u%04X".formatted((int) found.group().charAt(0))));
-        var part = new WebhookRequest(headers, query, url, text.getBytes(UTF_8));
-        part.json = event;
-        return part;
+        return new WebhookRequest(headers, query, url, text.getBytes(UTF_8));
     }
 
     /**
@@ -191,7 +200,7 @@ public final class WebhookRequest {
     @Nullable
     String time(@Nullable String template) {
         String text = text(template);
-        if (text != null && text.matches("\\d{1,13}")) {
+        if (text != null && EPOCH_TIME.matcher(text).matches()) {
             return Instant.ofEpochMilli(Long.parseLong(text) * (text.length() <= 10 ? 1000 : 1))
                     .toString();
         }
@@ -296,19 +305,20 @@ public final class WebhookRequest {
 
     /** A delivery of the body as JSON, with those of the named headers that the request has. */
     Delivery toDelivery(String producer, Stream<String> headerNames) {
-        json();
+        JsonNode parsed = json();
         Stream<Header> contentType = Stream.of(new Header("Content-Type", "application/json"));
         Stream<Header> kept = headerNames
                 .distinct()
                 .filter(name -> !name.equalsIgnoreCase("Content-Type"))
                 .flatMap(name -> Stream.ofNullable(headers.apply(name)).map(value -> new Header(name, value)));
-        return new Delivery(producer, Stream.concat(contentType, kept).toList(), data);
+        return new Delivery(
+                producer, Stream.concat(contentType, kept).toList(), data, parsed.isMissingNode() ? null : parsed);
     }
 
     /** The names of the headers that a template reads. */
     static Stream<String> headerNames(String template) {
         return names(template)
-                .filter(name -> !name.matches("[/?'].*|body|hash|url|fields"))
+                .filter(name -> !NO_HEADER.matcher(name).matches())
                 .map(name -> name.split(":")[0]);
     }
 
