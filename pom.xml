@@ -879,7 +879,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- measures the packaged receiver beside a hand-written one: ./mvnw -Pbench verify -->
+      <!-- measures a listener beside a hand-written controller and pg-boss: ./mvnw -Pbench install -->
       <id>bench</id>
       <properties>
         <skipTests>true</skipTests>
@@ -911,7 +911,7 @@
             <version>${exec.version}</version>
             <executions>
               <execution>
-                <phase>verify</phase>
+                <phase>install</phase>
                 <goals>
                   <goal>exec</goal>
                 </goals>

@@ -1,8 +1,8 @@
--- Posts one event after another. Numbers them from FIRST and, if REPEAT is set, begins again after that many.
-local first, count, sent = tonumber(os.getenv("FIRST")), tonumber(os.getenv("REPEAT")), 0
+-- Posts one event after another. Numbers them from FIRST.
+local first, sent = tonumber(os.getenv("FIRST")), 0
 
 function request()
-    local n = first + (count and sent % count or sent)
+    local n = first + sent
     sent = sent + 1
     local body = string.format('{"schemaVersion":1,"orderId":"order-%d","status":"paid"}', n)
     return string.format(
@@ -13,7 +13,7 @@ function request()
         n, n, #body, body)
 end
 
-function done(summary, latency)
-    print("result", summary.requests, summary.duration / 1e6, latency:percentile(50) / 1e3, latency:percentile(99) / 1e3,
+function done(summary)
+    print("result", summary.requests, summary.duration / 1e6,
         summary.errors.status + summary.errors.connect + summary.errors.read + summary.errors.write + summary.errors.timeout)
 end

@@ -3,34 +3,53 @@ package dev.eventreceipts.bench;
 import dev.eventreceipts.PackagedReceiver;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import org.springframework.util.FileSystemUtils;
 
 /**
- * Deliveries per second of the receiver, of a hand-written one, and rows per second of PostgreSQL alone ("floor"). They
+ * From a signed webhook of 4 KB to its committed row: a listener beside a hand-written controller and pg-boss. They
  * take turns, and the medians are printed.
  */
 final class Benchmark {
 
-    private static final Duration TIME = Duration.ofSeconds(Integer.getInteger("bench.seconds", 5));
-    private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("bench.warm-up", 60));
-    private static final int ROUNDS = Integer.getInteger("bench.rounds", 5);
-    private static final int[] CONNECTIONS = Arrays.stream(
-                    System.getProperty("bench.connections", "1,32,128").split(","))
-            .mapToInt(Integer::parseInt)
-            .toArray();
+    private static final int EVENTS = Integer.getInteger("bench.events", 10_000);
+    private static final int EVENTS_FOR_LATENCY = 50 * Integer.getInteger("bench.seconds", 5);
+    private static final int WARM_UP_SECONDS = Integer.getInteger("bench.warm-up", 100);
+    private static final int ROUNDS = Integer.getInteger("bench.rounds", 3);
 
-    /** The jar of an earlier build, to measure instead of the hand-written receiver. */
-    private static final String EARLIER = System.getProperty("bench.earlier");
+    private static final String LIBRARY_PATH = "/event-receipts/webhooks/stripe";
 
     private final Databases databases;
+    private final List<ProcessHandle> processes = new ArrayList<>();
 
-    /** Rate, p50, p99, processor time of the receiver and of PostgreSQL for each round, by what is measured. */
-    private final Map<String, List<double[]>> results = new TreeMap<>();
+    /** One line of the result. */
+    private record Line(
+            String name, Contender contender, int events, int customers, List<double[]> bursts, List<Double> millis) {
+
+        Line(String name, Contender contender, int events, int customers) {
+            this(name, contender, events, customers, new ArrayList<>(), new ArrayList<>());
+        }
+
+        void measure() throws Exception {
+            double[] burst = contender.measureBurst(events, customers);
+            System.out.printf("%s: %,.0f rows a second%n", name, burst[1]);
+            bursts.add(burst);
+            millis.addAll(contender.measureLatencies(EVENTS_FOR_LATENCY, customers));
+        }
+
+        void print() {
+            double[] sorted = millis.stream().mapToDouble(each -> each).sorted().toArray();
+            System.out.printf("%-20s", name);
+            for (int figure = 0; figure < bursts.get(0).length; figure++) {
+                System.out.printf("%,12.1f", median(bursts, figure));
+            }
+            System.out.printf("%12.1f%12.1f%n", sorted[sorted.length / 2], sorted[sorted.length * 99 / 100]);
+        }
+    }
 
     private Benchmark(Databases databases) {
         this.databases = databases;
@@ -38,89 +57,92 @@ final class Benchmark {
 
     public static void main(String[] args) throws Exception {
         try (Databases databases = new Databases()) {
-            new Benchmark(databases).run();
+            Benchmark benchmark = new Benchmark(databases);
+            try {
+                benchmark.run();
+            } finally {
+                benchmark.processes.forEach(ProcessHandle::destroyForcibly);
+            }
+        }
+    }
+
+    private void run() throws Exception {
+        databases.jdbc("postgres").sql("create extension pg_stat_statements").update();
+        Contender pgBoss = startPgBoss();
+        Path listener = Databases.build("listener");
+        Contender unordered = startJava(listener, "unordered", LIBRARY_PATH);
+        Contender ordered = startJava(listener, "keys", LIBRARY_PATH);
+        Contender handwritten = startJava(Databases.build("handwritten"), "stripe", "/webhooks/stripe");
+        for (Contender each : List.of(unordered, ordered, handwritten)) {
+            warmUp(each, WARM_UP_SECONDS);
+        }
+        warmUp(pgBoss, WARM_UP_SECONDS / 10); // Node compiles much sooner
+        List<Line> lines = List.of(
+                new Line("listener", unordered, EVENTS, 1_000),
+                new Line("listener, 1,000 keys", ordered, EVENTS, 1_000),
+                new Line("listener, one key", ordered, EVENTS / 10, 1),
+                new Line("hand-written", handwritten, EVENTS, 1_000),
+                new Line("pg-boss", pgBoss, EVENTS, 1_000));
+        List<Line> turns = new ArrayList<>(lines);
+        for (int round = 0; round < ROUNDS; round++) {
+            for (Line line : turns) {
+                line.measure();
+            }
+            Collections.rotate(turns, 1);
+        }
+        System.out.printf("%nJava %s, medians of %d rounds%n%20s", Runtime.version(), ROUNDS, "");
+        List.of("answers/s", "rows/s", "statements", "own µs", "database µs", "p50 ms", "p99 ms")
+                .forEach(title -> System.out.printf("%12s", title));
+        System.out.println();
+        lines.forEach(Line::print);
+    }
+
+    private static void warmUp(Contender contender, int seconds) throws Exception {
+        Instant end = Instant.now().plusSeconds(seconds);
+        while (Instant.now().isBefore(end)) {
+            double rate = contender.measureBurst(EVENTS, 1_000)[1];
+            System.out.printf("warm-up of %s: %,.0f rows a second%n", contender.database(), rate);
         }
     }
 
-    private void run() throws IOException, InterruptedException {
-        try (PackagedReceiver receiver = databases.receiver("receiver");
-                PackagedReceiver other = EARLIER == null
-                        ? databases.handwritten("other")
-                        : databases.launch(Path.of(EARLIER), "other", Map.of())) {
-            for (PackagedReceiver each : List.of(receiver, other)) {
-                each.awaitReadiness();
-                Load.Result first = Load.first(each.port(), 32, WARM_UP.dividedBy(2));
-                Load.duplicates(each.port(), 32, WARM_UP.dividedBy(2), first);
-            }
-            Floor floor = new Floor(databases, "receiver");
-            for (int round = 0; round < ROUNDS; round++) {
-                for (int connections : CONNECTIONS) {
-                    measure("receiver", receiver, connections);
-                    measure(EARLIER == null ? "hand-written" : "earlier", other, connections);
-                    add("first", connections, "floor", floor.rate(connections, TIME));
-                }
-            }
-        }
-        print();
+    /** @param profile the application's Spring profile, and the name of its database */
+    private Contender startJava(Path jar, String profile, String path) {
+        createDatabase(profile);
+        Map<String, String> settings = Map.of(
+                "SPRING_PROFILES_ACTIVE",
+                profile,
+                "WEBHOOK_SECRET",
+                Webhook.SECRET,
+                "SPRING_THREADS_VIRTUAL_ENABLED",
+                "false", // Spring Boot's default
+                "SERVER_TOMCAT_MAXKEEPALIVEREQUESTS",
+                "-1"); // like Node, it keeps connections open
+        PackagedReceiver application = databases.launch(jar, profile, settings);
+        processes.add(application.process());
+        application.awaitReadiness();
+        return new Contender(databases, profile, application.process(), application.port(), path);
     }
 
-    private void measure(String name, PackagedReceiver receiver, int connections) throws IOException {
-        Load.Result first = measure("first", name, receiver, connections, Load::first);
-        measure(
-                "duplicate",
-                name,
-                receiver,
-                connections,
-                (port, number, time) -> Load.duplicates(port, number, time, first));
+    /** Does not wait for it: it is ready long before its first turn. */
+    private Contender startPgBoss() throws IOException {
+        createDatabase("pgboss");
+        Path home = Path.of("target/pg-boss");
+        FileSystemUtils.copyRecursively(Path.of("src/bench/pg-boss"), home);
+        Databases.run(
+                "npm", "install", "--prefix", home.toString(), "--engine-strict", "--ignore-scripts", "--no-audit");
+        int port = PackagedReceiver.freePort();
+        ProcessBuilder node = new ProcessBuilder("node", home + "/receiver.js").inheritIO();
+        node.environment().put("PORT", Integer.toString(port));
+        node.environment().put("WEBHOOK_SECRET", Webhook.SECRET);
+        node.environment().put("DATABASE_URL", "postgresql://postgres@127.0.0.1:" + databases.port() + "/pgboss");
+        ProcessHandle process = node.start().toHandle();
+        processes.add(process);
+        return new Contender(databases, "pgboss", process, port, "/");
     }
 
-    private interface Run {
-        Load.Result run(int port, int connections, Duration time) throws IOException;
-    }
-
-    private Load.Result measure(String kind, String name, PackagedReceiver receiver, int connections, Run load)
-            throws IOException {
-        double receiverCpu = Databases.cpuSeconds(receiver.process());
-        double databaseCpu = databases.cpuSeconds();
-        Load.Result result = load.run(receiver.port(), connections, TIME);
-        double perDelivery = 1e6 / result.responses();
-        add(
-                kind,
-                connections,
-                name,
-                result.rate(),
-                result.p50(),
-                result.p99(),
-                (Databases.cpuSeconds(receiver.process()) - receiverCpu) * perDelivery,
-                (databases.cpuSeconds() - databaseCpu) * perDelivery);
-        return result;
-    }
-
-    private void add(String kind, int connections, String name, double... figures) {
-        results.computeIfAbsent(
-                        "%4d connections, %-9s %-12s".formatted(connections, kind, name), key -> new ArrayList<>())
-                .add(figures);
-    }
-
-    private void print() {
-        System.out.printf(
-                "%nJava %s, %d processors, medians of %d rounds%n%45s%10s%10s%10s%12s%14s%n",
-                Runtime.version(),
-                Runtime.getRuntime().availableProcessors(),
-                ROUNDS,
-                "per second",
-                "p50 ms",
-                "p99 ms",
-                "JVM µs",
-                "database µs",
-                "");
-        results.forEach((key, rounds) -> {
-            System.out.print(key);
-            for (int i = 0; i < rounds.get(0).length; i++) {
-                System.out.printf("%,10.2f", median(rounds, i));
-            }
-            System.out.println();
-        });
+    private void createDatabase(String name) {
+        databases.create(name);
+        databases.jdbc(name).sql(Contender.TABLE).update();
     }
 
     static double median(List<double[]> rounds, int figure) {

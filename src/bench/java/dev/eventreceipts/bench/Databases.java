@@ -10,7 +10,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.springframework.jdbc.core.simple.JdbcClient;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.util.Assert;
 
 /** A PostgreSQL server with enough memory and log for a benchmark, and applications that use it. */
 final class Databases implements AutoCloseable {
@@ -22,6 +23,7 @@ final class Databases implements AutoCloseable {
 
     private final EmbeddedPostgres server;
     private final ProcessHandle postmaster;
+    private final Map<String, JdbcClient> clients = new HashMap<>();
 
     Databases() throws IOException {
         Path data = Files.createTempDirectory(TARGET, "bench-postgres-");
@@ -30,6 +32,8 @@ final class Databases implements AutoCloseable {
                 .setServerConfig("max_connections", "300")
                 .setServerConfig("shared_buffers", "1GB")
                 .setServerConfig("max_wal_size", "8GB")
+                .setServerConfig("track_commit_timestamp", "on")
+                .setServerConfig("shared_preload_libraries", "pg_stat_statements")
                 .start();
         String pid = Files.readAllLines(data.resolve("postmaster.pid")).get(0);
         postmaster = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
@@ -45,19 +49,19 @@ final class Databases implements AutoCloseable {
         return launch(PackagedReceiver.jar(TARGET), database, settings);
     }
 
-    /** Starts the hand-written receiver, and builds it if necessary. */
-    PackagedReceiver handwritten(String database) throws IOException, InterruptedException {
-        Path built = TARGET.resolve("handwritten");
-        if (!Files.exists(built)) {
-            new ProcessBuilder("./mvnw", "-q", "-f", "src/bench/handwritten/pom.xml", "package")
-                    .inheritIO()
-                    .start()
-                    .waitFor();
-        }
-        return launch(PackagedReceiver.jar(built), database, Map.of());
+    /** The jar of an application in {@code src/bench}. Maven builds it anew if something has changed. */
+    static Path build(String application) throws IOException {
+        run("./mvnw", "-q", "-f", "src/bench/" + application + "/pom.xml", "package");
+        return PackagedReceiver.jar(TARGET.resolve(application));
     }
 
-    PackagedReceiver launch(Path jar, String database, Map<String, String> settings) {
+    static void run(String... command) throws IOException {
+        Process process = new ProcessBuilder(command).inheritIO().start();
+        Assert.state(process.onExit().join().exitValue() == 0, String.join(" ", command) + " has failed");
+    }
+
+    /** Creates a database unless it exists. */
+    void create(String database) {
         JdbcClient postgres = jdbc("postgres");
         if (postgres.sql("select datname from pg_database where datname = ?")
                 .param(database)
@@ -66,6 +70,10 @@ final class Databases implements AutoCloseable {
                 .isEmpty()) {
             postgres.sql("create database " + database).update();
         }
+    }
+
+    PackagedReceiver launch(Path jar, String database, Map<String, String> settings) {
+        create(database);
         Map<String, String> environment = new HashMap<>(settings);
         environment.put("SPRING_DATASOURCE_URL", server.getJdbcUrl("postgres", database));
         environment.put("SPRING_DATASOURCE_USERNAME", "postgres");
@@ -78,9 +86,11 @@ final class Databases implements AutoCloseable {
         return PackagedReceiver.launch(jar, TARGET, environment);
     }
 
+    /** Uses one connection for each database, so that asking often costs little. */
     JdbcClient jdbc(String database) {
-        return JdbcClient.create(
-                new DriverManagerDataSource(server.getJdbcUrl("postgres", database), "postgres", "postgres"));
+        String url = server.getJdbcUrl("postgres", database);
+        return clients.computeIfAbsent(
+                url, key -> JdbcClient.create(new SingleConnectionDataSource(url, "postgres", "postgres", true)));
     }
 
     int port() {

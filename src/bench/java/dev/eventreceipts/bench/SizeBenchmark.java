@@ -47,7 +47,8 @@ final class SizeBenchmark {
             // started anew, so that the JVMs differ only in their databases
             try (PackagedReceiver large = databases.receiver("large", MUCH_SPACE);
                     PackagedReceiver empty = databases.receiver("empty");
-                    PackagedReceiver handwritten = databases.handwritten("handwritten")) {
+                    PackagedReceiver handwritten =
+                            databases.launch(Databases.build("handwritten"), "handwritten", Map.of())) {
                 List<PackagedReceiver> all = List.of(large, empty, handwritten);
                 all.forEach(PackagedReceiver::awaitReadiness);
                 measureDeliveries(all, databases);

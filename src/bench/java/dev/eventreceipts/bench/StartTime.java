@@ -3,8 +3,10 @@ package dev.eventreceipts.bench;
 import dev.eventreceipts.PackagedReceiver;
 import dev.eventreceipts.Receiver;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 
@@ -19,10 +21,11 @@ final class StartTime {
         System.setProperty("bench.flags", System.getProperty("bench.flags", "-Dnone"));
         List<double[]> receiver = new ArrayList<>();
         List<double[]> handwritten = new ArrayList<>();
+        Path other = Databases.build("handwritten");
         try (Databases databases = new Databases()) {
             for (int round = 0; round <= ROUNDS; round++) {
                 receiver.add(seconds(() -> databases.receiver("receiver")));
-                handwritten.add(seconds(() -> databases.handwritten("handwritten")));
+                handwritten.add(seconds(() -> databases.launch(other, "handwritten", Map.of())));
             }
         }
         receiver.remove(0); // creates the tables

@@ -1,4 +1,4 @@
-/** Measures the packaged receiver beside a hand-written one: {@code ./mvnw -Pbench verify}. */
+/** Measures the receiver beside others: {@code ./mvnw -Pbench install}. */
 @NullMarked
 package dev.eventreceipts.bench;
 

@@ -1,0 +1,118 @@
+package dev.eventreceipts.bench;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import org.springframework.jdbc.core.RowCallbackHandler;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.util.Assert;
+
+/**
+ * A running application that inserts a row into the table {@code payment} for each webhook. A row's time is that of its
+ * commit, which PostgreSQL takes just before it writes to the disk.
+ *
+ * @param path where it takes webhooks
+ */
+record Contender(Databases databases, String database, ProcessHandle process, int port, String path) {
+
+    /** It has no unique key on the event, so that a second effect shows. */
+    static final String TABLE = """
+            create table payment (id bigserial primary key, event_id text not null, invoice text not null,
+                customer text not null, amount bigint not null)""";
+
+    /** Leaves out the benchmark's own statements, and those that only begin or end a transaction. */
+    private static final String COUNT_STATEMENTS = """
+            select coalesce(sum(calls), 0) from pg_stat_statements join pg_database on dbid = oid
+            where datname = ? and query !~* '^(begin|commit)$|from payment'""";
+
+    /**
+     * Sends events as fast as 32 connections allow.
+     *
+     * @return answers a second and rows a second; then for each event the statements, and the microseconds of processor
+     *     time in the application and in PostgreSQL
+     */
+    double[] measureBurst(int count, int customers) throws Exception {
+        List<Webhook> webhooks = Webhook.create(path, count, customers);
+        double[] before = readCounters();
+        long lastRow = lastRow();
+        Map<String, Instant> sentAt = Provider.send(port, webhooks, 32, Duration.ZERO);
+        Instant answered = Instant.now();
+        Instant committed = Collections.max(awaitRows(lastRow, sentAt).values());
+        double[] after = readCounters();
+        jdbc().sql("vacuum analyze").update(); // now, and not while another contender is measured
+        Instant start = Collections.min(sentAt.values());
+        return new double[] {
+            count / secondsBetween(start, answered),
+            count / secondsBetween(start, committed),
+            (after[0] - before[0]) / count,
+            (after[1] - before[1]) * 1e6 / count,
+            (after[2] - before[2]) * 1e6 / count
+        };
+    }
+
+    /** Sends 50 events a second, and returns for each the milliseconds from sending to its row. */
+    List<Double> measureLatencies(int count, int customers) throws Exception {
+        List<Webhook> webhooks = Webhook.create(path, count, customers);
+        long lastRow = lastRow();
+        Map<String, Instant> sentAt = Provider.send(port, webhooks, 8, Duration.ofMillis(20));
+        Map<String, Instant> committedAt = awaitRows(lastRow, sentAt);
+        return committedAt.entrySet().stream()
+                .map(row -> 1000 * secondsBetween(sentAt.get(row.getKey()), row.getValue()))
+                .toList();
+    }
+
+    /** Waits for the rows of these events, checks that each has exactly one, and returns the times of their commits. */
+    private Map<String, Instant> awaitRows(long lastRow, Map<String, Instant> events) {
+        Instant deadline = Instant.now().plusSeconds(300);
+        // The highest id is cheap enough to be asked for while the contender works.
+        while (lastRow() < lastRow + events.size() || countRowsAfter(lastRow) < events.size()) {
+            Assert.state(Instant.now().isBefore(deadline), "Rows are missing in " + database);
+            LockSupport.parkNanos(100_000_000);
+        }
+        Map<String, Instant> committedAt = new HashMap<>();
+        RowCallbackHandler collect =
+                row -> committedAt.put(row.getString(1), row.getTimestamp(2).toInstant());
+        jdbc().sql("select event_id, pg_xact_commit_timestamp(xmin) from payment where id > ?")
+                .param(lastRow)
+                .query(collect);
+        Assert.state(
+                committedAt.keySet().equals(events.keySet()) && countRowsAfter(lastRow) == events.size(),
+                "Not every event has exactly one row in " + database);
+        return committedAt;
+    }
+
+    private long lastRow() {
+        return jdbc().sql("select coalesce(max(id), 0) from payment")
+                .query(Long.class)
+                .single();
+    }
+
+    private long countRowsAfter(long id) {
+        return jdbc().sql("select count(*) from payment where id > ?")
+                .param(id)
+                .query(Long.class)
+                .single();
+    }
+
+    private double[] readCounters() {
+        long statements = databases
+                .jdbc("postgres")
+                .sql(COUNT_STATEMENTS)
+                .param(database)
+                .query(Long.class)
+                .single();
+        return new double[] {statements, Databases.cpuSeconds(process), databases.cpuSeconds()};
+    }
+
+    private JdbcClient jdbc() {
+        return databases.jdbc(database);
+    }
+
+    private static double secondsBetween(Instant start, Instant end) {
+        return Duration.between(start, end).toNanos() / 1e9;
+    }
+}
