@@ -37,6 +37,8 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Order by key, as a URL sees it. The tests answer each request by hand, and each has a key of its own. */
@@ -72,10 +74,11 @@ class OrderIntegrationTests {
             return PostgresServer.newDatabase();
         }
 
-        /** The statements are first prepared, and their plans cached, while the table is nearly empty. */
-        @Test
+        /** The statements are first prepared, and their plans cached, while nothing waits. */
+        @ParameterizedTest
+        @ValueSource(ints = {0, 20_000})
         @Tag("plan")
-        void backlogBehindOneKeyIsNotRead() {
+        void backlogBehindOneKeyIsNotRead(int confirmedBefore) {
             JdbcTemplate jdbc = running.bean(JdbcTemplate.class);
             Sequencer sequencer = running.bean(Sequencer.class);
             String insert = """
@@ -90,6 +93,10 @@ class OrderIntegrationTests {
             String rowsRead = """
                     select sum(pg_stat_get_xact_tuples_returned(oid)) from pg_class
                     where relname like 'event_receipts_outbox%'""";
+            jdbc.update("""
+                    insert into event_receipts_outbox (receipt, target, consumer, state, due_at, lane, version, place)
+                    select gen_random_uuid(), 'many', 'many', 'confirmed', null, md5('key' || n % 1000)::uuid, n, 0
+                    from generate_series(1, ?) n""", confirmedBefore);
             jdbc.execute("vacuum analyze event_receipts_outbox");
             running.bean(Database.class).runInWriteTransaction(() -> {
                 jdbc.update(insert, "few", 20);
