@@ -1,7 +1,9 @@
 id: invoices@1
 types: [invoices]
 result-version: 1
-accepts: [{ version: 1 }]
+accepts:
+  - { version: 1 }
+  - { version: 2, adapt: [{ field: orderId, pointer: /orderNumber }] }
 reads:
   - { field: orderId, type: string }
 deliver-to: invoices

@@ -18,7 +18,7 @@ public interface EventHandler {
      * Other effects may be repeated: pass {@link Receipt#id()} on as an idempotency key.
      *
      * @param receipt has the values that the contract reads
-     * @param event as it was received
+     * @param event as it was received; its data also have adapted fields and defaults where the contract reads them
      * @throws Exception any exception, checked or not, rolls the transaction back, and the event is tried again later
      */
     void handle(Receipt receipt, CloudEvent event) throws Exception;

@@ -76,6 +76,23 @@ public record ValidEvent(
         return schemaVersion == null || AvroData.isAvro(datacontenttype) ? null : schemaVersion.stringValue(null);
     }
 
+    /** This event with other data, as bytes and as JSON. */
+    public ValidEvent withData(byte[] bytes, JsonNode value) {
+        return new ValidEvent(
+                id,
+                source,
+                type,
+                subject,
+                time,
+                dataschema,
+                datacontenttype,
+                extensions,
+                bytes,
+                value,
+                schemaVersion,
+                defaultVersion);
+    }
+
     public EventSummary summary() {
         return new EventSummary(source, id, type, subject);
     }

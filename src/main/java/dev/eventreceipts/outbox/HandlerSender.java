@@ -2,7 +2,9 @@ package dev.eventreceipts.outbox;
 
 import dev.eventreceipts.EventRefusedException;
 import dev.eventreceipts.Receipt;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.contract.ContractRegistry;
+import dev.eventreceipts.contract.Contracts;
 import dev.eventreceipts.contract.JsonValues;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.StoredReceipt;
@@ -85,12 +87,13 @@ final class HandlerSender implements Sender {
                     .toAttempt(target.timeout())
                     .withAnswer("An earlier call has still not returned.");
         }
-        StoredReceipt stored = message.receipt();
+        Contracts inForce = contracts.current();
+        // A listener adapts the fields itself, when it makes its record.
+        ValidEvent event = handler instanceof EventHandlers.Bean
+                ? message.toEvent(target, inForce)
+                : message.receipt().event().toCloudEvent();
         try {
-            return run(
-                    handler.prepare(toReceipt(message), stored.event().toCloudEvent(), contracts.current()),
-                    message,
-                    span);
+            return run(handler.prepare(toReceipt(message), event, inForce), message, span);
         } catch (EventRefusedException e) {
             return refuse(AttemptResult.NO_LONGER_FITS, message, e);
         } catch (ExecutionException e) {

@@ -5,9 +5,9 @@ import dev.eventreceipts.cloudevent.CloudEventWriter;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.Header;
 import dev.eventreceipts.cloudevent.ValidEvent;
+import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.host.InvalidSetupException;
 import dev.eventreceipts.ledger.ReceiptView;
-import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.outbox.TargetProperties.Body;
 import dev.eventreceipts.outbox.TargetProperties.Target;
 import dev.eventreceipts.trace.EventSpan;
@@ -64,6 +64,7 @@ final class HttpSender implements Sender {
     private static final ThreadLocal<HttpResponse> RESPONSE = new ThreadLocal<>();
 
     private final Target target;
+    private final ContractRegistry contracts;
     private final JsonMapper json;
     private final Clock clock;
     private final CloseableHttpClient client;
@@ -84,8 +85,9 @@ final class HttpSender implements Sender {
         }
     }
 
-    HttpSender(Target target, SslBundles sslBundles, JsonMapper json, Clock clock) {
+    HttpSender(Target target, ContractRegistry contracts, SslBundles sslBundles, JsonMapper json, Clock clock) {
         this.target = target;
+        this.contracts = contracts;
         this.json = json.rebuild().addMixIn(ReceiptView.class, Unchanging.class).build();
         this.clock = clock;
         this.signingKey = target.signingKey();
@@ -141,7 +143,7 @@ final class HttpSender implements Sender {
 
     @Override
     public Attempt send(OutboxMessage message, EventSpan span) {
-        Delivery delivery = toDelivery(message.receipt());
+        Delivery delivery = toDelivery(message);
         HttpPost request = toRequest(delivery, message.id());
         span.handOver("send", Kind.CLIENT).forEach(request::addHeader);
         if (message.overtaken()) {
@@ -221,12 +223,15 @@ final class HttpSender implements Sender {
                 response.getCode(), retryAfter == null ? null : retryAfter.getValue(), clock.instant());
     }
 
-    private Delivery toDelivery(StoredReceipt receipt) {
+    private Delivery toDelivery(OutboxMessage message) {
         if (target.send() == Body.RECEIPT) {
             Header type = new Header(HttpHeaders.CONTENT_TYPE, "application/json");
-            return new Delivery(null, List.of(type), json.writeValueAsBytes(receipt.view()));
+            return new Delivery(
+                    null,
+                    List.of(type),
+                    json.writeValueAsBytes(message.receipt().view()));
         }
-        ValidEvent event = receipt.event().toCloudEvent();
+        ValidEvent event = message.toEvent(target, contracts.current());
         boolean isUnsigned = target.signingKey() == null; // a signature covers the body only
         return isUnsigned ? CloudEventWriter.toBinaryDelivery(event) : CloudEventWriter.toDelivery(event, null);
     }

@@ -5,9 +5,13 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import dev.eventreceipts.Order;
 import dev.eventreceipts.cloudevent.EventSummary;
+import dev.eventreceipts.cloudevent.ValidEvent;
+import dev.eventreceipts.contract.AdaptedData;
 import dev.eventreceipts.contract.Contracts;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.StoredReceipt;
+import dev.eventreceipts.outbox.TargetProperties.Body;
+import dev.eventreceipts.outbox.TargetProperties.Target;
 import dev.eventreceipts.web.Links;
 import dev.eventreceipts.web.Sized;
 import jakarta.persistence.Column;
@@ -181,6 +185,16 @@ public class OutboxMessage implements Sized {
                 .find(consumer())
                 .filter(contract -> contract.order() != null && !receipt.lacksData())
                 .flatMap(contract -> contract.findKey(receipt.event().toCloudEvent()));
+    }
+
+    /** The event as this target gets it: with adapted fields, unless it asks for the original. */
+    ValidEvent toEvent(Target to, Contracts contracts) {
+        ValidEvent original = receipt.event().toCloudEvent();
+        return contracts
+                .find(consumer())
+                .filter(contract -> to.send() != Body.ORIGINAL)
+                .map(contract -> AdaptedData.adapt(original, contract, receipt.projection(), receipt.adaptations()))
+                .orElse(original);
     }
 
     /** The lane whose head this message is; null if it is no head. */

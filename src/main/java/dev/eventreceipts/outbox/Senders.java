@@ -65,7 +65,7 @@ class Senders implements AutoCloseable {
         for (Target target : properties.targets().values()) {
             if (target.url() != null) {
                 SslBundles bundles = host.find(SslBundles.class).orElseGet(DefaultSslBundleRegistry::new);
-                byTarget.put(target, new HttpSender(target, bundles, json, clock));
+                byTarget.put(target, new HttpSender(target, contracts, bundles, json, clock));
             } else if (target.topic() != null) {
                 byTarget.put(target, new TopicSender(target, contracts, host));
             } else {

@@ -72,9 +72,10 @@ public record TargetProperties(@DefaultValue Map<String, Target> targets) implem
         return new TargetProperties(all);
     }
 
-    /** What the body of a request is. */
+    /** What a target gets. */
     enum Body {
         EVENT,
+        ORIGINAL,
         RECEIPT
     }
 
@@ -91,7 +92,8 @@ public record TargetProperties(@DefaultValue Map<String, Target> targets) implem
      * @param timeout for a whole request, or a handler's transaction
      * @param concurrency how many messages each receiver sends at the same time: by default 16, with a topic 100, and 4
      *     with a handler, which holds a database connection
-     * @param send the event as it was received, or the receipt with the values that the contract reads
+     * @param send the {@code event} with adapted fields also where the contract reads them, the {@code original} as it
+     *     was received, or the {@code receipt} with the values that the contract reads
      */
     record Target(
             String name,
@@ -124,8 +126,8 @@ public record TargetProperties(@DefaultValue Map<String, Target> targets) implem
             Assert.isTrue(timeout.compareTo(Duration.ofMillis(100)) >= 0, "timeout must be at least 100ms");
             concurrency = concurrency != 0 ? concurrency : url != null ? 16 : topic != null ? 100 : 4;
             Assert.isTrue(concurrency >= 1 && concurrency <= 1000, "concurrency must be between 1 and 1000");
-            boolean needsUrl = signingKey != null || send != Body.EVENT;
-            Assert.isTrue(url != null || !needsUrl, "url is missing: signing-key and send are for URLs only");
+            boolean needsUrl = signingKey != null || send == Body.RECEIPT;
+            Assert.isTrue(url != null || !needsUrl, "url is missing: signing-key and send: receipt are for URLs only");
             if (signingKey != null) {
                 signingKey = signingKey.strip();
                 Assert.isTrue(signingKey.startsWith("whsec_"), "signing-key must begin with whsec_");

@@ -57,7 +57,7 @@ final class TopicSender implements Sender {
 
     @Override
     public Attempt send(OutboxMessage message, EventSpan span) throws InterruptedException {
-        ValidEvent event = message.receipt().event().toCloudEvent();
+        ValidEvent event = message.toEvent(target, contracts.current());
         String key = message.findKey(contracts.current())
                 .or(() -> Optional.ofNullable(event.attribute("partitionkey")))
                 .orElse(event.subject());

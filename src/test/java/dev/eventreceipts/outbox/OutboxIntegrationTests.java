@@ -64,6 +64,8 @@ class OutboxIntegrationTests {
 
     private static final Map<String, List<Request>> REQUESTS = new ConcurrentHashMap<>();
 
+    /** The data that the handler has got, by the id of their event. */
+    private static final Map<String, String> HANDLED = new ConcurrentHashMap<>();
     /** Requests and handlers that wait, by the id of their event. */
     private static final Map<String, CountDownLatch> HELD = new ConcurrentHashMap<>();
 
@@ -151,6 +153,7 @@ class OutboxIntegrationTests {
             Map<String, Boolean> failed = new ConcurrentHashMap<>();
             return (receipt, event) -> {
                 jdbc.update("insert into invoice values (?)", event.getId());
+                HANDLED.put(event.getId(), new String(event.getData().toBytes(), StandardCharsets.UTF_8));
                 if ("held".equals(event.getSubject())) {
                     hold(event.getId());
                 }
@@ -238,6 +241,12 @@ class OutboxIntegrationTests {
             settings.add("event-receipts.targets.signed.idempotent", () -> "true");
             settings.add("event-receipts.targets.signed.send", () -> "receipt");
             settings.add("event-receipts.targets.signed.signing-key", () -> SIGNING_KEY);
+            settings.add("event-receipts.targets.sealed.url", () -> url);
+            settings.add("event-receipts.targets.sealed.idempotent", () -> "true");
+            settings.add("event-receipts.targets.sealed.signing-key", () -> SIGNING_KEY);
+            settings.add("event-receipts.targets.verbatim.url", () -> url);
+            settings.add("event-receipts.targets.verbatim.idempotent", () -> "true");
+            settings.add("event-receipts.targets.verbatim.send", () -> "original");
             settings.add("event-receipts.targets.serial.url", () -> url);
             settings.add("event-receipts.targets.serial.idempotent", () -> "true");
             settings.add("event-receipts.targets.serial.concurrency", () -> "1");
@@ -253,10 +262,14 @@ class OutboxIntegrationTests {
 
         /** @param subject the statuses that the target answers */
         private String deliver(String id, String target, String subject) {
+            return deliver(id, target, subject, Receiver.data(1, "paid"));
+        }
+
+        private String deliver(String id, String target, String subject, String data) {
             Map<String, String> headers = Receiver.headers(id);
             headers.put("ce-type", target);
             headers.put("ce-subject", subject);
-            Response response = receiver.post("/events", headers, Receiver.data(1, "paid"));
+            Response response = receiver.post("/events", headers, data);
             assertThat(response.status()).isLessThan(300);
             return response.at("/receipts/0/id");
         }
@@ -512,14 +525,37 @@ class OutboxIntegrationTests {
         }
 
         @Test
+        void targetGetsARenamedFieldAlsoAtItsOldPlaceUnlessItAsksForTheOriginal() throws Exception {
+            String received = "{\"schemaVersion\": 2, \"orderNumber\": \"A-7\"}";
+            String adapted = "{\"schemaVersion\":2,\"orderNumber\":\"A-7\",\"orderId\":\"A-7\"}";
+            String id = Receiver.newId();
+            for (String target : List.of("mail", "verbatim", "invoices")) {
+                awaitState(deliver(id + target, target, "200", received), "confirmed");
+            }
+            String sealed = awaitState(deliver(id, "sealed", "200", received), "confirmed")
+                    .at("/id");
+
+            assertThat(REQUESTS.get(id + "mail").get(0).body()).isEqualTo(adapted);
+            assertThat(REQUESTS.get(id + "verbatim").get(0).body()).isEqualTo(received);
+            assertThat(HANDLED).containsEntry(id + "invoices", adapted);
+            Request signed = REQUESTS.get("\"" + sealed + "\"").get(0);
+            assertThat(signed.body()).contains(adapted);
+            verifySignature(signed);
+        }
+
+        private static void verifySignature(Request request) throws Exception {
+            Map<String, List<String>> headers = new HashMap<>();
+            request.headers().forEach((name, value) -> headers.put(name, List.of(value)));
+            new Webhook(SIGNING_KEY).verify(request.body(), HttpHeaders.of(headers, (name, value) -> true));
+        }
+
+        @Test
         void receiptIsSignedAndEqualInAllRequests() throws Exception {
             String message = deliver(Receiver.newId(), "signed", "order-1");
             Response confirmed = awaitState(message, "confirmed");
             Request request =
                     REQUESTS.getOrDefault("\"" + message + "\"", List.of()).get(0);
-            Map<String, List<String>> headers = new HashMap<>();
-            request.headers().forEach((name, value) -> headers.put(name, List.of(value)));
-            new Webhook(SIGNING_KEY).verify(request.body(), HttpHeaders.of(headers, (name, value) -> true));
+            verifySignature(request);
             assertThat(request.body())
                     .contains("\"projection\":{\"orderId\":\"order-104\"}", confirmed.at("/receipt"))
                     .doesNotContain("repeats", "messageState");

@@ -1,0 +1,9 @@
+id: sealed@1
+types: [sealed]
+result-version: 1
+accepts:
+  - { version: 1 }
+  - { version: 2, adapt: [{ field: orderId, pointer: /orderNumber }] }
+reads:
+  - { field: orderId, type: string }
+deliver-to: sealed
