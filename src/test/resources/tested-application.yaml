@@ -9,6 +9,7 @@ event-receipts:
     adyen: { secrets: "${UNSET_ADYEN_KEY}" }
     telnyx: { secrets: "11qYAYKxCrfVS/7TyWQHOg7hcvPapiMlrwIaaPcHURo=" }
     twilio: { secrets: "${UNSET_TWILIO_TOKEN}", url: "https://shop.example/webhooks/twilio" }
+    phones: { webhook: twilio, tenants: true, url: "https://shop.example/webhooks/phones" }
     facebook: { webhook: meta, secrets: "${UNSET_META_SECRET}", verify-token: "${UNSET_VERIFY_TOKEN}" }
     acme:
       webhook: { signature: { from: "{?token}", value: "{secret}" } }

@@ -4,6 +4,9 @@ event-receipts:
   producers:
     stripe: { secrets: [whsec_old-secret, "whsec_new-secret\n"] }
     stripe-test: { webhook: stripe, secrets: [whsec_test-secret] }
+    accounts: { webhook: stripe, tenants: true }
+    tills: { webhook: square, tenants: true, url: "https://hooks.example/webhooks/tills/" }
+    pages: { webhook: meta, tenants: true, verify-token: chosen }
     slack: { secrets: [made-up-secret] }
     square: { secrets: [made-up-secret], url: "https://hooks.example/webhooks/square" }
     adyen: { secrets: ["ABCDEF0123456789"] }

@@ -27,6 +27,7 @@
  *   <li>{@link dev.eventreceipts.EventRefusedException} makes an event wait for a person.
  *   <li>{@link dev.eventreceipts.EventHandler} is the second way: a bean that gets the events of a contract file.
  *   <li>{@link dev.eventreceipts.Receipt} has the values that a consumer has read from an event.
+ *   <li>{@link dev.eventreceipts.TenantSecrets} is a bean of yours that finds a secret for each customer.
  *   <li>{@link dev.eventreceipts.EventReceipts} is a bean that looks receipts up, and starts an
  *       {@link dev.eventreceipts.Erasure} of personal data.
  * </ul>

@@ -111,7 +111,8 @@ final class StartupLog {
         }
         security.producers().values().stream()
                 .filter(producer -> producer.webhook() != null)
-                .forEach(producer -> addresses.add(address + "/webhooks/" + producer.name()));
+                .forEach(producer -> addresses.add(
+                        address + "/webhooks/" + producer.name() + (producer.tenants() ? "/<tenant>" : "")));
         return addresses;
     }
 

@@ -3,6 +3,7 @@ package dev.eventreceipts.cloudevent;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.CollectionUtils;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -24,6 +25,9 @@ public record Delivery(
 
     /** Marks a delivery without its body. No request can have a header with this name. */
     private static final String TOO_LARGE = "Body too large";
+
+    /** Holds the tenant from a webhook's address. No request can have a header with this name either. */
+    private static final String TENANT = "Tenant in the address";
 
     public Delivery {
         headers = List.copyOf(headers);
@@ -54,6 +58,21 @@ public record Delivery(
         List<Header> all = new ArrayList<>(headers);
         all.removeIf(header -> TraceContext.isHeader(header.name()));
         trace.toHeaders().forEach((name, value) -> all.add(new Header(name, value)));
+        return new Delivery(producer, all, body, json);
+    }
+
+    /** The tenant to whose address a webhook was sent; null if there is none. */
+    public @Nullable String tenant() {
+        return CollectionUtils.firstElement(headers(TENANT));
+    }
+
+    /** This delivery as one for a tenant; unchanged for null. */
+    public Delivery withTenant(@Nullable String tenant) {
+        if (tenant == null) {
+            return this;
+        }
+        List<Header> all = new ArrayList<>(headers);
+        all.add(new Header(TENANT, tenant));
         return new Delivery(producer, all, body, json);
     }
 

@@ -38,6 +38,9 @@ public record ValidEvent(
     /** The extension in which the event of a provider's webhook has the provider's API version. */
     public static final String SCHEMA_VERSION = "schemaversion";
 
+    /** The extension in which the event of a provider's webhook has its tenant. The source ends in it too. */
+    public static final String TENANT = "tenant";
+
     private static final Pattern OFFSET_TOO_LARGE = Pattern.compile(".*[+-](18:(?!00)|19:|2.:)..");
     private static final Pattern BEYOND_NANOSECONDS = Pattern.compile("(?<=\\.\\d{9})\\d+");
 

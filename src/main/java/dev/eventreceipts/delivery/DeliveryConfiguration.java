@@ -44,7 +44,7 @@ class DeliveryConfiguration {
             if (webhook != null) {
                 webhooks.put(
                         producer.name(),
-                        delivery -> webhook.attributes(producer.sources().get(0), delivery));
+                        delivery -> webhook.attributes(producer.sourceOf(delivery.tenant()), delivery));
             }
         }
         if (sources.isEmpty() && host.isProgram()) {

@@ -56,16 +56,17 @@ class OversizedWebhooks {
     }
 
     /** Counts a webhook, and commits its rejection. If the database is away, the exception becomes a 503. */
-    void keep(Producer producer, Webhook webhook, HttpServletRequest request, Duration timeout) {
+    void keep(
+            Producer producer, @Nullable String tenant, Webhook webhook, HttpServletRequest request, Duration timeout) {
         oversized.increment();
         String name = producer.name();
         if (!rates.computeIfAbsent(name, any -> newBucket()).tryConsume(1)) {
             return;
         }
-        String source = producer.sources().get(0);
-        EventSummary event = new EventSummary(source, null, null, null);
+        EventSummary event = new EventSummary(producer.sourceOf(null), null, null, null);
         String size = "size unknown";
         if (rejections.countOpen(CloudEventReader.TOO_LARGE.reason(), name) < MAX_OPEN) {
+            String source = producer.sourceOf(tenant);
             Map<String, Object> known = webhook.attributes(source, WebhookRequest.withoutBody(request::getHeader));
             event = new EventSummary(source, text(known, "id"), text(known, "type"), text(known, "subject"));
             size = request.getContentLengthLong() < 0 ? size : request.getContentLengthLong() + " bytes";

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -57,33 +58,41 @@ class WebhookController {
             description = "200 if the webhook is recorded, a duplicate, or refused and kept; the body has the state.",
             security = @SecurityRequirement(name = "producer"))
     @RequestMapping(
-            path = "/webhooks/{producer}",
+            path = {"/webhooks/{producer}", "/webhooks/{producer}/{tenant}"},
             method = {RequestMethod.POST, RequestMethod.GET})
-    ResponseEntity<Object> receiveWebhook(@PathVariable("producer") String name, HttpServletRequest request) {
+    ResponseEntity<Object> receiveWebhook(
+            @PathVariable("producer") String name,
+            @PathVariable(name = "tenant", required = false) @Nullable String tenant,
+            HttpServletRequest request) {
         Producer producer = authentication.findByName(name);
         Webhook webhook = producer == null ? null : producer.webhook();
         if (producer == null || webhook == null) {
             String detail = "The path must end in the name of a producer that is configured with a webhook.";
             throw new ProblemException(ProblemType.NOT_FOUND, detail);
         }
+        ProblemType.NOT_FOUND.throwIf(
+                tenant != null && !producer.tenants(),
+                "The path must end in the name of this producer, which has no tenants.");
         if (request.getMethod().equals("HEAD")) { // some providers check that the address exists
             return ResponseEntity.ok().build();
         }
+        List<String> secrets = authentication.findSecrets(name, producer.sourceOf(tenant));
         try {
-            return bodies.read(request, body -> receive(producer, webhook, request, body));
+            return bodies.read(request, body -> receive(producer, tenant, secrets, request, body));
         } catch (ProblemException e) {
             if (e.getBody().getStatus() == ProblemType.EVENT_TOO_LARGE.status()) {
-                oversized.keep(producer, webhook, request, TIMEOUT);
+                oversized.keep(producer, secrets.isEmpty() ? null : tenant, webhook, request, TIMEOUT);
             }
             throw e;
         }
     }
 
     private ResponseEntity<Object> receive(
-            Producer producer, Webhook webhook, HttpServletRequest request, byte[] body) {
-        var received = new WebhookRequest(request::getHeader, request.getQueryString(), producer.url(), body);
+            Producer producer, @Nullable String tenant, List<String> secrets, HttpServletRequest request, byte[] body) {
+        Webhook webhook = Objects.requireNonNull(producer.webhook());
+        var received = new WebhookRequest(request::getHeader, request.getQueryString(), producer.urlOf(tenant), body);
         byte[] answer = webhook.answerVerification(
-                request.getMethod(), received, producer.secrets(), producer.verifyToken(), clock.instant());
+                request.getMethod(), received, secrets, producer.verifyToken(), clock.instant());
         if (answer != null) {
             Webhook.Verification verification = Objects.requireNonNull(webhook.verification());
             return ResponseEntity.status(verification.status())
@@ -91,7 +100,7 @@ class WebhookController {
                     .header("X-Content-Type-Options", "nosniff") // it may repeat a stranger's text
                     .body(answer);
         }
-        authentication.authenticate(producer, request, received);
+        authentication.authenticate(producer, secrets, request, received);
         ProblemType.NOT_FOUND.throwIf(!request.getMethod().equals("POST"), "Send webhooks with POST.");
         ProblemType.MALFORMED_EVENT.throwIf(
                 webhook.isVerification("POST", received),
@@ -100,7 +109,7 @@ class WebhookController {
         TraceContext trace = TraceContext.read(request::getHeader);
         List<Delivery> events =
                 webhook.toDeliveries(producer.name(), received, Collections.list(request.getHeaderNames())).stream()
-                        .map(event -> event.withTrace(trace))
+                        .map(event -> event.withTenant(tenant).withTrace(trace))
                         .toList();
         authentication.countEvents(producer.name(), events.size());
         try {

@@ -20,7 +20,7 @@ record NewReceipt(UUID id, NewEvent eventRow, Verdict.Accepted verdict, Candidat
         String name = event.versionName();
         return new Kind(
                 Kind.periodOf(recordedAt),
-                event.source(),
+                Kind.sourceOf(event),
                 event.type(),
                 verdict.schemaVersion(),
                 // PostgreSQL stores neither NUL nor lone surrogates.

@@ -10,6 +10,7 @@ import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
 import dev.eventreceipts.webhook.SignatureScheme.Failure;
 import dev.eventreceipts.webhook.StandardWebhooks;
+import dev.eventreceipts.webhook.Webhook;
 import dev.eventreceipts.webhook.WebhookRequest;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.ConsumptionProbe;
@@ -64,6 +65,7 @@ public class ProducerAuthentication {
     private final Map<String, Failures> failures = new ConcurrentHashMap<>();
     private volatile Map<String, Account> byName = new HashMap<>();
     private volatile Map<String, Account> byToken;
+    private final Tenants tenants;
     private final boolean open;
     private final boolean isInHost;
     private final Clock clock;
@@ -72,6 +74,7 @@ public class ProducerAuthentication {
     ProducerAuthentication(
             SecurityProperties properties, LocalAccess local, Host host, Clock clock, MeterRegistry metrics)
             throws MalformedURLException {
+        this.tenants = new Tenants(properties, host, metrics);
         this.open = local.isOpen();
         this.isInHost = !host.isProgram();
         this.clock = clock;
@@ -108,6 +111,25 @@ public class ProducerAuthentication {
     public @Nullable Producer findByName(String name) {
         Account account = byName.get(name);
         return account == null ? null : account.producer();
+    }
+
+    /**
+     * The present secrets for a provider's events of one source: a tenant's, or else the producer's own. Call it
+     * outside a transaction, because it may call the application.
+     *
+     * @return empty if the producer or the tenant is unknown
+     * @throws ProblemException with 503 if the application's {@code TenantSecrets} fails
+     */
+    public List<String> findSecrets(String producerName, String source) {
+        Producer producer = findByName(producerName);
+        if (producer == null) {
+            return List.of();
+        }
+        String tenant = producer.findTenant(source);
+        if (tenant == null) {
+            return producer.secrets();
+        }
+        return producer.tenants() ? tenants.findSecrets(producerName, tenant) : List.of();
     }
 
     /**
@@ -195,16 +217,18 @@ public class ProducerAuthentication {
     /**
      * Authenticates a provider's webhook.
      *
+     * @param secrets see {@link #findSecrets}
      * @throws ProblemException with 401 unless it has each credential that is configured for the producer
      */
-    public void authenticate(Producer producer, HttpServletRequest request, WebhookRequest webhook) {
-        if ((producer.needsToken() || producer.secrets().isEmpty())
+    public void authenticate(
+            Producer producer, List<String> secrets, HttpServletRequest request, WebhookRequest webhook) {
+        Webhook description = Objects.requireNonNull(producer.webhook());
+        boolean isSigned = description.signature() != null;
+        if ((producer.needsToken() || !isSigned)
                 && findByToken(request, owner -> owner.name().equals(producer.name())) == null) {
             throw unauthorized("no-credentials", "Send the token of " + producer.name() + ".");
         }
-        Failure failure = producer.secrets().isEmpty()
-                ? null
-                : Objects.requireNonNull(producer.webhook()).check(webhook, producer.secrets(), clock.instant());
+        Failure failure = isSigned ? description.check(webhook, secrets, clock.instant()) : null;
         if (failure != null) {
             throw unauthorized(failure.reason(), "Webhook of " + producer.name() + ": " + failure.detail());
         }

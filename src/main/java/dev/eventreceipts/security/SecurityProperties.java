@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
@@ -89,7 +90,10 @@ public record SecurityProperties(
      */
     public boolean maySend(@Nullable String producer, @Nullable String source) {
         Producer sender = producer == null ? null : producers.get(producer);
-        return sender == null || source == null || EventRules.contains(sender.sources(), source);
+        return sender == null
+                || source == null
+                || EventRules.contains(sender.sources(), source)
+                || sender.findTenant(source) != null;
     }
 
     /** Whether a producer or an operator is configured. Then every request needs credentials. */
@@ -119,6 +123,8 @@ public record SecurityProperties(
      * @param secrets the valid secrets or public keys of its webhooks; a comma is a part of a secret
      * @param url the address that the provider was given, if it signs that
      * @param verifyToken what Meta sends in its verification request
+     * @param tenants whether its customers have addresses of their own, whose secrets a {@code TenantSecrets} bean
+     *     finds
      */
     public record Producer(
             String name,
@@ -131,7 +137,8 @@ public record SecurityProperties(
             @Nullable Webhook webhook,
             @DefaultValue @Delimiter(Delimiter.NONE) List<String> secrets,
             @Nullable String url,
-            @Nullable String verifyToken) {
+            @Nullable String verifyToken,
+            boolean tenants) {
 
         /** The hashes that result if the shell variable with the token is not set. */
         private static final Set<String> SHA_256_OF_NOTHING =
@@ -151,7 +158,7 @@ public record SecurityProperties(
             Assert.isTrue(
                     name.matches("[\\w.-]{1,64}"),
                     "name must consist of up to 64 letters, digits, dots, hyphens and underscores");
-            if (webhook == null && !secrets.isEmpty()) {
+            if (webhook == null && (tenants || !secrets.isEmpty())) {
                 webhook = findProvider(name);
             }
             if (webhook == null) {
@@ -161,6 +168,12 @@ public record SecurityProperties(
                         "sources is missing: a producer of CloudEvents needs sources, and a provider needs secrets");
             } else {
                 Assert.isTrue(signingKeys.isEmpty(), "signing-keys are for CloudEvents: a webhook has secrets");
+                Assert.isTrue(
+                        webhook.signature() == null || tenants || !secrets.isEmpty(),
+                        "secrets is missing: list what the provider signs with");
+                Assert.isTrue(
+                        webhook.signature() != null || (!tenants && secrets.isEmpty()),
+                        "webhook.signature is missing: say how the secrets are used");
                 webhook.checkSettings(secrets, url);
                 if (webhook.source() != null) {
                     sources = List.of(webhook.source());
@@ -190,7 +203,18 @@ public record SecurityProperties(
         /** This producer with other credentials. */
         public Producer withCredentials(List<String> tokens, List<String> signingKeys, List<String> secrets) {
             return new Producer(
-                    name, sources, tokens, signingKeys, rate, origins, jwt, webhook, secrets, url, verifyToken);
+                    name,
+                    sources,
+                    tokens,
+                    signingKeys,
+                    rate,
+                    origins,
+                    jwt,
+                    webhook,
+                    secrets,
+                    url,
+                    verifyToken,
+                    tenants);
         }
 
         Producer withSecretsOf(Producer other) {
@@ -205,12 +229,32 @@ public record SecurityProperties(
                     webhook,
                     other.secrets,
                     url,
-                    other.verifyToken);
+                    other.verifyToken,
+                    tenants);
+        }
+
+        /** The source of a provider's events: those of a tenant or, for null, the producer's own. */
+        public String sourceOf(@Nullable String tenant) {
+            return tenant == null ? sources.get(0) : sources.get(0) + "/" + tenant;
+        }
+
+        /** The tenant that a source belongs to; null if it is the producer's own, or not one of this provider. */
+        public @Nullable String findTenant(String source) {
+            return webhook != null && source.startsWith(sourceOf(""))
+                    ? source.substring(sourceOf("").length())
+                    : null;
+        }
+
+        /** The address that the provider was given, if it signs that. A tenant's name ends the path. */
+        public @Nullable String urlOf(@Nullable String tenant) {
+            return url == null || tenant == null
+                    ? url
+                    : url.replaceFirst("/?(?=\\?|$)", Matcher.quoteReplacement("/" + tenant));
         }
 
         /** Whether it may send deliveries over HTTP. */
         public boolean hasCredentials() {
-            return needsToken() || !signingKeys.isEmpty() || !secrets.isEmpty();
+            return needsToken() || !signingKeys.isEmpty() || !secrets.isEmpty() || tenants;
         }
 
         public boolean needsToken() {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.eventreceipts.cloudevent.CloudEventWriter;
 import dev.eventreceipts.cloudevent.Header;
+import dev.eventreceipts.security.ProducerAuthentication;
 import dev.eventreceipts.security.SecurityProperties.Producer;
 import dev.eventreceipts.test.TestedReceiver.Request;
 import dev.eventreceipts.webhook.OutgoingWebhook;
@@ -36,6 +37,7 @@ public final class DeliveryBuilder {
     private final TestCredentials credentials;
     private final @Nullable Producer producer;
     private final Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    private @Nullable String tenant;
     private boolean isStructured;
 
     /** @param producer null to send without credentials */
@@ -64,6 +66,16 @@ public final class DeliveryBuilder {
         return header(name, type);
     }
 
+    /**
+     * Sends the webhook to a tenant's address. It is signed with a secret from your {@code TenantSecrets} bean, so that
+     * must know the tenant, and the secret must not be a public key.
+     */
+    public DeliveryBuilder tenant(String name) {
+        Assert.isTrue(producer != null && producer.tenants(), () -> producer + " is not configured with tenants.");
+        tenant = name;
+        return this;
+    }
+
     /** Sends a CloudEvent in structured mode, with its attributes in the body. */
     public DeliveryBuilder structured() {
         isStructured = true;
@@ -79,7 +91,7 @@ public final class DeliveryBuilder {
     public DeliveryResult send(String body) {
         Webhook webhook = findWebhook(producer);
         Producer sender = Objects.requireNonNull(producer);
-        var request = new OutgoingWebhook(webhook, sender.url(), headers, body.getBytes(UTF_8));
+        var request = new OutgoingWebhook(webhook, sender.urlOf(tenant), headers, body.getBytes(UTF_8));
         Optional<String> missingType = webhook.typeHeader()
                 .filter(name -> !headers.containsKey(name))
                 .filter(name -> !webhook.attributes("", request.read()).containsKey("type"));
@@ -93,7 +105,7 @@ public final class DeliveryBuilder {
                 .map(name -> "%1$s sends its version in a header. Write from(\"%1$s\").header(\"%2$s\", …).send(…)."
                         .formatted(sender, name))
                 .orElse("");
-        return send("/webhooks/" + sender.name(), request, hint);
+        return send("/webhooks/" + sender.name() + (tenant == null ? "" : "/" + tenant), request, hint);
     }
 
     /**
@@ -137,6 +149,14 @@ public final class DeliveryBuilder {
     }
 
     private Optional<SigningKey> findKey() {
+        if (producer != null && tenant != null) {
+            return receiver
+                    .getBean(ProducerAuthentication.class)
+                    .findSecrets(producer.name(), producer.sourceOf(tenant))
+                    .stream()
+                    .flatMap(secret -> findWebhook(producer).findSigningKey(secret).stream())
+                    .findFirst();
+        }
         return Optional.ofNullable(producer).map(Producer::name).flatMap(credentials::findKey);
     }
 

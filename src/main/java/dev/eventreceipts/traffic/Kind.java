@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
  * What similar receipts have in common. Each kind has a row in the table of traffic.
  *
  * @param period the first day of the month, in UTC
- * @param source empty, like the type, in an {@linkplain #isOverflow overflow} kind
+ * @param source empty, like the type, in an {@linkplain #isOverflow overflow} kind; see also {@link #sourceOf}
  * @param schemaVersion the contract's integer for the version of the data
  * @param versionName the text by which the producer has named the version; null if it has named it in another way
  * @param filtered whether the consumer has filtered the events
@@ -100,6 +100,24 @@ public record Kind(
 
     Kind withoutShape() {
         return new Kind(period, source, type, schemaVersion, versionName, producer, consumer, filtered, 0);
+    }
+
+    /**
+     * The source that an event counts under. All tenants of a producer share one, such as {@code urn:webhook:stripe/*}:
+     * thousands of them would use up the kinds of a month.
+     */
+    public static String sourceOf(ValidEvent event) {
+        String tenant = event.attribute(ValidEvent.TENANT);
+        return tenant != null && event.source().endsWith("/" + tenant) ? forAllTenants(event.source()) : event.source();
+    }
+
+    static String forAllTenants(String source) {
+        return source.substring(0, source.lastIndexOf('/') + 1) + "*";
+    }
+
+    /** Whether all its events have the source that it names. */
+    boolean hasOneSource() {
+        return !isOverflow() && !source.endsWith("/*");
     }
 
     public static LocalDate periodOf(Instant time) {

@@ -81,16 +81,17 @@ public class Traffic {
     public List<Row> find(Filter filter) {
         var firstMonth = Kind.periodOf(Objects.requireNonNullElse(filter.from, Instant.EPOCH));
         var lastMonth = Kind.periodOf(Position.END.before(filter.to).time());
+        String ofTenants = filter.source == null ? null : Kind.forAllTenants(filter.source);
         return jdbc.sql("""
                         select id, greatest(events, 1), first_at, last_at, %s from event_receipts_traffic t
                         where period between ? and ? and consumer = coalesce(?, consumer)
                             and (source = '' or producer is not distinct from coalesce(?, producer)
-                                and source = coalesce(?, source) and type = coalesce(?, type)
+                                and source in (coalesce(?, source), ?) and type = coalesce(?, type)
                                 and coalesce(cast(? as varchar) in (cast(schema_version as varchar), coalesce(version_name, '')), true))
                             and (events > 0 or %s)
                         order by period desc, events desc, id""".formatted(Kind.COLUMNS, usage.hasReceiptsSql("t.id")))
                 .params(firstMonth, lastMonth)
-                .params(Arrays.asList(filter.consumer, filter.producer, filter.source, filter.type))
+                .params(Arrays.asList(filter.consumer, filter.producer, filter.source, ofTenants, filter.type))
                 .param(filter.schemaVersion)
                 .query((row, number) -> new Row(
                         row.getLong(1),
@@ -113,7 +114,7 @@ public class Traffic {
         }
         List<Kind> kinds = find(filter).stream().map(Row::kind).toList();
         var keys = kinds.stream().map(Kind::source).distinct().map(source -> Ids.lowest(source, id));
-        return kinds.stream().anyMatch(Kind::isOverflow) ? null : keys.toList();
+        return kinds.stream().allMatch(Kind::hasOneSource) ? keys.toList() : null;
     }
 
     /** Up to 100 receipts of a kind, chosen at random. Retention may have removed some. */

@@ -38,6 +38,7 @@ public enum ProblemType {
     LEDGER_UNAVAILABLE(503, "The database is unavailable"),
     OVERLOADED(503, "The receiver is overloaded"),
     ISSUER_UNAVAILABLE(503, "The issuer of the identity token is unavailable"),
+    SECRETS_UNAVAILABLE(503, "The secrets of the tenant are unavailable"),
     NOT_FOUND(404, "Not found"),
     INVALID_PARAMETER(400, "A parameter is not valid"),
     INVALID_CONTRACT(400, "The contract is not valid"),

@@ -124,9 +124,6 @@ public record Webhook(
      *     secret
      */
     public void checkSettings(List<String> secrets, @Nullable String url) {
-        Assert.isTrue(
-                signature != null || secrets.isEmpty(), "webhook.signature is missing: say how the secrets are used");
-        Assert.isTrue(signature == null || !secrets.isEmpty(), "secrets is missing: list what the provider signs with");
         secrets.forEach(secret -> Secrets.requireReal("secrets", secret));
         Assert.isTrue(
                 secrets.stream().noneMatch(secret -> secret.matches("whsec_.*,\\s*whsec_.*")),
@@ -163,7 +160,8 @@ public record Webhook(
     /**
      * Verifies a request.
      *
-     * @param secrets at least one, and each {@linkplain #isKey a key}
+     * @param secrets those that are no {@linkplain #isKey keys} are ignored. Without any, the request fails as it does
+     *     with a wrong one, so that nobody learns which tenants exist
      * @return why the request is not authentic; null if one of the secrets proves it
      */
     public @Nullable Failure check(WebhookRequest request, List<String> secrets, Instant now) {
@@ -172,7 +170,7 @@ public record Webhook(
             List<Key> keys = secrets.stream()
                     .flatMap(secret -> Stream.ofNullable(parseKey(scheme, secret)))
                     .toList();
-            if (!keys.isEmpty()) {
+            if (!keys.isEmpty() || secrets.stream().noneMatch(this::isKey)) {
                 // The events are split as for recording, so exactly what is recorded is verified.
                 // An empty list has no signature. It is checked as a whole, and fails.
                 boolean eachEvent = scheme.signsEachEvent() && !isEmptyList(eventsIn(request));
@@ -280,7 +278,11 @@ public record Webhook(
      * provider would correct it.
      */
     public Map<String, Object> attributes(String source, Delivery delivery) {
-        return attributes(source, WebhookRequest.fromDelivery(delivery));
+        Map<String, Object> attributes = attributes(source, WebhookRequest.fromDelivery(delivery));
+        if (delivery.tenant() != null) {
+            attributes.put(ValidEvent.TENANT, delivery.tenant());
+        }
+        return attributes;
     }
 
     /** The attributes that a request has; those without a value are left out. */

@@ -34,7 +34,8 @@ class SecurityPropertiesTests {
                 null,
                 List.of(),
                 null,
-                null);
+                null,
+                false);
     }
 
     @ParameterizedTest
@@ -105,10 +106,22 @@ class SecurityPropertiesTests {
                         null,
                         List.of(),
                         null,
-                        null))
+                        null,
+                        false))
                 .hasMessageStartingWith("sources is missing");
         Producer withoutTokens = new Producer(
-                "shop", List.of("urn:shop:"), List.of(), List.of(), null, List.of(), null, null, List.of(), null, null);
+                "shop",
+                List.of("urn:shop:"),
+                List.of(),
+                List.of(),
+                null,
+                List.of(),
+                null,
+                null,
+                List.of(),
+                null,
+                null,
+                false);
         assertThatThrownBy(() -> settings(Map.of("shop", withoutTokens), Map.of()))
                 .hasMessage("event-receipts.producers.shop needs tokens, jwt, signing-keys, secrets, or a topic");
         assertThatNoException()

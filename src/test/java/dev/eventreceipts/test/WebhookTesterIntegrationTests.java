@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import dev.eventreceipts.EventRefusedException;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.Receiver;
+import dev.eventreceipts.TenantSecrets;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.autoconfigure.ReceiverContext;
 import dev.eventreceipts.webhook.OutgoingWebhook;
@@ -32,6 +33,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.security.crypto.bcrypt.BCrypt;
@@ -111,6 +113,13 @@ class WebhookTesterIntegrationTests {
             jdbc.update("insert into effect values (?)", plan.id() + " " + plan.revision() + " " + receipt.overtaken());
         }
 
+        @WebhookListener(id = "dial", from = "phones", type = "*", when = "tenant!=trial")
+        void dial(Receipt receipt, CloudEvent event) {
+            jdbc.update(
+                    "insert into effect values (?)",
+                    event.getSubject() + " " + event.getExtension("tenant") + " " + receipt.source());
+        }
+
         @WebhookListener(id = "triage", from = "github", type = "com.github.issues.opened")
         void triage() {}
 
@@ -139,7 +148,13 @@ class WebhookTesterIntegrationTests {
 
     @EnableAutoConfiguration(exclude = DataJpaRepositoriesAutoConfiguration.class)
     @Import({Shop.class, WithoutValidator.class})
-    static class Application {}
+    static class Application {
+
+        @Bean
+        TenantSecrets tenantSecrets() {
+            return (producer, tenant) -> tenant.equals("unknown") ? List.of() : List.of("secret-of-" + tenant);
+        }
+    }
 
     static class WithoutValidator implements WebMvcConfigurer {
 
@@ -155,6 +170,18 @@ class WebhookTesterIntegrationTests {
         assertThat(webhooks.send("stripe", invoicePaid("cus_1", "1200"))).isHandledBy("book", "audit");
 
         assertThat(effects()).containsExactly(id);
+    }
+
+    @Test
+    void listenersAndFiltersReadTheTenant() {
+        String body = "CallStatus=failed&CallSid=" + id;
+
+        assertThat(webhooks.from("phones").tenant("acme").send(body)).isHandledBy("dial");
+        assertThat(webhooks.from("phones").tenant("trial").send(body)).isFilteredBy("dial");
+        assertFails(() -> assertThat(webhooks.from("phones").tenant("unknown").send(body))
+                        .isHandledBy("dial"))
+                .withMessageContaining("401");
+        assertThat(effects()).containsExactly(id + " acme urn:webhook:phones/acme");
     }
 
     @Test

@@ -24,6 +24,7 @@ import dev.eventreceipts.RawHttp;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.TenantSecrets;
 import dev.eventreceipts.WebServer;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.ReadResult;
@@ -33,6 +34,7 @@ import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractDirectory;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.ledger.Rejections;
+import dev.eventreceipts.traffic.Traffic;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -69,6 +71,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
+import org.springframework.util.Assert;
 import tools.jackson.databind.JsonNode;
 
 /** Webhooks that the providers' own libraries sign, and senders with identity tokens. */
@@ -117,6 +120,16 @@ class WebhookIntegrationTests {
         }
     }
 
+    /** Knows the tenants whose names begin with a or b. */
+    static class Accounts implements TenantSecrets {
+
+        @Override
+        public List<String> findSecrets(String producer, String tenant) {
+            Assert.state(!tenant.equals("failing"), "the table of accounts is away");
+            return tenant.matches("[ab].*") ? List.of("", "secret-of-" + tenant) : List.of();
+        }
+    }
+
     @BeforeAll
     static void start() throws Exception {
         issuersKey = new RSAKeyGenerator(2048).keyID("first").generate();
@@ -139,7 +152,7 @@ class WebhookIntegrationTests {
         running = RunningReceiver.start(
                 database,
                 "--spring.config.additional-location=classpath:webhooks.yaml",
-                "--spring.main.sources=" + ReadingFilter.class.getName(),
+                "--spring.main.sources=" + ReadingFilter.class.getName() + "," + Accounts.class.getName(),
                 "--issuer=" + issuer.url(),
                 "--event-receipts.contracts=" + CONTRACTS.path());
         ada = running.client().as("Basic " + Base64.getEncoder().encodeToString("ada:ada-password".getBytes(UTF_8)));
@@ -195,6 +208,88 @@ class WebhookIntegrationTests {
                 .isEqualTo(401);
         assertThat(post("/webhooks/shop?access_token=shop-token", "{}").status())
                 .isEqualTo(404);
+    }
+
+    @Test
+    void tenantsShareNeitherSecretsNorIds() throws Exception {
+        String body = subscription("2025-02-24.acacia", "{\"current_period_end\":1}");
+
+        assertThat(stripe("accounts/acme", "secret-of-acme", body).line()).isEqualTo(RECORDED);
+        assertThat(stripe("accounts/acme/", "secret-of-acme", body).line()).isEqualTo(DUPLICATE);
+        assertThat(stripe("accounts/b.example", "secret-of-acme", body).status())
+                .isEqualTo(401);
+        assertThat(stripe("accounts/b.example", "secret-of-b.example", body).line())
+                .isEqualTo(RECORDED);
+        assertThat(stripe("stripe/acme", "whsec_new-secret", body).status()).isEqualTo(404);
+
+        assertThat(ada.get("/receipts?id=" + id).body().findValuesAsString("source"))
+                .containsExactly("urn:webhook:accounts/b.example", "urn:webhook:accounts/acme");
+        assertThat(ada.get("/receipts?source=urn:webhook:accounts/b.example")
+                        .body()
+                        .path("items"))
+                .hasSize(1);
+        assertThat(running.bean(Traffic.class)
+                        .flushAndFind(new Traffic.Filter(null, "accounts", null, null, null, null, null)))
+                .extracting(row -> row.kind().source())
+                .containsOnly("urn:webhook:accounts/*");
+        assertThat(ada.get("/actuator/prometheus").text()).doesNotContain("b.example");
+    }
+
+    @Test
+    void unknownTenantLooksLikeAWrongSignature() throws Exception {
+        String wrong = stripe("accounts/acme", "guess", "{}").at("/detail");
+
+        for (String tenant : List.of("", "/unknown", "/a%20b", "/a:b", "/" + "a".repeat(101))) {
+            Response response = stripe("accounts" + tenant, "secret-of-" + tenant.replace("/", ""), "{}");
+
+            assertThat(response.status()).isEqualTo(401);
+            assertThat(response.at("/detail")).isEqualTo(wrong);
+        }
+        assertThat(post("/webhooks/accounts/unknown", "{}").at("/detail"))
+                .isEqualTo(post("/webhooks/accounts/acme", "{}").at("/detail"));
+    }
+
+    @Test
+    void webhookMustBeSentAgainIfTheTenantsSecretsCannotBeFound(CapturedOutput log) throws Exception {
+        Response response = stripe("accounts/failing", "secret-of-failing", "{}");
+
+        assertThat(response.line()).isEqualTo("503  secrets-unavailable");
+        assertThat(response.headers()).containsKey("Retry-After");
+        assertThat(response.text()).doesNotContain("table");
+        assertThat(log).contains("the table of accounts is away");
+    }
+
+    @Test
+    void replayOfARejectionKeepsItsTenant() throws Exception {
+        Response refused =
+                stripe("accounts/acme", "secret-of-acme", "{\"id\":\"%s\",\"type\":\"tenant.moved\"}".formatted(id));
+        CONTRACTS.write(
+                "moves",
+                "{ id: moves@1, from: [accounts], types: [tenant.moved], when: [tenant=acme], reads: [{ field: type, type: string }] }");
+        ContractDirectory.reload(running.bean(ContractRegistry.class));
+
+        Response replayed = ada.post(refused.at("/rejection") + "/replay", Map.of(), "");
+
+        assertThat(replayed.at("/event/source")).isEqualTo("urn:webhook:accounts/acme");
+        assertThat(replayed.at("/receipts/0/projection/type")).isEqualTo("tenant.moved");
+    }
+
+    @Test
+    void tenantsAddressIsSignedAndCanBeVerified() {
+        String body = "{\"event_id\":\"1\",\"type\":\"payment.updated\"}";
+        String signature = base64Signature("secret-of-acme", "https://hooks.example/webhooks/tills/acme" + body);
+        String meta = "/webhooks/pages/acme?hub.mode=subscribe&hub.challenge=123&hub.verify_token=";
+
+        assertThat(post("/webhooks/tills/acme", body, "x-square-hmacsha256-signature", signature)
+                        .line())
+                .isEqualTo(RECORDED);
+        assertThat(running.client().get(meta + "chosen").text()).isEqualTo("123");
+        assertThat(running.client().get(meta + "guess").status()).isEqualTo(401);
+    }
+
+    private static String base64Signature(String secret, String content) {
+        var key = new SecretKeySpec(secret.getBytes(UTF_8), "HmacSHA256");
+        return Base64.getEncoder().encodeToString(SignatureScheme.hmac(key, content.getBytes(UTF_8)));
     }
 
     /** The example of {@code src/docs/webhooks.md}. */
@@ -271,10 +366,7 @@ class WebhookIntegrationTests {
     void squareSignsTheAddress() {
         String url = "https://hooks.example/webhooks/square";
         String body = "{\"event_id\":\"1\",\"type\":\"payment.updated\"}";
-        String signature = Base64.getEncoder()
-                .encodeToString(SignatureScheme.hmac(
-                        new SecretKeySpec("made-up-secret".getBytes(UTF_8), "HmacSHA256"),
-                        (url + body).getBytes(UTF_8)));
+        String signature = base64Signature("made-up-secret", url + body);
 
         assertThat(WebhooksHelper.verifySignature(body, signature, "made-up-secret", url))
                 .isTrue();
