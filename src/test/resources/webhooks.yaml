@@ -39,6 +39,7 @@ event-receipts:
       webhook: { id: "{/message/messageId}", type: acme.published }
       jwt: { issuer: "${issuer}", audience: receiver, subject: "1234" }
   targets:
+    away: { url: "http://localhost:1", idempotent: true }
     unused: { url: "http://localhost:1", idempotent: true }
   operators:
     ada: { role: act, password: $2a$04$Jfm9agZO2Rj5AD6RgO0jdueirOBvSWhavj64TJ.TC6Rd92effxSpW }

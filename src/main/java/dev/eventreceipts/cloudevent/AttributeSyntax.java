@@ -42,6 +42,11 @@ public final class AttributeSyntax {
                 && all(name, c -> (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9'));
     }
 
+    /** Whether the name is legal and not defined by the CloudEvents specification. */
+    public static boolean isExtension(String name) {
+        return !EventValidator.CORE.contains(name) && isName(name);
+    }
+
     /** Whether a text has no control characters, noncharacters and lone surrogates. */
     public static boolean isText(String text) {
         return all(

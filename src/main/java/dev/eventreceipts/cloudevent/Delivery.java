@@ -12,7 +12,7 @@ import tools.jackson.databind.JsonNode;
  * @param producer the name of the authenticated producer; null where no producers are configured
  * @param headers only those that say something about the event: {@code Content-Type}, {@code Content-Encoding},
  *     {@code ce-*} and, of a provider's webhook, those that attributes come from. Also those of its
- *     {@link TraceContext}
+ *     {@link TraceContext}. A value from outside a list's item stands here too, with a name such as {@code ../live}
  * @param json what {@link StrictJson} has made of the body; null if nobody has parsed it yet
  */
 public record Delivery(

@@ -25,7 +25,7 @@ final class EventValidator {
     static final int MAX_VIOLATIONS = 100;
 
     private static final List<String> REQUIRED = List.of("id", "source", "type", "subject", "specversion");
-    private static final Set<String> CORE =
+    static final Set<String> CORE =
             Set.of("id", "source", "type", "subject", "specversion", "time", "dataschema", "datacontenttype");
 
     /** Longer names are left out of the reason, which is stored and filtered by. */
@@ -111,11 +111,6 @@ final class EventValidator {
                 schemaVersion,
                 rules.schemaVersion().defaultVersion());
         return new ReadResult.Valid(List.of(new ReadResult.Item(event, delivery)), false);
-    }
-
-    /** Whether the name is legal and not defined by the CloudEvents specification. */
-    static boolean isExtension(String name) {
-        return !CORE.contains(name) && AttributeSyntax.isName(name);
     }
 
     private boolean isMissing(String name) {

@@ -67,7 +67,7 @@ public final class Ids {
         List<String> reasons =
                 invalid.violations().stream().map(Violation::reason).toList();
         Predicate<String> renewed = name ->
-                (name.equals("time") || EventValidator.isExtension(name)) && !reasons.contains("invalid-" + name);
+                (name.equals("time") || AttributeSyntax.isExtension(name)) && !reasons.contains("invalid-" + name);
         return id(invalid.event().source(), invalid.event().id(), parts -> {
             parts.text(delivery.producer());
             reasons.forEach(parts::text);

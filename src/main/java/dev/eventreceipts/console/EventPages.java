@@ -195,6 +195,7 @@ class EventPages {
         }
         RecordedEvent event = history.events().get(0);
         model.addAttribute("payload", texts.pretty(event.data()))
+                .addAttribute("extensions", event.toCloudEvent().extensions())
                 .addAttribute(
                         "curl",
                         event.dataRemoved()

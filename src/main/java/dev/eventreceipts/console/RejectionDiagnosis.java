@@ -120,6 +120,13 @@ class RejectionDiagnosis {
         return name.isEmpty() || value.isEmpty() ? null : name + " was " + StringUtils.truncate(value);
     }
 
+    /** The extensions of a refused event; empty if the input is not one valid event. */
+    public Map<String, Object> extensions(Rejection rejection) {
+        List<ReadResult.Item> events =
+                validation.validate(rejection, contracts.current()).events();
+        return events.size() == 1 ? events.get(0).event().extensions() : Map.of();
+    }
+
     /** Lists load rejections without their input. */
     private Rejection withInput(Rejection rejection) {
         return rejections.findById(rejection.id()).orElseThrow();

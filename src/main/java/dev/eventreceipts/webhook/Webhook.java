@@ -44,6 +44,7 @@ import tools.jackson.databind.node.StringNode;
  * @param otherSignature a second scheme that is accepted too
  * @param events a JSON Pointer to the event or a list of events, or {@code /} if the body is one
  * @param time RFC 3339, or seconds or milliseconds since 1970
+ * @param extensions templates by the names of the extensions, for what the data of an event do not say
  * @param payload how listeners find the fields of their records
  * @param verification how the provider checks the address
  */
@@ -57,6 +58,7 @@ public record Webhook(
         @Nullable String time,
         @Nullable String subject,
         @Nullable String schemaVersion,
+        @DefaultValue Map<String, String> extensions,
         @DefaultValue PayloadStyle payload,
         @Nullable Verification verification) {
 
@@ -73,13 +75,18 @@ public record Webhook(
         Assert.isTrue(source == null || AttributeSyntax.isUriReference(source), "source must be a URI");
         Assert.isTrue(events == null || events.startsWith("/"), "events must be a JSON Pointer, such as /events");
         Assert.isTrue(
-                Stream.of(id, type, time, subject, schemaVersion)
+                Stream.concat(Stream.of(id, type, time, subject, schemaVersion), extensions.values().stream())
                         .noneMatch(
                                 template -> template != null && template.matches("/.*|.*[{|](\\?|(url|fields)[|}]).*")),
                 "id and the other attributes come from headers or the body: write \"{X-Name}\" or \"{/pointer}\"");
         Assert.isTrue(
                 signature != null || verification == null || !verification.signed,
                 "verification.signed must be false without a signature");
+        for (String name : extensions.keySet()) {
+            Assert.isTrue(
+                    AttributeSyntax.isExtension(name) && !name.equals(ValidEvent.SCHEMA_VERSION),
+                    "extensions." + name + " needs another name: lower-case letters and digits, and no attribute's");
+        }
         Assert.isTrue(id.contains("{"), "id must have a placeholder, such as \"{/id}\" or \"{X-Delivery}\"");
         Assert.isTrue(
                 events == null || id.matches(".*[{|](/|hash).*"),
@@ -248,7 +255,8 @@ public record Webhook(
      * header. Then the likely headers are kept too, so that a replay works after the description is corrected.
      */
     public List<Delivery> toDeliveries(String producer, WebhookRequest request, Collection<String> headerNames) {
-        List<String> named = WebhookRequest.headerNames(id + type + time + subject + schemaVersion)
+        List<String> named = WebhookRequest.keptNames(
+                        id + type + time + subject + schemaVersion + String.join("", extensions.values()))
                 .toList();
         Collection<String> others = countEvents(request) > MAX_COPIES_OF_HEADERS ? List.of() : headerNames;
         String credentials = schemes()
@@ -256,7 +264,7 @@ public record Webhook(
                 .map(SignatureScheme::from)
                 .collect(Collectors.joining());
         boolean signsFields = schemes().anyMatch(scheme -> scheme.content().contains("{fields}"));
-        return split(signsFields ? request.withSignedFields() : request)
+        return split((signsFields ? request.withSignedFields() : request).withOuterValues())
                 .map(event -> event.withoutMembers(credentials))
                 .map(event -> event.toDelivery(
                         producer,
@@ -274,8 +282,8 @@ public record Webhook(
     }
 
     /**
-     * The attributes of a delivery's event. An unreadable time or subject is left out and not refused, because no
-     * provider would correct it.
+     * The attributes of a delivery's event. An unreadable time, subject or extension is left out and not refused,
+     * because no provider would correct it.
      */
     public Map<String, Object> attributes(String source, Delivery delivery) {
         Map<String, Object> attributes = attributes(source, WebhookRequest.fromDelivery(delivery));
@@ -292,11 +300,15 @@ public record Webhook(
         attributes.computeIfAbsent("type", name -> request.text(type));
         attributes.computeIfAbsent("time", name -> request.time(time));
         attributes.computeIfAbsent(ValidEvent.SCHEMA_VERSION, name -> request.text(schemaVersion));
-        String about = request.text(subject);
-        if (about != null && AttributeSyntax.isNonEmptyText(about)) {
-            attributes.put("subject", about);
-        }
+        attributes.computeIfAbsent("subject", name -> readableText(request, subject));
+        extensions.forEach(
+                (name, template) -> attributes.computeIfAbsent(name, any -> readableText(request, template)));
         return attributes;
+    }
+
+    private static @Nullable String readableText(WebhookRequest request, @Nullable String template) {
+        String text = request.text(template);
+        return text != null && AttributeSyntax.isNonEmptyText(text) ? text : null;
     }
 
     /**

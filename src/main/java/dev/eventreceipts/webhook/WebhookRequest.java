@@ -44,7 +44,13 @@ public final class WebhookRequest {
     /** A body is a form if it begins with a name and an equals sign, which JSON never does. */
     private static final Pattern FORM = Pattern.compile("[\\w.%+*~&\\[\\]-]++=");
 
-    private static final Pattern NO_HEADER = Pattern.compile("[/?'].*|body|hash|url|fields");
+    /** Begins a pointer into the whole body, where other pointers refer to one event of a list. */
+    private static final String OUTER = "../";
+
+    /** Each event of a list gets a copy of such a value, so a longer one counts as missing. */
+    private static final int MAX_OUTER_LENGTH = 256;
+
+    private static final Pattern NO_HEADER = Pattern.compile("(\\.\\./|[/?']).*|body|hash|url|fields");
     private static final Pattern EPOCH_TIME = Pattern.compile("\\d{1,13}");
     private static final Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");
 
@@ -94,6 +100,20 @@ public final class WebhookRequest {
                 name -> CollectionUtils.firstElement(delivery.headers(name)), null, null, delivery.body());
         request.json = delivery.json();
         return request;
+    }
+
+    /** The same request with the values for <code>{../pointer}</code> as headers, which each of its events keeps. */
+    WebhookRequest withOuterValues() {
+        var request = new WebhookRequest(
+                name -> name.startsWith(OUTER) ? findOuterValue(name) : headers.apply(name), query, url, body);
+        request.json = json();
+        request.data = data;
+        return request;
+    }
+
+    private @Nullable String findOuterValue(String name) {
+        String value = value("/" + name.substring(OUTER.length()));
+        return value.isEmpty() || value.length() > MAX_OUTER_LENGTH ? null : value;
     }
 
     /** The same request with one of its events as the body. */
@@ -256,6 +276,9 @@ public final class WebhookRequest {
         if (name.startsWith("/")) {
             return utf8(json().at(name).asString(""));
         }
+        if (name.startsWith(OUTER)) {
+            return Objects.toString(headers.apply(name), "");
+        }
         if (name.startsWith("?")) {
             return Objects.toString(fields(utf8(query)).getFirst(utf8(name.substring(1))), "");
         }
@@ -320,6 +343,11 @@ public final class WebhookRequest {
         return names(template)
                 .filter(name -> !NO_HEADER.matcher(name).matches())
                 .map(name -> name.split(":")[0]);
+    }
+
+    /** The names of the headers that a delivery must keep for a template, with those of outer values. */
+    static Stream<String> keptNames(String template) {
+        return Stream.concat(headerNames(template), names(template).filter(name -> name.startsWith(OUTER)));
     }
 
     /** The names in all placeholders of a template, including each alternative. */

@@ -32,6 +32,7 @@ adyen:
   type: "{/NotificationRequestItem/eventCode}"
   time: "{/NotificationRequestItem/eventDate}"
   subject: "{/NotificationRequestItem/originalReference|/NotificationRequestItem/pspReference}"
+  extensions: { live: "{../live}" }
   payload: { object: /NotificationRequestItem }
 
 anthropic:
@@ -54,6 +55,7 @@ attio:
   id: "{Idempotency-Key}-{hash}"
   type: "{/event_type}"
   subject: "{/id/record_id|/id/entry_id|/id/note_id|/id/task_id}"
+  extensions: { hook: "{../webhook_id}" }
   payload: { names: snake_case }
 
 auth0:
@@ -269,6 +271,7 @@ github:
   time: "{/comment/updated_at|/review/submitted_at|/pull_request/updated_at|/issue/updated_at|/workflow_run/updated_at}"
   subject: "{/comment/id|/review/id|/number|/issue/number|/alert/number|/ref|/sha|/release/id|/check_run/id|/check_suite/id|\
     /deployment/id|/discussion/id|/workflow_job/name|/workflow/name}"
+  extensions: { repository: "{/repository/full_name}" }
   payload: { names: snake_case, times: seconds }
 
 gitlab:
@@ -277,6 +280,7 @@ gitlab:
   id: "{webhook-id|svix-id|Idempotency-Key|hash}"
   type: "{X-Gitlab-Event}"
   subject: "{/project/path_with_namespace}"
+  extensions: { instance: "{X-Gitlab-Instance}" }
   payload: { names: snake_case }
 
 gocardless:
@@ -308,6 +312,7 @@ hookdeck:
   other-signature: { header: X-Hookdeck-Signature-2, value: "{base64}" }
   id: "{X-Hookdeck-EventID}:{hash}"
   type: "{/type|X-Hookdeck-Source-Name|'event'}"
+  extensions: { sourcename: "{X-Hookdeck-Source-Name}" }
 
 hubspot:
   signature: { header: X-HubSpot-Signature-v3, value: "{base64}", content: "POST{url}{body}{X-HubSpot-Request-Timestamp}", timestamp: "{X-HubSpot-Request-Timestamp}", timestamp-format: milliseconds }
@@ -405,6 +410,7 @@ line:
   type: "{/type}"
   time: "{/timestamp}"
   subject: "{/source/groupId|/source/roomId|/source/userId}"
+  extensions: { destination: "{../destination}" }
   payload: { times: milliseconds }
 
 linear:
@@ -478,6 +484,7 @@ meta:
   type: "{/changes/0/field|/changed_fields/0|/field|'messaging'}"
   time: "{/time}"
   subject: "{/id}"
+  extensions: { object: "{../object}" }
   verification: { method: GET, secret: "{?hub.verify_token}", answer: "{?hub.challenge}" }
   payload: { names: snake_case }
 
@@ -494,6 +501,7 @@ modern-treasury:
   id: "{X-Webhook-ID}"
   type: "{X-Topic}.{/event}"
   subject: "{/data/id}"
+  extensions: { live: "{X-Live-Mode}", organization: "{X-Organization-ID}" }
   payload: { object: /data, names: snake_case }
 
 mollie:
@@ -531,6 +539,7 @@ okta:
   type: "{/eventType}"
   time: "{/published}"
   subject: "{/target/0/id}"
+  extensions: { hook: "{../source}" }
   verification: { method: GET, answer: '{"verification":"{X-Okta-Verification-Challenge}"}' }
 
 onfido:
@@ -634,6 +643,7 @@ pusher:
   type: "{/events/0/name}"
   time: "{/time_ms}"
   subject: "{/events/0/channel}"
+  extensions: { app: "{X-Pusher-Key}" }
   payload: { names: snake_case, times: milliseconds }
 
 razorpay:
@@ -695,6 +705,7 @@ sanity:
   type: "{sanity-operation}"
   time: "{sanity-transaction-time}"
   subject: "{sanity-document-id}"
+  extensions: { project: "{sanity-project-id}", dataset: "{sanity-dataset}" }
 
 sendgrid:
   signature: { header: X-Twilio-Email-Event-Webhook-Signature, value: "{base64}", content: "{X-Twilio-Email-Event-Webhook-Timestamp}{body}", timestamp: "{X-Twilio-Email-Event-Webhook-Timestamp}", tolerance: 25h, algorithm: SHA256withECDSA, key: "{base64}" }
@@ -720,6 +731,7 @@ shopify:
   time: "{X-Shopify-Triggered-At}"
   subject: "{/id}"
   schema-version: "{X-Shopify-API-Version}"
+  extensions: { shop: "{X-Shopify-Shop-Domain}", test: "{X-Shopify-Test}" }
   payload: { names: snake_case }
 
 slack:
@@ -738,6 +750,7 @@ square:
   time: "{/created_at}"
   subject: "{/data/id}"
   schema-version: "{square-version}"
+  extensions: { environment: "{square-environment}" }
   payload: { object: /data, names: snake_case }
 
 stream:
@@ -819,6 +832,7 @@ twitch:
   subject: "{/event/broadcaster_user_id}"
   schema-version: "{/subscription/version}"
   verification: { when: "{/challenge}", answer: "{/challenge}" }
+  extensions: { messagetype: "{Twitch-Eventsub-Message-Type}" }
   payload: { names: snake_case }
 
 typeform:
@@ -865,6 +879,7 @@ whatsapp:
   type: "{/changes/0/field}"
   time: "{/time}"
   subject: "{/id}"
+  extensions: { object: "{../object}" }
   verification: { method: GET, secret: "{?hub.verify_token}", answer: "{?hub.challenge}" }
   payload: { names: snake_case, times: seconds }
 
@@ -894,6 +909,7 @@ woocommerce:
   id: "{X-WC-Webhook-Delivery-ID}:{hash}"
   type: "{X-WC-Webhook-Topic}"
   subject: "{/id}"
+  extensions: { shop: "{X-WC-Webhook-Source}" }
   payload: { names: snake_case }
 
 workos:
@@ -919,6 +935,7 @@ zendesk:
   time: "{/time}"
   subject: "{/subject}"
   schema-version: "{/zendesk_event_version}"
+  extensions: { account: "{X-Zendesk-Account-Id}" }
   payload: { names: snake_case }
 
 zoom:

@@ -121,6 +121,7 @@ class ForgedWebhookTests {
                     + webhook.time()
                     + webhook.subject()
                     + webhook.schemaVersion()
+                    + String.join("", webhook.extensions().values())
                     + scheme.content();
             this.readHeaders = WebhookRequest.headerNames(templates).distinct().toList();
             originals.add(new Forgery(sample.headers(), sample.body()));
@@ -245,6 +246,10 @@ class ForgedWebhookTests {
                     parts.add(word);
                 }
             });
+            if (webhook.extensions().keySet().stream()
+                    .anyMatch(name -> !Objects.equals(before.get(name), after.get(name)))) {
+                parts.add("extensions");
+            }
             JsonNode data = StrictJson.parse(signed.body());
             JsonNode keptData = StrictJson.parse(kept.body());
             if (!data.equals(keptData)) {

@@ -234,7 +234,7 @@ class KnownProvidersTests {
                 .filter(sample -> !sample.evidence.startsWith("none"))
                 .map(Sample::provider)
                 .collect(Collectors.toSet());
-        String page = Files.readString(Path.of("src/docs/webhooks.md"));
+        String page = Files.readString(Path.of("src/docs/webhooks.md")).split("## Known providers")[1];
 
         assertThat(events().map(Sample::provider)).containsAll(Webhook.knownProviders());
         assertThat(listed(page)).containsExactlyInAnyOrderElementsOf(Webhook.knownProviders());

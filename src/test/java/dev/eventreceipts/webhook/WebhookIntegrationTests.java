@@ -80,6 +80,7 @@ class WebhookIntegrationTests {
 
     private static final String RECORDED = "200 effect-recorded";
     private static final String DUPLICATE = "200 duplicate-or-replay-suppressed";
+    private static final String ADYENS_KEY = "ABCDEF0123456789";
     private static final String FORM = "application/x-www-form-urlencoded";
     private static final ContractDirectory CONTRACTS = new ContractDirectory();
     private static final String SUBSCRIPTIONS = """
@@ -376,33 +377,55 @@ class WebhookIntegrationTests {
     }
 
     private static String adyenItem(String reference, String key) throws Exception {
+        return adyenItem(reference, "AUTHORISATION", key);
+    }
+
+    private static String adyenItem(String reference, String code, String key) throws Exception {
         NotificationRequestItem item = new NotificationRequestItem();
         item.setPspReference(reference);
-        item.setEventCode("AUTHORISATION");
+        item.setEventCode(code);
         item.setSuccess(true);
         item.setAmount(new Amount().currency("EUR").value(2000L));
         return """
-                {"NotificationRequestItem":{"pspReference":"%s","eventCode":"AUTHORISATION","success":"true",
-                "amount":{"currency":"EUR","value":2000},"additionalData":{"hmacSignature":"%s"}}}""".formatted(reference, new HMACValidator().calculateHMAC(item, key));
+                {"NotificationRequestItem":{"pspReference":"%s","eventCode":"%s","success":"true",
+                "amount":{"currency":"EUR","value":2000},"additionalData":{"hmacSignature":"%s"}}}""".formatted(reference, code, new HMACValidator().calculateHMAC(item, key));
     }
 
     @Test
     void eachItemOfAdyenIsAnEventWithItsOwnSignature() throws Exception {
-        String body = "{\"notificationItems\":[" + adyenItem("A", "ABCDEF0123456789") + ",%s]}";
+        String body = "{\"notificationItems\":[" + adyenItem("A", ADYENS_KEY) + ",%s]}";
 
         assertThat(post("/webhooks/adyen", body.formatted(adyenItem("B", "123456")))
                         .status())
                 .isEqualTo(401);
         assertThat(post("/webhooks/adyen", "{\"notificationItems\":[]}").status())
                 .isEqualTo(401);
-        Response both = post("/webhooks/adyen", body.formatted(adyenItem("B", "ABCDEF0123456789")));
+        Response both = post("/webhooks/adyen", body.formatted(adyenItem("B", ADYENS_KEY)));
         assertThat(both.line()).isEqualTo(RECORDED);
         assertThat(both.at("/items/1/event/id")).isEqualTo("B:AUTHORISATION:true");
     }
 
     @Test
+    void extensionOutlivesARejectionAndIsReadByFiltersAndKeys() throws Exception {
+        String body = "{\"live\":\"%s\",\"notificationItems\":[%s]}";
+        Response live = post("/webhooks/adyen", body.formatted("true", adyenItem(id, "CAPTURE", ADYENS_KEY)));
+        assertThat(consolePage("/console" + live.at("/rejection"))).containsPattern("live\\s+true");
+
+        CONTRACTS.write(
+                "live", "{ id: live@1, types: [CAPTURE], when: [live=true], order: { key: live }, deliver-to: away }");
+        ContractDirectory.reload(running.bean(ContractRegistry.class));
+        Response replayed = ada.post(live.at("/rejection") + "/replay", Map.of(), "");
+        Response test = post("/webhooks/adyen", body.formatted("false", adyenItem(id + "t", "CAPTURE", ADYENS_KEY)));
+
+        assertThat(replayed.line()).isEqualTo("201 effect-recorded");
+        assertThat(replayed.text()).doesNotContain("filteredBy");
+        assertThat(consolePage("/console" + replayed.at("/receipts/0/href"))).containsPattern("live\\s+true");
+        assertThat(test.at("/receipts/0/filteredBy")).isEqualTo("live=true");
+    }
+
+    @Test
     void adyensSignedItemDoesNotVouchForAnotherOne() throws Exception {
-        String signed = adyenItem(id, "ABCDEF0123456789");
+        String signed = adyenItem(id, ADYENS_KEY);
         String forged =
                 "{\"NotificationRequestItem\":{\"pspReference\":\"F\",\"eventCode\":\"AUTHORISATION\",\"success\":\"true\"}}";
 

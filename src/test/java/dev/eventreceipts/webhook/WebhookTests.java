@@ -2,6 +2,7 @@ package dev.eventreceipts.webhook;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.eventreceipts.cloudevent.AttributeSyntax;
@@ -162,6 +163,26 @@ class WebhookTests {
         assertThat(deliveries(webhook, Map.of(), "id=%FE&type=a").get(0).body())
                 .isNotEqualTo(
                         deliveries(webhook, Map.of(), "id=%FF&type=a").get(0).body());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Käse, 1, true", "a\\nb, 1, false", "a, 257, false"})
+    void extensionIsKeptWithEachEventIfItIsReadableAndShort(String text, int times, boolean isKept) {
+        Webhook webhook = describe(Map.of("events", "/items", "extensions.shop", "{../shop/name}"));
+        String body = "{\"shop\":{\"name\":\"%s\"},\"items\":[1,2]}".formatted(text.repeat(times));
+
+        assertThat(deliveries(webhook, Map.of("../shop/name", "forged"), body))
+                .map(event -> webhook.attributes("urn:a", event).get("shop"))
+                .hasSize(2)
+                .containsOnly(isKept ? text : null);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"shop-domain", "source", "data", "schemaversion"})
+    void extensionNeedsALegalAndFreeName(String name) {
+        assertThatException()
+                .isThrownBy(() -> describe(Map.of("extensions." + name, "{X-Shop}")))
+                .withStackTraceContaining("extensions." + name + " needs another name");
     }
 
     @Test
