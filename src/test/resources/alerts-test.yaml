@@ -44,6 +44,7 @@ tests:
   - interval: 1m
     input_series:
       - { series: 'event_receipts_rejections_unkept_total{job="event-receipts"}', values: 0x19 1x30 }
+      - { series: 'event_receipts_rejections_dropped_total{job="event-receipts"}', values: 0+9x50 }
     alert_rule_test:
       - { alertname: NoSpaceForRefusedEvents, eval_time: 19m }
       - alertname: NoSpaceForRefusedEvents
@@ -71,6 +72,7 @@ tests:
     input_series:
       - { series: 'event_receipts_rejections_open{job="event-receipts",instance="a"}', values: 0x17 3x30 }
       - { series: 'event_receipts_rejections_open{job="event-receipts",instance="b"}', values: 0x17 3x30 }
+      - { series: 'event_receipts_rejections_unwanted{job="event-receipts",instance="a"}', values: 200x48 }
     alert_rule_test:
       - { alertname: EventsRefused, eval_time: 19m }
       - alertname: EventsRefused

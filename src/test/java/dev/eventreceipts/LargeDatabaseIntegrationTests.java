@@ -444,7 +444,9 @@ class LargeDatabaseIntegrationTests {
             jdbc.sql("""
                     insert into event_receipts_rejection
                         (id, first_seen_at, event_id, size, cause, source_hash, state, reason, consumer, violations, headers, body)
-                    select md5(n::text)::uuid, now() - n * interval '1 second', n, 1, n % 100, 0, 'rejected', 'identity-conflict',
+                    select md5(n::text)::uuid, now() - n * interval '1 second', n, 1,
+                        cast(cast('x' || md5(concat_ws(chr(10), 'identity-conflict', 'c' || n % 100, '', '', '')) as bit(64)) as bigint),
+                        0, 'rejected', 'identity-conflict',
                         'c' || n % 100, '[]', '[]', ''
                     from generate_series(?, ?) n""").params(first, last).update();
             jdbc.sql("vacuum analyze event_receipts_rejection").update();

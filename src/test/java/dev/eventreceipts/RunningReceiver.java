@@ -2,8 +2,12 @@ package dev.eventreceipts;
 
 import dev.eventreceipts.autoconfigure.ReceiverContext;
 import dev.eventreceipts.standalone.EventReceiptsApplication;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.htmlunit.WebClient;
+import org.htmlunit.html.HtmlForm;
+import org.htmlunit.html.HtmlPage;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -35,6 +39,23 @@ public final class RunningReceiver implements AutoCloseable {
 
     public Receiver client() {
         return new Receiver(port());
+    }
+
+    /** The HTML of a page of the console, for the operator ada of {@code secured.yaml}. */
+    public String consolePage(String path) throws IOException {
+        try (WebClient browser = new WebClient()) {
+            browser.getOptions().setJavaScriptEnabled(false);
+            browser.getOptions().setCssEnabled(false);
+            HtmlPage login = browser.getPage("http://localhost:" + port() + path);
+            HtmlForm form = login.getForms().get(0);
+            form.getInputByName("username").setValue("ada");
+            form.getInputByName("password").setValue("ada-password");
+            return form.getElementsByTagName("button")
+                    .get(0)
+                    .click()
+                    .getWebResponse()
+                    .getContentAsString();
+        }
     }
 
     public int port() {

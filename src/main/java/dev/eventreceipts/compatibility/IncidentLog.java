@@ -10,6 +10,7 @@ import dev.eventreceipts.ledger.InputKept;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.RejectionQueries;
 import dev.eventreceipts.ledger.Rejections;
+import dev.eventreceipts.ledger.UnwantedTypes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import org.springframework.context.event.EventListener;
 import org.springframework.dao.DataAccessException;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -38,7 +40,7 @@ import tools.jackson.databind.json.JsonMapper;
  * notes its rejection here, and the rest happens in the background.
  *
  * <p>Senders choose types and versions, so they can make any number of incidents. Each consumer has limits of its own,
- * so that a flood of unwanted types does not hide its incident.
+ * so that a flood of unwanted types does not hide its incident. {@link UnwantedTypes} are logged as information.
  */
 @Component
 class IncidentLog {
@@ -59,8 +61,9 @@ class IncidentLog {
     private final CloudEventReader reader;
     private final Advice advice;
     private final DatabaseClock clock;
+    private final UnwantedTypes unwanted;
 
-    /** By consumer. Invalid events, and those that nobody takes, have a group each. */
+    /** By consumer. Invalid events, those that nobody takes, and unwanted ones have a group each. */
     private final Map<String, Group> groups = new ConcurrentHashMap<>();
 
     private static final class Group {
@@ -73,6 +76,12 @@ class IncidentLog {
 
         Instant minuteEndsAt = Instant.EPOCH;
         int linesInMinute;
+
+        final Level level;
+
+        Group(Level level) {
+            this.level = level;
+        }
     }
 
     IncidentLog(
@@ -80,21 +89,25 @@ class IncidentLog {
             RejectionQueries queries,
             CloudEventReader reader,
             Advice advice,
-            DatabaseClock clock) {
+            DatabaseClock clock,
+            UnwantedTypes unwanted) {
         this.rejections = rejections;
         this.queries = queries;
         this.reader = reader;
         this.advice = advice;
         this.clock = clock;
+        this.unwanted = unwanted;
     }
 
     @EventListener
     void note(InputKept kept) {
         String name = Objects.requireNonNullElse(
                 kept.refusal().consumer(), kept.refusal().state().text());
-        Group group = groups.computeIfAbsent(name, any -> new Group());
+        Group group = unwanted.contains(kept.cause())
+                ? groups.computeIfAbsent("", any -> new Group(Level.INFO))
+                : groups.computeIfAbsent(name, any -> new Group(Level.WARN));
         if (group.noted.size() <= MAX_LINES_PER_MINUTE) {
-            group.noted.putIfAbsent(kept.cause(), kept.rejection());
+            group.noted.putIfAbsent(kept.cause().hash(), kept.rejection());
         }
     }
 
@@ -125,7 +138,9 @@ class IncidentLog {
             group.logged.remove(group.logged.keySet().iterator().next());
         }
         if (!isKnown) {
-            rejections.findById(rejection).ifPresent(first -> log.warn("{}", printable(describe(first))));
+            rejections
+                    .findById(rejection)
+                    .ifPresent(first -> log.atLevel(group.level).log("{}", printable(describe(first))));
         }
     }
 
@@ -134,7 +149,7 @@ class IncidentLog {
             group.minuteEndsAt = now.plus(Duration.ofMinutes(1));
             group.linesInMinute = 0;
         }
-        if (group.linesInMinute++ == MAX_LINES_PER_MINUTE) {
+        if (group.linesInMinute++ == MAX_LINES_PER_MINUTE && group.level == Level.WARN) {
             log.warn("There are more new incidents than this log lists in a minute. The console shows them all");
         }
         return group.linesInMinute <= MAX_LINES_PER_MINUTE;

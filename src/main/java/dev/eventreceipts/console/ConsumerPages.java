@@ -13,6 +13,7 @@ import dev.eventreceipts.query.Incidents;
 import dev.eventreceipts.query.Usages;
 import dev.eventreceipts.query.Usages.Usage;
 import dev.eventreceipts.security.Operators;
+import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,7 +25,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.springframework.data.domain.Limit;
 import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
@@ -40,7 +40,7 @@ class ConsumerPages {
     /** Producers can name any number of versions that no contract accepts. */
     private static final int MAX_VERSIONS = 6;
 
-    private static final int MAX_INCIDENTS = 50;
+    private static final Paging LARGEST_INCIDENTS = Paging.first(10);
 
     private final ContractRegistry contracts;
     private final Usages usages;
@@ -104,7 +104,7 @@ class ConsumerPages {
                 .addAttribute("fields", fields)
                 .addAttribute("text", contracts.text(contract))
                 .addAttribute("revision", contracts.revision(contract))
-                .addAttribute("incidents", incidents.findOpen(Limit.of(MAX_INCIDENTS)));
+                .addAttribute("incidents", incidents.findOfConsumer(contract.id(), LARGEST_INCIDENTS));
         if (usage) {
             addUsage(contract, model);
         }

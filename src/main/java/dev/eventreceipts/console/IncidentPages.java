@@ -19,6 +19,7 @@ import dev.eventreceipts.contract.Field;
 import dev.eventreceipts.contract.Revision;
 import dev.eventreceipts.job.Job;
 import dev.eventreceipts.ledger.Rejection;
+import dev.eventreceipts.ledger.RejectionCause;
 import dev.eventreceipts.ledger.Rejections;
 import dev.eventreceipts.ledger.Resolution;
 import dev.eventreceipts.ledger.StoredReceipt;
@@ -43,7 +44,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.data.domain.Limit;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -253,8 +253,9 @@ class IncidentPages {
     }
 
     private Optional<Incident> find(Cause cause, Resolution... resolutions) {
-        long hash = Rejection.hash(cause.reason, cause.consumer, cause.producer, cause.schemaVersion, cause.type);
-        return incidents.find(List.of(resolutions), hash, Limit.of(1)).stream().findFirst();
+        return incidents.find(
+                new RejectionCause(cause.reason, cause.consumer, cause.producer, cause.schemaVersion, cause.type),
+                resolutions);
     }
 
     /** The contract that refuses the events, or another one that takes their type from their producer. */

@@ -7,8 +7,7 @@ import dev.eventreceipts.outbox.Outage;
 import dev.eventreceipts.outbox.TargetReports;
 import dev.eventreceipts.outbox.TargetStatus;
 import dev.eventreceipts.query.Incidents;
-import dev.eventreceipts.query.Incidents.Incident;
-import dev.eventreceipts.security.ProducerAuthentication;
+import dev.eventreceipts.query.Incidents.OpenIncidents;
 import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.traffic.Traffic.Bar;
 import dev.eventreceipts.web.Paging;
@@ -17,7 +16,6 @@ import java.time.Instant;
 import java.util.List;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.health.contributor.HealthIndicator;
-import org.springframework.data.domain.Limit;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -27,7 +25,6 @@ import org.springframework.web.bind.annotation.RequestParam;
 @Controller
 class OverviewPage {
 
-    private static final int MAX_INCIDENTS = 50;
     private static final int BARS = 60;
     private static final Paging LATEST = Paging.first(10);
 
@@ -39,7 +36,6 @@ class OverviewPage {
     private final HealthIndicator database;
     private final RejectionQuota quota;
     private final TargetReports reports;
-    private final ProducerAuthentication producers;
     private final Traffic traffic;
 
     OverviewPage(
@@ -48,31 +44,32 @@ class OverviewPage {
             @Qualifier("ledgerHealthIndicator") HealthIndicator database,
             RejectionQuota quota,
             TargetReports reports,
-            ProducerAuthentication producers,
             Traffic traffic) {
         this.incidents = incidents;
         this.receipts = receipts;
         this.database = database;
         this.quota = quota;
         this.reports = reports;
-        this.producers = producers;
         this.traffic = traffic;
     }
 
     @GetMapping("/console")
-    String overview(Model model) {
-        List<Incident> open = incidents.findOpen(Limit.of(MAX_INCIDENTS), producers);
+    String overview(Paging paging, Model model) {
+        OpenIncidents open = incidents.findOpen(paging);
         List<StoredReceipt> latest =
                 receipts.search().fetching("event").read(LATEST).items();
         List<TargetStatus> targets = reports.findAll();
         List<Outage> outages = reports.findOutages(targets);
-        String title = Texts.quantity(open.size() + (long) outages.size(), "open incident");
-        if (open.isEmpty() && outages.isEmpty()) {
-            title = latest.isEmpty() ? "Waiting for the first event" : "No open incidents";
+        long total = open.total() + (long) outages.size();
+        boolean isUnused = total == 0 && latest.isEmpty() && open.unwanted().isEmpty();
+        String title = (open.exact() ? "" : "At least ") + Texts.quantity(total, "open incident");
+        if (total == 0) {
+            title = isUnused ? "Waiting for the first event" : "No open incidents";
         }
-        model.addAttribute("title", title)
-                .addAttribute("incidents", open)
-                .addAttribute("refused", incidents.countEvents(open))
+        addIncidents(open, model)
+                .addAttribute("title", title)
+                .addAttribute("isUnused", isUnused)
+                .addAttribute("paging", paging)
                 .addAttribute("database", database.health())
                 .addAttribute("spaceTaken", quota.percentTaken())
                 .addAttribute("targets", targets)
@@ -80,6 +77,19 @@ class OverviewPage {
                 .addAttribute("late", Instant.now().minus(LATE))
                 .addAttribute("events", EventPages.byEvent(latest));
         return "overview";
+    }
+
+    @GetMapping("/console/unwanted")
+    String unwanted(@RequestParam String producer, Paging paging, Model model) {
+        addIncidents(incidents.findUnwanted(producer, paging), model).addAttribute("producer", producer);
+        return "unwanted";
+    }
+
+    private static Model addIncidents(OpenIncidents open, Model model) {
+        String next = open.page().next();
+        return model.addAttribute("open", open)
+                .addAttribute("incidents", open.page().items())
+                .addAttribute("next", next == null ? null : EventPages.address("cursor", next));
     }
 
     @GetMapping("/console/chart")

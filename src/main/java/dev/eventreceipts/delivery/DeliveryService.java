@@ -11,6 +11,7 @@ import dev.eventreceipts.ledger.Candidate;
 import dev.eventreceipts.ledger.InputKept;
 import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.ledger.Outcome;
+import dev.eventreceipts.ledger.UnwantedTypes;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ public class DeliveryService {
     private final ValidationService validation;
     private final ContractRegistry contracts;
     private final Ledger ledger;
+    private final UnwantedTypes unwanted;
     private final DeliveryMetrics metrics;
     private final ApplicationEventPublisher publisher;
     private final ObservationRegistry observations;
@@ -39,12 +41,14 @@ public class DeliveryService {
             ValidationService validation,
             ContractRegistry contracts,
             Ledger ledger,
+            UnwantedTypes unwanted,
             DeliveryMetrics metrics,
             ApplicationEventPublisher publisher,
             Host host) {
         this.validation = validation;
         this.contracts = contracts;
         this.ledger = ledger;
+        this.unwanted = unwanted;
         this.metrics = metrics;
         this.publisher = publisher;
         this.observations = host.observations();
@@ -97,7 +101,7 @@ public class DeliveryService {
      * Processes deliveries together whose sender will not send a refused one again: those of a topic or a provider.
      *
      * @return the outcomes of all their events
-     * @throws NoSpaceException if a refused event could not be kept
+     * @throws NoSpaceException if a refused event could not be kept, unless its type is unwanted
      * @throws DatabaseUnavailableException if nothing is known to be recorded
      */
     List<Outcome> keepAll(List<Delivery> deliveries, Duration timeout) {
@@ -107,11 +111,13 @@ public class DeliveryService {
             candidates.addAll(validation.askConsumers(delivery, validation.validate(delivery, snapshot), snapshot));
         }
         List<Outcome> outcomes = record(candidates, timeout);
-        if (outcomes.stream()
-                .filter(each -> !each.erased())
-                .flatMap(each -> each.refusals().stream())
-                .anyMatch(each -> each.rejection() == null)) {
-            throw new NoSpaceException();
+        for (int i = 0; i < outcomes.size(); i++) {
+            String producer = candidates.get(i).delivery().producer();
+            boolean isLost = outcomes.get(i).refusals().stream()
+                    .anyMatch(refusal -> refusal.rejection() == null && !unwanted.contains(refusal, producer));
+            if (isLost && !outcomes.get(i).erased()) {
+                throw new NoSpaceException();
+            }
         }
         return outcomes;
     }

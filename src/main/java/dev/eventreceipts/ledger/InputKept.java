@@ -6,12 +6,8 @@ import java.util.List;
 import java.util.UUID;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Published on the thread of a delivery, after its refused input was kept. Listeners must return at once.
- *
- * @param cause the same number for all rejections of one incident
- */
-public record InputKept(UUID rejection, Refusal refusal, long cause) {
+/** Published on the thread of a delivery, after its refused input was kept. Listeners must return at once. */
+public record InputKept(UUID rejection, Refusal refusal, RejectionCause cause) {
 
     /** Returns one for each refusal whose input was kept. */
     public static List<InputKept> fromOutcome(Candidate candidate, Outcome outcome) {
@@ -21,7 +17,7 @@ public record InputKept(UUID rejection, Refusal refusal, long cause) {
                 JsonNode version = candidate instanceof Candidate.Valid valid
                         ? valid.event().schemaVersion()
                         : null;
-                long cause = Rejection.hash(
+                RejectionCause cause = new RejectionCause(
                         refusal.violations().get(0).reason(),
                         refusal.consumer(),
                         candidate.delivery().producer(),

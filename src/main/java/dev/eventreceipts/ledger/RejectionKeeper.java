@@ -33,6 +33,8 @@ import tools.jackson.databind.json.JsonMapper;
 @Component
 public class RejectionKeeper {
 
+    static final String DROPPED = "event_receipts.rejections.dropped";
+
     private static final String INSERT = """
             insert into event_receipts_rejection (id, first_seen_at, last_seen_at, size, state, reason, consumer, violations,
                 source, event_id, type, subject, schema_version, producer, headers, body, cause, source_hash)
@@ -51,14 +53,25 @@ public class RejectionKeeper {
     private final RejectionQuota quota;
     private final Database database;
     private final DatabaseClock clock;
+    private final UnwantedTypes unwanted;
     private final Counter unkept;
+    private final Counter dropped;
 
-    RejectionKeeper(RejectionQuota quota, Database database, DatabaseClock clock, MeterRegistry registry) {
+    RejectionKeeper(
+            RejectionQuota quota,
+            UnwantedTypes unwanted,
+            Database database,
+            DatabaseClock clock,
+            MeterRegistry registry) {
         this.quota = quota;
+        this.unwanted = unwanted;
         this.database = database;
         this.clock = clock;
         this.unkept = Counter.builder("event_receipts.rejections.unkept")
                 .description("Refused inputs for which there was no space")
+                .register(registry);
+        this.dropped = Counter.builder(DROPPED)
+                .description("Events of unwanted types that were removed or not kept, for lack of space")
                 .register(registry);
     }
 
@@ -72,7 +85,7 @@ public class RejectionKeeper {
         Set<UUID> kept = findUnresolved(rejections);
         List<NewRejection> others =
                 rejections.stream().filter(each -> !kept.contains(each.id())).toList();
-        kept.addAll(keep(database.shared(), others, clock.instant(), quota::takeForReplay));
+        kept.addAll(keep(database.shared(), others, clock.instant(), each -> quota.takeForReplay(each.delivery())));
         return kept;
     }
 
@@ -108,20 +121,22 @@ public class RejectionKeeper {
         return answers;
     }
 
-    private boolean takeSpaceOrCount(Delivery input) {
-        boolean fits = quota.takeForDelivery(input);
+    private boolean takeSpaceOrCount(NewRejection rejection) {
+        Delivery input = rejection.delivery();
+        boolean isUnwanted = unwanted.contains(rejection.refusal(), input.producer());
+        boolean fits = isUnwanted ? quota.takeForUnwanted(input) : quota.takeForDelivery(input);
         if (!fits) {
-            unkept.increment();
+            (isUnwanted ? dropped : unkept).increment();
         }
         return fits;
     }
 
     private static Set<UUID> keep(
-            SqlWriter writer, List<NewRejection> rejections, Instant now, Predicate<Delivery> takeSpace) {
+            SqlWriter writer, List<NewRejection> rejections, Instant now, Predicate<NewRejection> takeSpace) {
         Set<UUID> kept = findIds(writer, SELECT_IDS, rejections);
         List<NewRejection> toInsert = new ArrayList<>();
         for (NewRejection rejection : rejections) {
-            if (!kept.contains(rejection.id()) && takeSpace.test(rejection.delivery())) {
+            if (!kept.contains(rejection.id()) && takeSpace.test(rejection)) {
                 kept.add(rejection.id());
                 toInsert.add(rejection);
             }

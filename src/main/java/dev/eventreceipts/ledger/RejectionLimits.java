@@ -5,8 +5,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
 /**
- * How much space refused inputs may take. If it runs short, the oldest closed rejections are removed. Without space, a
- * refused input is answered and not kept.
+ * How much space refused inputs may take. If it runs short, the oldest events of unwanted types are removed, and then
+ * the oldest closed rejections. Without space, a refused input is answered and not kept.
  *
  * @param maxSize of all rejections
  * @param maxSizePerProducer of the rejections of one producer

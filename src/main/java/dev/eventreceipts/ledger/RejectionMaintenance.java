@@ -8,11 +8,13 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
@@ -21,7 +23,10 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.TransactionException;
 
-/** Measures the rejections in the background. Where the {@link RejectionQuota} runs short, it removes closed ones. */
+/**
+ * Measures the rejections in the background. Where the {@link RejectionQuota} runs short, it removes those of
+ * {@link UnwantedTypes}, and then closed ones.
+ */
 @Component
 class RejectionMaintenance {
 
@@ -35,49 +40,76 @@ class RejectionMaintenance {
     /** Other receivers may remove rejections too, so the space is measured again after this many batches. */
     private static final int MAX_BATCHES_PER_MEASUREMENT = 20;
 
+    private static final String HAS_CAUSE = "resolution = 'open' and cause = any(?)";
+
     private static final Logger log = LoggerFactory.getLogger(RejectionMaintenance.class);
 
     private final RejectionQuota quota;
+    private final RejectionQueries queries;
+    private final UnwantedTypes unwantedTypes;
     private final SqlWriter writer;
     private final JdbcClient jdbc;
     private final DatabaseClock clock;
+    private final MeterRegistry registry;
 
     private Instant measuredAt = Instant.EPOCH;
+    private boolean hasLoggedRemoval;
     private volatile long open;
+    private volatile long unwanted;
 
-    private record Closed(UUID id, long size) {}
+    private record Removable(UUID id, long size) {}
 
-    RejectionMaintenance(RejectionQuota quota, Database database, DatabaseClock clock, MeterRegistry registry) {
+    RejectionMaintenance(
+            RejectionQuota quota,
+            RejectionQueries queries,
+            UnwantedTypes unwantedTypes,
+            Database database,
+            DatabaseClock clock,
+            MeterRegistry registry) {
         this.quota = quota;
+        this.queries = queries;
+        this.unwantedTypes = unwantedTypes;
         this.writer = database.shared();
         this.jdbc = JdbcClient.create(writer.jdbc());
         this.clock = clock;
+        this.registry = registry;
         Gauge.builder("event_receipts.rejections.open", () -> open)
-                .description("Rejections that are neither resolved nor dismissed")
+                .description("Rejections that are neither resolved nor dismissed, without unwanted types")
+                .register(registry);
+        Gauge.builder("event_receipts.rejections.unwanted", () -> unwanted)
+                .description("Kept events of providers whose types no consumer takes")
                 .register(registry);
     }
 
     @Scheduled(fixedDelay = 5, timeUnit = TimeUnit.SECONDS)
-    void run() {
+    synchronized void run() {
         try {
             boolean isMeasurementDue = clock.instant().isAfter(measuredAt.plus(MEASURING_INTERVAL));
-            if (isMeasurementDue || open < MANY_OPEN) {
-                open = jdbc.sql("select count(*) from event_receipts_rejection where resolution = 'open'")
-                        .query(Long.class)
-                        .single();
-            }
-            if (isMeasurementDue) {
+            if (isMeasurementDue || quota.accounts().stream().anyMatch(quota::mustRemoveUnwanted)) {
                 makeSpace();
+            }
+            if (isMeasurementDue || open + unwanted < MANY_OPEN) {
+                Map<Boolean, Long> counts = queries.countOpenByCause().entrySet().stream()
+                        .collect(Collectors.partitioningBy(
+                                each -> unwantedTypes.contains(each.getKey()),
+                                Collectors.summingLong(Map.Entry::getValue)));
+                open = counts.getOrDefault(false, 0L);
+                unwanted = counts.getOrDefault(true, 0L);
             }
         } catch (DataAccessException | TransactionException e) {
             log.debug("Rejection maintenance failed; retrying in 5 s", e);
         }
     }
 
-    /** Removes the oldest closed rejections, until a tenth of each limit is free. */
-    void makeSpace() {
+    /**
+     * Removes the oldest unwanted events, and then the oldest closed rejections, until a tenth of each limit is free.
+     */
+    synchronized void makeSpace() {
         measure();
         for (String account : quota.accounts()) {
+            while (quota.mustRemoveUnwanted(account) && removeOldestUnwanted(account)) {
+                measure();
+            }
             while (quota.excess(account) > 0 && hasClosed(account) && removeOldestClosed(account)) {
                 measure();
             }
@@ -85,13 +117,30 @@ class RejectionMaintenance {
     }
 
     private void measure() {
-        Map<String, Long> bytesByProducer = new HashMap<>();
-        jdbc.sql("select coalesce(producer, ''), sum(size) from event_receipts_rejection group by producer")
-                .query(row -> {
-                    bytesByProducer.put(row.getString(1), row.getLong(2));
-                });
-        quota.reset(bytesByProducer);
+        quota.reset(sumByProducer("true"), sumByProducer(HAS_CAUSE, findUnwantedCauses(RejectionQuota.TOTAL)));
         measuredAt = clock.instant();
+    }
+
+    private Map<String, Long> sumByProducer(String condition, Object... values) {
+        Map<String, Long> bytes = new HashMap<>();
+        jdbc.sql("select coalesce(producer, ''), sum(size) from event_receipts_rejection where %s group by producer"
+                        .formatted(condition))
+                .params(values)
+                .query(row -> {
+                    bytes.put(row.getString(1), row.getLong(2));
+                });
+        return bytes;
+    }
+
+    /** Returns the parameter of {@link #HAS_CAUSE}. */
+    private Object findUnwantedCauses(String account) {
+        return SqlValues.array(
+                Long.class,
+                queries.countOpenByCause().keySet().stream()
+                        .filter(cause -> account.equals(RejectionQuota.TOTAL) || account.equals(cause.producer()))
+                        .filter(unwantedTypes::contains)
+                        .map(RejectionCause::hash)
+                        .toList());
     }
 
     /** Asks a small index. If the producer has none, the search for its oldest would read those of all others. */
@@ -101,26 +150,43 @@ class RejectionMaintenance {
                         where resolution in ('resolved', 'dismissed') and ? in ('', producer)""").param(account).query(Boolean.class).single();
     }
 
-    /** Returns whether it has removed any. */
-    private boolean removeOldestClosed(String account) {
-        long excess = quota.excess(account);
-        long freed = 0;
-        for (int batch = 0; batch < MAX_BATCHES_PER_MEASUREMENT && freed < excess; batch++) {
-            List<Closed> oldest = jdbc.sql("""
-                            select id, size from event_receipts_rejection where closed_at is not null and ? in ('', producer)
-                            order by closed_at limit ?""")
-                    .params(account, BATCH_SIZE)
-                    .query((row, number) -> new Closed(row.getObject("id", UUID.class), row.getLong("size")))
-                    .list();
-            if (oldest.isEmpty()) {
-                break;
-            }
-            writer.inTransactionWithShortLockTimeout(
-                    () -> jdbc.sql("delete from event_receipts_rejection where id = any(?) and resolution <> 'open'")
-                            .param(SqlValues.ids(oldest.stream().map(Closed::id).toList()))
-                            .update());
-            freed += oldest.stream().mapToLong(Closed::size).sum();
+    private boolean removeOldestUnwanted(String account) {
+        if (!hasLoggedRemoval) {
+            hasLoggedRemoval = true;
+            log.info(
+                    "Space for rejections is short, so the oldest events of types that nobody takes are removed from now on."
+                            + " To keep more, raise event-receipts.rejections.max-size and max-size-per-producer");
         }
-        return freed > 0;
+        int removed = removeOldest(account, HAS_CAUSE, findUnwantedCauses(account), "first_seen_at");
+        registry.counter(RejectionKeeper.DROPPED).increment(removed);
+        return removed > 0;
+    }
+
+    private boolean removeOldestClosed(String account) {
+        return removeOldest(account, "closed_at is not null and ? in ('', producer)", account, "closed_at") > 0;
+    }
+
+    /** Removes rejections that meet a condition with one parameter, and returns how many. */
+    private int removeOldest(String account, String condition, Object value, String timeColumn) {
+        String select = "select id, size from event_receipts_rejection where %s order by %s limit ?"
+                .formatted(condition, timeColumn);
+        String delete = "delete from event_receipts_rejection where id = any(?) and " + condition;
+        List<Removable> oldest = jdbc.sql(select)
+                .params(value, BATCH_SIZE * MAX_BATCHES_PER_MEASUREMENT)
+                .query((row, number) -> new Removable(row.getObject("id", UUID.class), row.getLong("size")))
+                .list();
+        List<UUID> ids = new ArrayList<>();
+        long excess = quota.excess(account);
+        for (int i = 0; i < oldest.size() && excess > 0; i++) {
+            ids.add(oldest.get(i).id());
+            excess -= oldest.get(i).size();
+        }
+        int removed = 0;
+        for (int start = 0; start < ids.size(); start += BATCH_SIZE) {
+            List<UUID> batch = ids.subList(start, Math.min(start + BATCH_SIZE, ids.size()));
+            removed += writer.inTransactionWithShortLockTimeout(
+                    () -> jdbc.sql(delete).params(SqlValues.ids(batch), value).update());
+        }
+        return removed;
     }
 }

@@ -1,6 +1,7 @@
 package dev.eventreceipts.ledger;
 
 import dev.eventreceipts.cloudevent.Ids;
+import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.web.CappedCount;
 import dev.eventreceipts.web.Position;
 import dev.eventreceipts.web.Slice;
@@ -12,7 +13,10 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -29,6 +33,9 @@ import org.springframework.stereotype.Component;
 @Component
 public class RejectionQueries {
 
+    /** Senders choose types and versions, so they can make any number of causes. */
+    public static final int MAX_CAUSES = 10_000;
+
     /** How many rejections one statement reads where no index serves the filter. From the disk, that took 0.35 s. */
     private static final int SLICE = 50_000;
 
@@ -38,7 +45,7 @@ public class RejectionQueries {
     /** One count for each interval. Counting ranges of the index is faster than rounding the time of each row. */
     private static final String TREND_COUNTS = IntStream.range(0, TREND_LENGTH)
             .mapToObj(interval -> """
-                    (select count(*) from event_receipts_rejection t where t.resolution in (:resolutions) and t.cause = c.cause
+                    (select count(*) from event_receipts_rejection t where t.resolution in (:resolutions) and t.cause = :cause
                         and t.first_seen_at >= :time%s and t.first_seen_at < :time%s)""".formatted(interval, interval + 1))
             .collect(Collectors.joining(", "));
 
@@ -71,19 +78,15 @@ public class RejectionQueries {
     }
 
     /**
-     * How many events the open rejections keep. An event that several consumers refuse counts once.
+     * How many events consumers have open rejections for. An event that several consumers refuse counts once.
      *
-     * @return empty if there are {@link CappedCount#LIMIT} open rejections or more
+     * @return empty if there are {@link CappedCount#LIMIT} such rejections or more
      */
-    public OptionalLong countOpenEvents() {
+    public OptionalLong countEventsOfConsumers() {
         List<UUID> events = jdbc.sql(
-                        "select id, consumer is null from event_receipts_rejection where resolution = 'open' limit ?")
+                        "select id from event_receipts_rejection where resolution = 'open' and consumer is not null limit ?")
                 .param(CappedCount.LIMIT)
-                .query((row, number) -> {
-                    UUID id = row.getObject(1, UUID.class);
-                    boolean isOfNoConsumer = row.getBoolean(2);
-                    return isOfNoConsumer ? id : Ids.lowest(id);
-                })
+                .query((row, number) -> Ids.lowest(row.getObject(1, UUID.class)))
                 .list();
         return new CappedCount(events.size()).isCapped()
                 ? OptionalLong.empty()
@@ -114,58 +117,56 @@ public class RejectionQueries {
     }
 
     /**
-     * The rejections that have the same reason, consumer, producer, schema version and type.
+     * Counts the open rejections of up to {@link #MAX_CAUSES} causes. Those of consumers come first, and types that no
+     * consumer took come last. Within each part, the largest comes first.
+     */
+    public Map<RejectionCause, Long> countOpenByCause() {
+        Map<RejectionCause, Long> counts = new LinkedHashMap<>();
+        jdbc.sql("""
+                        select reason, consumer, producer, schema_version, type, count(*) from event_receipts_rejection
+                        where resolution = 'open' group by reason, consumer, producer, schema_version, type
+                        order by consumer is null, reason = '%s', count(*) desc, type, reason, consumer, producer, schema_version
+                        limit ?""".formatted(Reason.TYPE_NOT_IN_CONTRACT.code()))
+                .param(MAX_CAUSES)
+                .query(row -> {
+                    var cause = new RejectionCause(
+                            row.getString(1), row.getString(2), row.getString(3), row.getString(4), row.getString(5));
+                    counts.merge(cause, row.getLong(6), Long::sum);
+                });
+        return counts;
+    }
+
+    /**
+     * How many rejections have one cause, and when they came.
      *
      * @param trend how many were first seen in each five minutes of the last two hours, the oldest first
      */
-    public record CauseCount(
-            String reason,
-            @Nullable String consumer,
-            @Nullable String producer,
-            @Nullable String schemaVersion,
-            @Nullable String type,
-            long count,
-            Instant firstSeenAt,
-            Instant lastSeenAt,
-            List<Long> trend) {}
+    public record CauseCount(long count, Instant firstSeenAt, Instant lastSeenAt, List<Long> trend) {}
 
-    /**
-     * Groups rejections by their cause, the largest group first. Reads one row for each group.
-     *
-     * @param resolutions which rejections count
-     * @param cause the {@link Rejection#hash} of the only cause to count; null for all
-     */
-    public List<CauseCount> countByCause(List<Resolution> resolutions, @Nullable Long cause, Limit limit) {
+    /** Empty if no rejection has this cause and one of these resolutions. */
+    public Optional<CauseCount> countCause(RejectionCause cause, List<Resolution> resolutions) {
         String select = """
-                select r.consumer, r.reason, r.type, r.schema_version, r.producer, c.*, array[%s] as trend
-                from (select cause, count(*) as inputs, min(first_seen_at) as first_at, max(last_seen_at) as last_at
-                    from event_receipts_rejection where resolution in (:resolutions) %s
-                    group by cause order by inputs desc, last_at desc limit %s) c
-                left join event_receipts_rejection r on r.id = (select s.id from event_receipts_rejection s
-                    where s.resolution in (:resolutions) and s.cause = c.cause and s.first_seen_at = c.first_at limit 1)
-                order by inputs desc, last_at desc""".formatted(TREND_COUNTS, cause == null ? "" : "and cause = :cause", limit.max());
+                select c.*, array[%s] as trend
+                from (select count(*) as inputs, min(first_seen_at) as first_at, max(last_seen_at) as last_at
+                    from event_receipts_rejection where resolution in (:resolutions) and cause = :cause) c
+                where inputs > 0""".formatted(TREND_COUNTS);
         JdbcClient.StatementSpec query = jdbc.sql(select)
                 .param(
                         "resolutions",
                         resolutions.stream().map(Resolution::toString).toList())
-                .param("cause", cause);
+                .param("cause", cause.hash());
         long seconds = TREND_INTERVAL.toSeconds();
         long firstInterval = Instant.now().getEpochSecond() / seconds - TREND_LENGTH + 1;
         for (int interval = 0; interval <= TREND_LENGTH; interval++) {
             Instant start = Instant.ofEpochSecond((firstInterval + interval) * seconds);
             query = query.param("time" + interval, start.atOffset(ZoneOffset.UTC));
         }
-        return query.query(RejectionQueries::readCauseCount).list();
+        return query.query(RejectionQueries::readCauseCount).optional();
     }
 
     private static CauseCount readCauseCount(ResultSet row, int number) throws SQLException {
         Object[] trend = (Object[]) row.getArray("trend").getArray();
         return new CauseCount(
-                row.getString("reason"),
-                row.getString("consumer"),
-                row.getString("producer"),
-                row.getString("schema_version"),
-                row.getString("type"),
                 row.getLong("inputs"),
                 row.getTimestamp("first_at").toInstant(),
                 row.getTimestamp("last_at").toInstant(),

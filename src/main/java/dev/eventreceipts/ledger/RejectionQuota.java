@@ -2,15 +2,19 @@ package dev.eventreceipts.ledger;
 
 import dev.eventreceipts.cloudevent.Delivery;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongFunction;
 import org.springframework.stereotype.Component;
 
 /**
- * RejectionLimits the space that rejections take, in all and for each producer. It counts in memory, so deliveries need
- * no query. {@link RejectionMaintenance} corrects the counts every minute, which brings in what other receivers have
- * kept.
+ * Limits the space that rejections take, in all and for each producer. It counts in memory, so deliveries need no
+ * query. {@link RejectionMaintenance} corrects the counts every minute, which brings in what other receivers have kept.
+ *
+ * <p>The space of {@link UnwantedTypes} counts as free for all other rejections. So a limit can be exceeded for some
+ * seconds, until the maintenance has removed unwanted events.
  */
 @Component
 public class RejectionQuota {
@@ -24,14 +28,17 @@ public class RejectionQuota {
     private final RejectionLimits limits;
     private final Map<String, Long> usedBytes = new ConcurrentHashMap<>(Map.of(TOTAL, 0L));
 
+    /** The part of the used bytes that unwanted types take. */
+    private final Map<String, Long> unwantedBytes = new ConcurrentHashMap<>();
+
     RejectionQuota(RejectionLimits limits) {
         this.limits = limits;
     }
 
-    /** How full the fullest account is, from 0 to 100. */
+    /** How full the fullest account is without unwanted types, from 0 to 100. */
     public long percentTaken() {
         return usedBytes.keySet().stream()
-                .mapToLong(account -> used(account) < limit(account) ? 100 * used(account) / limit(account) : 100)
+                .mapToLong(account -> needed(account) < limit(account) ? 100 * needed(account) / limit(account) : 100)
                 .max()
                 .orElse(0);
     }
@@ -42,25 +49,36 @@ public class RejectionQuota {
 
     /** Takes space for an input that a producer has delivered. Returns false if there is none. */
     boolean takeForDelivery(Delivery input) {
-        return take(input, 1);
+        return take(input, account -> limit(account) - needed(account));
     }
 
     /** Replays leave half of the space to deliveries, whose inputs are stored nowhere else. */
     boolean takeForReplay(Delivery input) {
-        return take(input, 0.5);
+        return take(input, account -> limit(account) / 2 - needed(account));
+    }
+
+    /** An event of an unwanted type gets only space that is really free. */
+    boolean takeForUnwanted(Delivery input) {
+        boolean fits = take(input, account -> limit(account) - used(account));
+        if (fits) {
+            accountsOf(input).forEach(account -> unwantedBytes.merge(account, sizeOf(input), Long::sum));
+        }
+        return fits;
     }
 
     /** Replaces the counts. Rejections without a producer are under the name {@link #TOTAL}. */
-    void reset(Map<String, Long> bytesByProducer) {
-        usedBytes.keySet().removeIf(account -> !account.equals(TOTAL) && !bytesByProducer.containsKey(account));
-        bytesByProducer.forEach((producer, bytes) -> {
-            if (!producer.equals(TOTAL)) {
-                usedBytes.put(producer, bytes);
-            }
-        });
-        usedBytes.put(
+    void reset(Map<String, Long> bytesByProducer, Map<String, Long> unwantedBytesByProducer) {
+        replace(unwantedBytes, unwantedBytesByProducer);
+        replace(usedBytes, bytesByProducer);
+    }
+
+    private static void replace(Map<String, Long> accounts, Map<String, Long> bytesByProducer) {
+        Map<String, Long> measured = new HashMap<>(bytesByProducer);
+        measured.put(
                 TOTAL,
                 bytesByProducer.values().stream().mapToLong(Long::longValue).sum());
+        accounts.putAll(measured);
+        accounts.keySet().retainAll(measured.keySet());
     }
 
     /** The names of all accounts, {@link #TOTAL} last. */
@@ -73,14 +91,26 @@ public class RejectionQuota {
         return used(account) - limit(account) / 10 * 9;
     }
 
-    private boolean take(Delivery input, double usableShare) {
-        List<String> accounts = input.producer() == null ? List.of(TOTAL) : List.of(TOTAL, input.producer());
+    /** Whether an account runs short, and removing unwanted types would help. */
+    boolean mustRemoveUnwanted(String account) {
+        return excess(account) > 0 && needed(account) < used(account);
+    }
+
+    private boolean take(Delivery input, ToLongFunction<String> freeBytes) {
         long size = sizeOf(input);
-        boolean fits = accounts.stream().allMatch(account -> used(account) + size <= usableShare * limit(account));
+        boolean fits = accountsOf(input).stream().allMatch(account -> size <= freeBytes.applyAsLong(account));
         if (fits) {
-            accounts.forEach(account -> usedBytes.merge(account, size, Long::sum));
+            accountsOf(input).forEach(account -> usedBytes.merge(account, size, Long::sum));
         }
         return fits;
+    }
+
+    private static List<String> accountsOf(Delivery input) {
+        return input.producer() == null ? List.of(TOTAL) : List.of(TOTAL, input.producer());
+    }
+
+    private long needed(String account) {
+        return used(account) - unwantedBytes.getOrDefault(account, 0L);
     }
 
     private long used(String account) {

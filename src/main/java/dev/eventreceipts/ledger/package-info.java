@@ -43,7 +43,7 @@
  * {@link dev.eventreceipts.ledger.LedgerErasure}.
  */
 @NullMarked
-@ApplicationModule(allowedDependencies = {"cloudevent", "contract", "database", "host", "traffic", "web"})
+@ApplicationModule(allowedDependencies = {"cloudevent", "contract", "database", "host", "security", "traffic", "web"})
 package dev.eventreceipts.ledger;
 
 import org.jspecify.annotations.NullMarked;

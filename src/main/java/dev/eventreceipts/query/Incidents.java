@@ -1,36 +1,52 @@
 package dev.eventreceipts.query;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.contract.ContractRegistry;
-import dev.eventreceipts.contract.Contracts;
+import dev.eventreceipts.ledger.RejectionCause;
 import dev.eventreceipts.ledger.RejectionQueries;
-import dev.eventreceipts.ledger.RejectionQueries.CauseCount;
 import dev.eventreceipts.ledger.Resolution;
+import dev.eventreceipts.ledger.UnwantedTypes;
 import dev.eventreceipts.security.ProducerAuthentication;
 import dev.eventreceipts.security.SecurityProperties;
-import dev.eventreceipts.web.CappedCount;
+import dev.eventreceipts.web.Page;
+import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemType;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.springframework.data.domain.Limit;
 import org.springframework.stereotype.Service;
 
-/** Groups rejections by their cause. Each such group is an incident. */
+/**
+ * Groups rejections by their cause. Each such group is an incident, unless its type is {@linkplain UnwantedTypes
+ * unwanted}.
+ */
 @Service
 public class Incidents {
 
     private final RejectionQueries rejections;
     private final SecurityProperties security;
     private final ContractRegistry contracts;
+    private final UnwantedTypes unwanted;
+    private final ProducerAuthentication producers;
 
-    Incidents(RejectionQueries rejections, SecurityProperties security, ContractRegistry contracts) {
+    Incidents(
+            RejectionQueries rejections,
+            SecurityProperties security,
+            ContractRegistry contracts,
+            UnwantedTypes unwanted,
+            ProducerAuthentication producers) {
         this.rejections = rejections;
         this.security = security;
         this.contracts = contracts;
+        this.unwanted = unwanted;
+        this.producers = producers;
     }
 
     /**
@@ -57,35 +73,6 @@ public class Incidents {
             Instant firstSeenAt,
             Instant lastSeenAt,
             List<Long> trend) {
-
-        private static Incident fromRejections(CauseCount cause, String fixedBy, Contracts contracts) {
-            String title = title(cause.consumer(), cause.reason(), cause.type(), cause.schemaVersion());
-            if (cause.consumer() == null
-                    && cause.type() != null
-                    && cause.producer() != null
-                    && cause.reason().equals(Reason.TYPE_NOT_IN_CONTRACT.code())) {
-                title = contracts
-                        .findTakingOnlyFromOthers(cause.type(), cause.producer())
-                        .map(other -> "%s takes %s, but not".formatted(other.id(), cause.type()))
-                        .orElse(title);
-            }
-            return new Incident(
-                    cause.producer() == null ? title : title + " from " + cause.producer(),
-                    fixedBy,
-                    cause.consumer(),
-                    cause.reason(),
-                    cause.type(),
-                    cause.schemaVersion(),
-                    cause.producer(),
-                    cause.count(),
-                    cause.firstSeenAt(),
-                    cause.lastSeenAt(),
-                    cause.trend());
-        }
-
-        private boolean keepsInputs() {
-            return !trend.isEmpty();
-        }
 
         private static String title(
                 @Nullable String consumer, String reason, @Nullable String type, @Nullable String schemaVersion) {
@@ -120,6 +107,101 @@ public class Incidents {
     }
 
     /**
+     * One page of the open incidents, and the totals of all pages.
+     *
+     * @param total how many incidents there are
+     * @param events how many events they keep; one that several consumers refuse counts once
+     * @param exact false if there are too many to count, so that the totals are lower bounds
+     * @param unwanted one entry for each provider that has sent types that nobody takes; these are no incidents
+     */
+    public record OpenIncidents(
+            @JsonUnwrapped Page<Incident> page, int total, long events, boolean exact, List<Unwanted> unwanted) {}
+
+    /** The kept events of a provider whose types nobody takes. */
+    public record Unwanted(String producer, long types, long events) {}
+
+    /** The open incidents: those of consumers, then other refusals, then failed authentications. */
+    public OpenIncidents findOpen(Paging paging) {
+        Map<RejectionCause, Long> all = rejections.countOpenByCause();
+        List<RejectionCause> causes =
+                all.keySet().stream().filter(cause -> !unwanted.contains(cause)).toList();
+        List<Line> lines = new ArrayList<>();
+        causes.forEach(cause -> lines.add(toLine(cause)));
+        producers.failures().forEach(failures -> lines.add(() -> Optional.of(Incident.fromFailures(failures))));
+
+        Map<String, Long> byConsumer = causes.stream()
+                .filter(cause -> cause.consumer() != null)
+                .collect(Collectors.groupingBy(RejectionCause::consumer, Collectors.summingLong(all::get)));
+        long ofLargestConsumer = byConsumer.values().stream().reduce(0L, Math::max);
+        OptionalLong ofConsumers =
+                byConsumer.size() < 2 ? OptionalLong.of(ofLargestConsumer) : rejections.countEventsOfConsumers();
+        long ofNoConsumer = causes.stream()
+                .filter(cause -> cause.consumer() == null)
+                .mapToLong(all::get)
+                .sum();
+        return new OpenIncidents(
+                read(lines, paging),
+                lines.size(),
+                ofConsumers.orElse(ofLargestConsumer) + ofNoConsumer,
+                ofConsumers.isPresent() && all.size() < RejectionQueries.MAX_CAUSES,
+                sumUpUnwanted(all));
+    }
+
+    /** The types of a provider that nobody takes, each in the form of an incident, the largest first. */
+    public OpenIncidents findUnwanted(String producer, Paging paging) {
+        Map<RejectionCause, Long> all = rejections.countOpenByCause();
+        boolean isExact = all.size() < RejectionQueries.MAX_CAUSES;
+        all.keySet().removeIf(cause -> !producer.equals(cause.producer()) || !unwanted.contains(cause));
+        List<Line> lines = all.keySet().stream().map(this::toLine).toList();
+        long events = all.values().stream().mapToLong(Long::longValue).sum();
+        return new OpenIncidents(read(lines, paging), lines.size(), events, isExact, sumUpUnwanted(all));
+    }
+
+    /** The open incidents of one consumer, the largest first. */
+    public Page<Incident> findOfConsumer(String consumer, Paging paging) {
+        return read(
+                rejections.countOpenByCause().keySet().stream()
+                        .filter(cause -> consumer.equals(cause.consumer()))
+                        .map(this::toLine)
+                        .toList(),
+                paging);
+    }
+
+    /** The rejections with this cause and one of these resolutions; empty if there are none. */
+    public Optional<Incident> find(RejectionCause cause, Resolution... resolutions) {
+        return rejections
+                .countCause(cause, List.of(resolutions))
+                .map(found -> new Incident(
+                        title(cause),
+                        fixedBy(cause.reason(), cause.producer()),
+                        cause.consumer(),
+                        cause.reason(),
+                        cause.type(),
+                        cause.schemaVersion(),
+                        cause.producer(),
+                        found.count(),
+                        found.firstSeenAt(),
+                        found.lastSeenAt(),
+                        found.trend()));
+    }
+
+    /** The cause in a few words. */
+    public String title(RejectionCause cause) {
+        String title = Incident.title(cause.consumer(), cause.reason(), cause.type(), cause.schemaVersion());
+        if (cause.consumer() == null
+                && cause.type() != null
+                && cause.producer() != null
+                && cause.reason().equals(Reason.TYPE_NOT_IN_CONTRACT.code())) {
+            title = contracts
+                    .current()
+                    .findTakingOnlyFromOthers(cause.type(), cause.producer())
+                    .map(other -> "%s takes %s, but not".formatted(other.id(), cause.type()))
+                    .orElse(title);
+        }
+        return cause.producer() == null ? title : title + " from " + cause.producer();
+    }
+
+    /**
      * Who can fix a rejection. The attributes of a provider's webhook come from our description of that provider, so
      * mistakes in them are fixed in the configuration. A provider does not change its data for us, so the contract
      * must.
@@ -138,50 +220,33 @@ public class Incidents {
 
     /** Whether a producer sends webhooks in its own form. */
     public boolean isProvider(@Nullable String producer) {
-        return security.producers().values().stream()
-                .anyMatch(each -> each.name().equals(producer) && each.webhook() != null);
+        return security.isProvider(producer);
     }
 
-    /**
-     * The number of events that these open incidents keep. An event that several consumers refuse counts once.
-     *
-     * @return empty if several consumers refuse events, and there are too many rejections to compare them
-     */
-    public OptionalLong countEvents(List<Incident> open) {
-        long inputs = open.stream()
-                .filter(Incident::keepsInputs)
-                .mapToLong(Incident::count)
-                .sum();
-        long consumers = open.stream()
-                .map(Incident::consumer)
-                .filter(Objects::nonNull)
-                .distinct()
-                .count();
-        if (consumers < 2) {
-            return OptionalLong.of(inputs);
-        }
-        return new CappedCount(inputs).isCapped() ? OptionalLong.empty() : rejections.countOpenEvents();
+    /** An incident whose details are read only if its page is asked for. It may have closed by then. */
+    private interface Line {
+        Optional<Incident> read();
     }
 
-    /** The open incidents, the largest first, and then the failed authentications. */
-    public List<Incident> findOpen(Limit limit, ProducerAuthentication producers) {
-        Stream<Incident> unauthenticated = producers.failures().stream().map(Incident::fromFailures);
-        return Stream.concat(findOpen(limit).stream(), unauthenticated).toList();
+    private Line toLine(RejectionCause cause) {
+        return () -> find(cause, Resolution.OPEN);
     }
 
-    /** The open incidents, the largest first. */
-    public List<Incident> findOpen(Limit limit) {
-        return find(List.of(Resolution.OPEN), null, limit);
+    private static Page<Incident> read(List<Line> lines, Paging paging) {
+        Page<Line> page = paging.cut(lines);
+        return new Page<>(
+                page.items().stream().flatMap(line -> line.read().stream()).toList(), page.next());
     }
 
-    /**
-     * @param resolutions which rejections count
-     * @param cause the hash of the only cause to find; null for all
-     */
-    public List<Incident> find(List<Resolution> resolutions, @Nullable Long cause, Limit limit) {
-        return rejections.countByCause(resolutions, cause, limit).stream()
-                .map(group ->
-                        Incident.fromRejections(group, fixedBy(group.reason(), group.producer()), contracts.current()))
-                .toList();
+    private List<Unwanted> sumUpUnwanted(Map<RejectionCause, Long> counts) {
+        Map<String, List<RejectionCause>> byProducer = counts.keySet().stream()
+                .filter(unwanted::contains)
+                .collect(Collectors.groupingBy(RejectionCause::producer, TreeMap::new, Collectors.toList()));
+        List<Unwanted> sums = new ArrayList<>();
+        byProducer.forEach((producer, causes) -> sums.add(new Unwanted(
+                producer,
+                causes.stream().map(RejectionCause::type).distinct().count(),
+                causes.stream().mapToLong(counts::get).sum())));
+        return sums;
     }
 }

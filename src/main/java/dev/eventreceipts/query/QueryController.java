@@ -12,7 +12,6 @@ import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
 import dev.eventreceipts.ledger.StoredReceipt;
-import dev.eventreceipts.security.ProducerAuthentication;
 import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemException;
@@ -24,7 +23,6 @@ import java.io.OutputStream;
 import java.time.Instant;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.springframework.data.domain.Limit;
 import org.springframework.http.ResponseEntity;
 import org.springframework.util.function.ThrowingConsumer;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -36,15 +34,12 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 class QueryController {
 
-    private static final Limit MAX_INCIDENTS = Limit.of(200);
-
     private final EventHistories histories;
     private final Receipts receipts;
     private final ReceiptSearch search;
     private final Rejections rejections;
     private final RejectionSearch rejectionSearch;
     private final Incidents incidents;
-    private final ProducerAuthentication producers;
     private final ContractRegistry contracts;
     private final Usages usages;
     private final EventTypes types;
@@ -57,7 +52,6 @@ class QueryController {
             Rejections rejections,
             RejectionSearch rejectionSearch,
             Incidents incidents,
-            ProducerAuthentication producers,
             ContractRegistry contracts,
             Usages usages,
             EventTypes types,
@@ -68,7 +62,6 @@ class QueryController {
         this.rejections = rejections;
         this.rejectionSearch = rejectionSearch;
         this.incidents = incidents;
-        this.producers = producers;
         this.contracts = contracts;
         this.usages = usages;
         this.types = types;
@@ -156,10 +149,14 @@ class QueryController {
         return rejections.findById(id).orElseThrow(() -> ProblemException.notFound("rejection"));
     }
 
-    /** Open rejections, grouped by their cause, the largest group first; then failed authentications. */
+    /**
+     * Open incidents with their totals, those of consumers first.
+     *
+     * @param unwanted the name of a provider, to list its types that nobody takes instead
+     */
     @GetMapping("/incidents")
-    Page<Incidents.Incident> listIncidents() {
-        return new Page<>(incidents.findOpen(MAX_INCIDENTS, producers), null);
+    Incidents.OpenIncidents listIncidents(@RequestParam(required = false) @Nullable String unwanted, Paging paging) {
+        return unwanted == null ? incidents.findOpen(paging) : incidents.findUnwanted(unwanted, paging);
     }
 
     /** Event types: who sends each in which schema version, and which consumers take it. */

@@ -96,6 +96,12 @@ public record SecurityProperties(
                 || sender.findTenant(source) != null;
     }
 
+    /** Whether a producer sends webhooks in its own form. */
+    public boolean isProvider(@Nullable String producer) {
+        Producer sender = producer == null ? null : producers.get(producer);
+        return sender != null && sender.webhook() != null;
+    }
+
     /** Whether a producer or an operator is configured. Then every request needs credentials. */
     public boolean hasCredentials() {
         return !producers.isEmpty() || hasOperators();

@@ -1,6 +1,8 @@
 package dev.eventreceipts.web;
 
 import io.swagger.v3.oas.annotations.media.Schema;
+import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,14 @@ public record Paging(
     /** The first page, with at most this many items. */
     public static Paging first(int limit) {
         return new Paging(limit, null);
+    }
+
+    /** This page of a list that is sorted in memory. Its cursor has an index where other cursors have a time. */
+    public <T> Page<T> cut(List<T> all) {
+        long start = cursor == null ? 0 : Long.parseLong(cursor.substring(0, cursor.indexOf('-')));
+        long end = start + size();
+        return new Page<>(
+                all.stream().skip(start).limit(size()).toList(), end < all.size() ? end + "-" + new UUID(0, 0) : null);
     }
 
     public int size() {

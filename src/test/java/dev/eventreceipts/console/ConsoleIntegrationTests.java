@@ -558,7 +558,7 @@ class ConsoleIntegrationTests {
 
     /** Kept, accepted, repeated and refused events. */
     private static List<Integer> totals() {
-        return Pattern.compile("\\d+(?= events? (is|are)<|</b>\\s*</li>)")
+        return Pattern.compile("\\d+(?= events? (is|are) kept|</b>\\s*</li>)")
                 .matcher(receiver.get("/shop/console").text()
                         + receiver.get("/shop/console/chart").text())
                 .results()

@@ -26,6 +26,20 @@ class RejectionQuotaTests {
     }
 
     @Test
+    void spaceOfUnwantedTypesIsFreeForAllOthers() {
+        RejectionQuota quota = quota(100 * SIZE, 2 * SIZE);
+        quota.takeForUnwanted(FROM_SHOP);
+        quota.takeForUnwanted(FROM_SHOP);
+
+        assertThat(quota.takeForUnwanted(FROM_SHOP)).isFalse();
+        assertThat(quota.percentTaken()).isZero();
+        assertThat(quota.takeForReplay(FROM_SHOP)).isTrue();
+        assertThat(quota.takeForDelivery(FROM_SHOP)).isTrue();
+        assertThat(quota.takeForDelivery(FROM_SHOP)).isFalse();
+        assertThat(quota.mustRemoveUnwanted("shop")).isTrue();
+    }
+
+    @Test
     void limitOfZeroIsFull() {
         assertThat(quota(0, SIZE).percentTaken()).isEqualTo(100);
     }
@@ -52,7 +66,7 @@ class RejectionQuotaTests {
         RejectionQuota quota = quota(10 * SIZE, 5 * SIZE);
         quota.takeForDelivery(FROM_SHOP);
 
-        quota.reset(Map.of("", 6 * SIZE, "warehouse", SIZE));
+        quota.reset(Map.of("", 6 * SIZE, "warehouse", SIZE), Map.of());
 
         assertThat(quota.percentTaken()).isEqualTo(70);
         assertThat(quota.accounts()).containsExactly("warehouse", RejectionQuota.TOTAL);

@@ -223,7 +223,7 @@ class PayloadChangeIntegrationTests {
                 .contains("pause refuses")
                 .doesNotContain("@Nullable");
         assertThat(awaitWarning(log, "evt_sub_number")).contains("must be a string", "allows this number");
-        assertThat(awaitWarning(log, "evt_sub_odd"))
+        assertThat(awaitLine(log, "INFO", "evt_sub_odd"))
                 .contains("No consumer takes", "(odd?\"type, ")
                 .contains(
                         "@WebhookListener(id = \"odd-type\", from = \"stripe\", type = \"odd\\u2028\\\"type\", versions = \"*.basil\")");
@@ -548,11 +548,15 @@ class PayloadChangeIntegrationTests {
     }
 
     private static String awaitWarning(CapturedOutput log, String event) {
+        return awaitLine(log, "WARN", event);
+    }
+
+    private static String awaitLine(CapturedOutput log, String level, String event) {
         String refusal = "the event " + event + " (";
         eventually(() -> log.getOut().contains(refusal));
         List<String> lines =
                 log.getOut().lines().filter(line -> line.contains(refusal)).toList();
-        assertThat(lines).singleElement().asString().contains("WARN");
+        assertThat(lines).singleElement().asString().contains(level);
         return lines.get(0);
     }
 
