@@ -7,6 +7,8 @@ event-receipts:
     accounts: { webhook: stripe, tenants: true }
     tills: { webhook: square, tenants: true, url: "https://hooks.example/webhooks/tills/" }
     pages: { webhook: meta, tenants: true, verify-token: chosen }
+    twilio: { secrets: [made-up-secret], url: "https://hooks.example/webhooks/twilio" }
+    mailtrap: { secrets: [made-up-secret] }
     slack: { secrets: [made-up-secret] }
     square: { secrets: [made-up-secret], url: "https://hooks.example/webhooks/square" }
     adyen: { secrets: ["ABCDEF0123456789"] }

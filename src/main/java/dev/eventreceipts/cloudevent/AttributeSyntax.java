@@ -119,7 +119,7 @@ public final class AttributeSyntax {
      * The type and subtype of a media type (RFC 9110 section 8.3.1) in lower case, without its parameters: they mean
      * nothing here, since JSON is always UTF-8. Null if the text is not one media type.
      */
-    static @Nullable String parseMediaType(String text) {
+    public static @Nullable String parseMediaType(String text) {
         Matcher matcher = MEDIA_TYPE.matcher(text);
         return matcher.matches() ? matcher.group(1).toLowerCase(Locale.ROOT) : null;
     }

@@ -57,7 +57,8 @@ public final class CloudEventReader {
     public List<Delivery> splitBatch(Delivery delivery) {
         boolean isBinary = !delivery.headers("ce-specversion").isEmpty()
                 && delivery.headers("Content-Type").stream().noneMatch(CloudEventReader::isEventFormat);
-        List<BatchItem> batch = isBinary ? null : StrictJson.parse(delivery.body(), CloudEventReader::readArray);
+        List<BatchItem> batch =
+                isBinary ? null : StrictJson.parseCloudEvent(delivery.body(), CloudEventReader::readArray);
         return batch == null
                 ? List.of()
                 : batch.stream()
@@ -94,18 +95,20 @@ public final class CloudEventReader {
         }
         String format = AttributeSyntax.parseMediaType(contentType);
         if ("application/cloudevents+json".equals(format)) {
-            RawEvent event = StrictJson.parse(delivery.body(), CloudEventReader::readObject);
+            RawEvent event = StrictJson.parseCloudEvent(delivery.body(), CloudEventReader::readObject);
             return event == null
                     ? new Invalid(
-                            Reason.MALFORMED_EVENT, "The body must be one JSON object" + StrictJson.RULES, UNREADABLE)
+                            Reason.MALFORMED_EVENT,
+                            "The body must be one JSON object" + StrictJson.RULES_OF_CLOUD_EVENTS,
+                            UNREADABLE)
                     : readSingle(event, delivery, versions);
         }
         if ("application/cloudevents-batch+json".equals(format)) {
-            List<BatchItem> events = StrictJson.parse(delivery.body(), CloudEventReader::readArray);
+            List<BatchItem> events = StrictJson.parseCloudEvent(delivery.body(), CloudEventReader::readArray);
             return events == null
                     ? new Invalid(
                             Reason.MALFORMED_EVENT,
-                            "The body must be one JSON array of objects" + StrictJson.RULES,
+                            "The body must be one JSON array of objects" + StrictJson.RULES_OF_CLOUD_EVENTS,
                             UNREADABLE)
                     : readBatch(events, delivery, versions);
         }
@@ -132,9 +135,9 @@ public final class CloudEventReader {
 
     /** Null unless the body is a whole event or a batch. Dapr sends such events to Kafka without a content type. */
     private static @Nullable Invalid findUndeclaredFormat(Delivery delivery) {
-        List<BatchItem> batch = StrictJson.parse(delivery.body(), CloudEventReader::readArray);
+        List<BatchItem> batch = StrictJson.parseCloudEvent(delivery.body(), CloudEventReader::readArray);
         RawEvent event = batch == null || batch.isEmpty()
-                ? StrictJson.parse(delivery.body(), CloudEventReader::readObject)
+                ? StrictJson.parseCloudEvent(delivery.body(), CloudEventReader::readObject)
                 : batch.get(0).event();
         if (event == null || event.isMissing("specversion")) {
             return null;

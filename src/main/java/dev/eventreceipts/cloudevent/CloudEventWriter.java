@@ -43,7 +43,7 @@ public final class CloudEventWriter {
      */
     public static Delivery toReadableDelivery(ValidEvent event, @Nullable String producer) {
         byte[] json = toJson(event);
-        boolean isReadable = StrictJson.parse(json) != null;
+        boolean isReadable = StrictJson.parseCloudEvent(json) != null;
         return Delivery.structured(
                 producer,
                 isReadable ? json : FORMAT.serialize(withTimeAsText(event).build()));

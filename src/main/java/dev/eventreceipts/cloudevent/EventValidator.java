@@ -182,9 +182,10 @@ final class EventValidator {
                 rules.schemaVersion().defaultVersion() != null && (type == null || !versions.readsData(type));
         if (mediaType == null || mediaType.endsWith("/json") || mediaType.endsWith("+json")) {
             if (json == null && bytes != null && bytes.length > 0) {
-                json = StrictJson.parse(bytes);
+                json = isWebhook ? StrictJson.parse(bytes) : StrictJson.parseCloudEvent(bytes);
                 if (json == null && (declared || !anyMediaType)) {
-                    violate(Reason.MALFORMED_EVENT, "The data must be one JSON value" + StrictJson.RULES);
+                    String limits = isWebhook ? StrictJson.RULES : StrictJson.RULES_OF_CLOUD_EVENTS;
+                    violate(Reason.MALFORMED_EVENT, "The data must be one JSON value" + limits);
                     return null;
                 }
             }

@@ -79,7 +79,7 @@ public final class Ids {
                 }
                 binary &= !name.equals("content-type") || !CloudEventReader.isEventFormat(header.value());
             }
-            JsonNode body = StrictJson.parse(delivery.body());
+            JsonNode body = StrictJson.parseCloudEvent(delivery.body());
             if (!binary && body instanceof ObjectNode event) {
                 event.remove(event.propertyNames().stream().filter(renewed).toList());
             }

@@ -16,7 +16,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Parses JSON from untrusted senders (RFC 8259): valid UTF-8, no duplicate members, nothing after the value, at most
- * {@value #MAX_DEPTH} levels and {@value #MAX_TOKENS} tokens. Decimals are exact.
+ * {@value #MAX_DEPTH} levels. Decimals are exact. A CloudEvent may have {@value #MAX_TOKENS} tokens; webhooks and
+ * stored data may have any number.
  */
 public final class StrictJson {
 
@@ -25,9 +26,16 @@ public final class StrictJson {
 
     /** Ends a sentence that says what a refused text must be. */
     static final String RULES = " in UTF-8, without duplicate members and with nothing after it. It may have "
-            + MAX_DEPTH + " levels and " + MAX_TOKENS + " names, values and brackets at most.";
+            + MAX_DEPTH + " levels at most.";
 
-    private static final JsonMapper MAPPER = mapper(StreamReadConstraints.builder()
+    /** The same for a CloudEvent. */
+    static final String RULES_OF_CLOUD_EVENTS =
+            RULES + " A CloudEvent may have " + MAX_TOKENS + " names, values and brackets.";
+
+    private static final JsonMapper MAPPER =
+            mapper(StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build());
+
+    private static final JsonMapper FOR_CLOUD_EVENTS = mapper(StreamReadConstraints.builder()
             .maxNestingDepth(MAX_DEPTH)
             .maxTokenCount(MAX_TOKENS)
             .build());
@@ -52,21 +60,31 @@ public final class StrictJson {
 
     /** The value, or null if the bytes are not exactly one valid JSON value. */
     public static @Nullable JsonNode parse(byte[] bytes) {
-        return parse(bytes, (parser, text) -> readTree(parser));
+        return parse(MAPPER, bytes, (parser, text) -> readTree(parser));
+    }
+
+    /** Like {@link #parse(byte[])}, with the limit of tokens. */
+    static @Nullable JsonNode parseCloudEvent(byte[] bytes) {
+        return parseCloudEvent(bytes, (parser, text) -> readTree(parser));
     }
 
     /**
-     * Parses one document token by token.
+     * Parses a CloudEvent or a batch token by token.
      *
      * @param reader gets the parser at the first token, and the document's text; returns null to refuse the document
      * @return what the reader returned; null if the document is refused or invalid
      */
-    static <T> @Nullable T parse(byte[] bytes, BiFunction<JsonParser, String, @Nullable T> reader) {
+    static <T> @Nullable T parseCloudEvent(byte[] bytes, BiFunction<JsonParser, String, @Nullable T> reader) {
+        return parse(FOR_CLOUD_EVENTS, bytes, reader);
+    }
+
+    private static <T> @Nullable T parse(
+            JsonMapper mapper, byte[] bytes, BiFunction<JsonParser, String, @Nullable T> reader) {
         String text = decodeUtf8(bytes);
         if (text == null) {
             return null;
         }
-        try (JsonParser parser = MAPPER.createParser(text.toCharArray())) {
+        try (JsonParser parser = mapper.createParser(text.toCharArray())) {
             T value = parser.nextToken() == null ? null : reader.apply(parser, text);
             return parser.nextToken() == null ? value : null;
         } catch (RuntimeException e) {

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.http.HttpHeaders;
@@ -34,8 +35,19 @@ final class BodyReader {
     /** The same for Avro, where a single byte can stand for a whole record with its field names. */
     private static final int PARSED_AVRO = 250;
 
+    /** Memory for the copies that are made of a webhook, for each of its bytes. */
+    private static final int COPIES = 6;
+
+    /** Memory for an object or a list in a tree of JSON, and for the node that follows a separator. */
+    private static final int CONTAINER = 160;
+
+    private static final int NODE = 60;
+
     /** Bytes that each event of a list counts for at least. */
     private static final int SMALLEST_EVENT = 64;
+
+    /** More than any provider sends at once. */
+    private static final int MAX_EVENTS = 20_000;
 
     private static final int UNIT = 1024;
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -43,27 +55,54 @@ final class BodyReader {
     private static final Logger log = LoggerFactory.getLogger(BodyReader.class);
 
     private final DeliveryMetrics metrics;
-    private final int limit;
+    private final DeliveryProperties limits;
     private final int units;
     private final Semaphore free;
 
     BodyReader(DeliveryProperties properties, DeliveryMetrics metrics) {
         this.metrics = metrics;
-        this.limit = Math.toIntExact(properties.maxEventSize().toBytes());
+        this.limits = properties;
         this.units = (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 4 / UNIT);
         this.free = new Semaphore(units);
     }
 
     /**
-     * Reads a body and processes it.
+     * Reads the body of CloudEvents and processes it.
      *
      * @throws ProblemException with 413, 408, 400 if the connection ends early, 500 if the application has read the
      *     body before, or 503 if there is no memory for it
      */
     <T> T read(HttpServletRequest request, Function<byte[], T> process) {
+        long parsed = AvroData.isAvro(request.getContentType()) ? PARSED_AVRO : PARSED;
+        return read(request, limits.maxBytesOfCloudEvents(), body -> parsed * body.length, process);
+    }
+
+    /** Like {@link #read}. No number of tokens limits a webhook, so it gets 413 if it may not fit the heap. */
+    <T> T readWebhook(HttpServletRequest request, Function<byte[], T> process) {
+        return read(request, limits.maxBytesOfWebhooks(), BodyReader::estimateMemory, process);
+    }
+
+    /** Counts what may begin a node in JSON or a form. It parses nothing, because the sender is not yet known. */
+    private static long estimateMemory(byte[] webhook) {
+        long bytes = (long) COPIES * webhook.length;
+        for (byte each : webhook) {
+            bytes += switch (each) {
+                case '{', '[' -> CONTAINER;
+                case ',', ':', '&', '=', '%' -> NODE;
+                default -> 0;
+            };
+        }
+        if (bytes > Runtime.getRuntime().maxMemory() / 3) {
+            throw refusal(ProblemType.EVENT_TOO_LARGE, "The body has more values than fit the receiver's heap.");
+        }
+        return bytes;
+    }
+
+    private <T> T read(
+            HttpServletRequest request, long limit, ToLongFunction<byte[]> memory, Function<byte[], T> process) {
         long length = request.getContentLengthLong(); // -1 if unknown
         if (length > limit) {
-            throw tooLarge();
+            throw tooLarge(limit);
         }
         int taken = 0;
         try {
@@ -76,7 +115,7 @@ final class BodyReader {
                 // Memory is reserved as the bytes arrive, because a stranger can announce any length and send nothing.
                 for (byte[] part = body; part.length > 0; part = stream.readNBytes(SMALL)) {
                     if (all.size() + part.length > limit) {
-                        throw tooLarge();
+                        throw tooLarge(limit);
                     }
                     taken += take(part.length, Duration.ZERO);
                     all.writeBytes(part);
@@ -87,8 +126,7 @@ final class BodyReader {
             if (body.length < length || (wasFinished && body.length == 0)) {
                 throw alreadyRead();
             }
-            int parsed = AvroData.isAvro(request.getContentType()) ? PARSED_AVRO : PARSED;
-            taken += take((long) parsed * body.length, TIMEOUT);
+            taken += take(memory.applyAsLong(body), TIMEOUT);
             return process.apply(body);
         } catch (SocketTimeoutException e) {
             throw refusal(ProblemType.REQUEST_TIMEOUT, "The body did not arrive in time; send it again.");
@@ -117,7 +155,8 @@ final class BodyReader {
     }
 
     private int take(long bytes, Duration timeout) {
-        int wanted = (int) Math.min(bytes / UNIT, units / 2);
+        // What needs more takes so much that no second one runs beside it.
+        int wanted = (int) Math.min(bytes / UNIT, units / 3 * 2);
         try {
             if (free.tryAcquire(wanted, timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 return wanted;
@@ -134,15 +173,13 @@ final class BodyReader {
      * @throws ProblemException with 413 if a body has more events than the largest one is expected to hold
      */
     void checkNumberOfEvents(int events) {
-        int most = limit / SMALLEST_EVENT;
+        long most = Math.min(limits.maxBytesOfWebhooks() / SMALLEST_EVENT, MAX_EVENTS);
         if (events > most) {
-            throw refusal(
-                    ProblemType.EVENT_TOO_LARGE,
-                    "The body has more events than event-receipts.max-event-size allows, which is %s.".formatted(most));
+            throw refusal(ProblemType.EVENT_TOO_LARGE, "A request may have %s events at most.".formatted(most));
         }
     }
 
-    private ProblemException tooLarge() {
+    private static ProblemException tooLarge(long limit) {
         return refusal(
                 ProblemType.EVENT_TOO_LARGE,
                 "The body is larger than event-receipts.max-event-size, which is %s bytes.".formatted(limit));

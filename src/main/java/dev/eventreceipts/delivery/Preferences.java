@@ -48,6 +48,11 @@ record Preferences(Map<String, String> values) {
         return "minimal".equalsIgnoreCase(values.get("return"));
     }
 
+    /** Whether the sender has asked for {@code return=representation} (RFC 7240 section 4.2). */
+    boolean wantsFullResponse() {
+        return "representation".equalsIgnoreCase(values.get("return"));
+    }
+
     /**
      * Whether a success should have no body. Knative's brokers send {@code Prefer: reply} and take a body that is no
      * event for a failure (knative/eventing#6394).

@@ -1,7 +1,10 @@
 package dev.eventreceipts.delivery;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.TraceContext;
+import dev.eventreceipts.ledger.Outcome;
 import dev.eventreceipts.security.ProducerAuthentication;
 import dev.eventreceipts.security.SecurityProperties.Producer;
 import dev.eventreceipts.web.ProblemException;
@@ -13,6 +16,7 @@ import io.swagger.v3.oas.annotations.security.SecurityRequirement;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -33,6 +37,9 @@ class WebhookController {
 
     /** Slack and Zoom wait three seconds for the answer. */
     private static final Duration TIMEOUT = Duration.ofMillis(2_500);
+
+    /** A long list is committed in parts, each with its own timeout. Other webhooks get their turn in between. */
+    private static final int EVENTS_AT_ONCE = 500;
 
     private final ProducerAuthentication authentication;
     private final DeliveryService deliveries;
@@ -78,7 +85,7 @@ class WebhookController {
         }
         List<String> secrets = authentication.findSecrets(name, producer.sourceOf(tenant));
         try {
-            return bodies.read(request, body -> receive(producer, tenant, secrets, request, body));
+            return bodies.readWebhook(request, body -> receive(producer, tenant, secrets, request, body));
         } catch (ProblemException e) {
             if (e.getBody().getStatus() == ProblemType.EVENT_TOO_LARGE.status()) {
                 oversized.keep(producer, secrets.isEmpty() ? null : tenant, webhook, request, TIMEOUT);
@@ -91,6 +98,9 @@ class WebhookController {
             Producer producer, @Nullable String tenant, List<String> secrets, HttpServletRequest request, byte[] body) {
         Webhook webhook = Objects.requireNonNull(producer.webhook());
         var received = new WebhookRequest(request::getHeader, request.getQueryString(), producer.urlOf(tenant), body);
+        if (webhook.isPing(received)) {
+            return ResponseEntity.ok().build();
+        }
         byte[] answer = webhook.answerVerification(
                 request.getMethod(), received, secrets, producer.verifyToken(), clock.instant());
         if (answer != null) {
@@ -112,8 +122,24 @@ class WebhookController {
                         .map(event -> event.withTenant(tenant).withTrace(trace))
                         .toList();
         authentication.countEvents(producer.name(), events.size());
+        List<Outcome> outcomes = keepAll(events);
+        Webhook.Answer expected = webhook.findAnswer(received);
+        if (expected == null || Preferences.from(request).wantsFullResponse()) {
+            return DeliveryResponses.respondToWebhook(outcomes);
+        }
+        return ResponseEntity.ok()
+                .contentType(MediaType.valueOf(expected.contentType()))
+                .body(expected.body().getBytes(UTF_8));
+    }
+
+    private List<Outcome> keepAll(List<Delivery> events) {
         try {
-            return DeliveryResponses.respondToWebhook(deliveries.keepAll(events, TIMEOUT));
+            List<Outcome> outcomes = new ArrayList<>();
+            for (int start = 0; start < events.size(); start += EVENTS_AT_ONCE) {
+                int end = Math.min(start + EVENTS_AT_ONCE, events.size());
+                outcomes.addAll(deliveries.keepAll(events.subList(start, end), TIMEOUT));
+            }
+            return outcomes;
         } catch (NoSpaceException e) {
             throw new ProblemException(ProblemType.OVERLOADED, Objects.requireNonNull(e.getMessage()));
         }

@@ -139,6 +139,7 @@ public final class DeliveryBuilder {
     private DeliveryResult send(String path, OutgoingWebhook outgoing, String hint) {
         findKey().ifPresent(key -> outgoing.sign(key, Instant.now()));
         Map<String, String> all = new TreeMap<>(outgoing.headers());
+        all.put("Prefer", "return=representation"); // Slack itself would get an empty answer.
         String query = outgoing.query();
         Optional<String> token =
                 Optional.ofNullable(producer).map(Producer::name).flatMap(credentials::findToken);

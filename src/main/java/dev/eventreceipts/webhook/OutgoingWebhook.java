@@ -49,10 +49,11 @@ public final class OutgoingWebhook {
     /**
      * Adds the time and the signature, or replaces them. The body changes only if one of them stands in it.
      *
-     * @param key one of this request's description
+     * @param anyKey one of this request's description
      * @throws IllegalArgumentException if a value is missing that the provider signs
      */
-    public void sign(SigningKey key, Instant now) {
+    public void sign(SigningKey anyKey, Instant now) {
+        SigningKey key = description.adaptKey(anyKey, read());
         SignatureScheme scheme = key.scheme();
         WebhookRequest.headerNames(scheme.from() + scheme.timestamp()).forEach(headers::remove);
         JsonNode json = scheme.signsEachEvent() ? parseBody() : null;

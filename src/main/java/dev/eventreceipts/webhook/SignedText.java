@@ -40,6 +40,9 @@ final class SignedText {
             if (isContainer(placeholder, request)) {
                 return placeholder;
             }
+            if (placeholder.equals("{url}") && template.contains("{url}{body}") && mayShareQuery(request)) {
+                return placeholder;
+            }
             if (i == free || placeholder.equals("{url}")) {
                 continue;
             }
@@ -61,6 +64,15 @@ final class SignedText {
         return WebhookRequest.names(placeholder)
                 .anyMatch(
                         name -> name.startsWith("/") && request.json().at(name).isContainer());
+    }
+
+    /** The sender chooses the query. Its end is certain only if a bracket begins the body, and the address has none. */
+    private static boolean mayShareQuery(WebhookRequest request) {
+        String url = Objects.toString(request.text("{url}"), "");
+        String body = Objects.toString(request.text("{body}"), "");
+        boolean endsAtBracket =
+                (body.startsWith("{") || body.startsWith("[")) && !url.contains("{") && !url.contains("[");
+        return (url.contains("?") || body.startsWith("?")) && !endsAtBracket;
     }
 
     private static boolean continuesTime(WebhookRequest request) {

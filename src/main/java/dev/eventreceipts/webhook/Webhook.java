@@ -30,6 +30,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.util.Assert;
+import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.StringNode;
@@ -43,16 +44,20 @@ import tools.jackson.databind.node.StringNode;
  * @param signature null if the producer has tokens instead
  * @param otherSignature a second scheme that is accepted too
  * @param events a JSON Pointer to the event or a list of events, or {@code /} if the body is one
+ * @param lists JSON Pointers to lists within an event, each item of which becomes an event; see {@link NestedLists}
  * @param time RFC 3339, or seconds or milliseconds since 1970
  * @param extensions templates by the names of the extensions, for what the data of an event do not say
  * @param payload how listeners find the fields of their records
  * @param verification how the provider checks the address
+ * @param ping a template that has a value only in unsigned requests that expect an empty answer
+ * @param answer what the provider gets instead of the receiver's own answer
  */
 public record Webhook(
         @Nullable String source,
         @Nullable SignatureScheme signature,
         @Nullable SignatureScheme otherSignature,
         @Nullable String events,
+        @DefaultValue List<String> lists,
         @DefaultValue("{hash}") String id,
         @DefaultValue("{/type}") String type,
         @Nullable String time,
@@ -60,7 +65,9 @@ public record Webhook(
         @Nullable String schemaVersion,
         @DefaultValue Map<String, String> extensions,
         @DefaultValue PayloadStyle payload,
-        @Nullable Verification verification) {
+        @Nullable Verification verification,
+        @Nullable String ping,
+        @Nullable Answer answer) {
 
     /** Matches the names of headers that probably hold an id or a type, and probably no secret. */
     private static final Pattern LIKELY_ATTRIBUTE = Pattern.compile(
@@ -74,6 +81,9 @@ public record Webhook(
     public Webhook {
         Assert.isTrue(source == null || AttributeSyntax.isUriReference(source), "source must be a URI");
         Assert.isTrue(events == null || events.startsWith("/"), "events must be a JSON Pointer, such as /events");
+        Assert.isTrue(
+                lists.stream().allMatch(list -> events != null && list.startsWith("/")),
+                "lists needs events, and must have JSON Pointers into one of them");
         Assert.isTrue(
                 Stream.concat(Stream.of(id, type, time, subject, schemaVersion), extensions.values().stream())
                         .noneMatch(
@@ -182,7 +192,7 @@ public record Webhook(
                 // An empty list has no signature. It is checked as a whole, and fails.
                 boolean eachEvent = scheme.signsEachEvent() && !isEmptyList(eventsIn(request));
                 Failure failure = (eachEvent ? split(request) : Stream.of(request))
-                        .flatMap(part -> Stream.ofNullable(scheme.check(part, keys, now)))
+                        .flatMap(part -> Stream.ofNullable(check(scheme, part, keys, now)))
                         .findFirst()
                         .orElse(null);
                 if (failure == null) {
@@ -194,6 +204,22 @@ public record Webhook(
         return Failure.closest(failures);
     }
 
+    /**
+     * Adyen signs either the fields of each event or the whole body. Nobody may pass the text of one off as the other,
+     * so a body must be a JSON object, and the fields must not look like one.
+     */
+    private @Nullable Failure check(SignatureScheme scheme, WebhookRequest part, List<Key> keys, Instant now) {
+        Failure failure = scheme.check(part, keys, now);
+        if (failure != null || schemes().allMatch(each -> each.signsEachEvent() == scheme.signsEachEvent())) {
+            return failure;
+        }
+        boolean isObject =
+                String.valueOf(part.text(scheme.content())).stripLeading().startsWith("{");
+        return isObject != scheme.signsEachEvent()
+                ? null
+                : new Failure("wrong-signature", "The signature was made for another kind of webhook.");
+    }
+
     /** The key that signs what this secret verifies; empty if the secret is a public key, or fits no scheme. */
     public Optional<SigningKey> findSigningKey(String secret) {
         return schemes()
@@ -201,6 +227,16 @@ public record Webhook(
                 .flatMap(scheme ->
                         Stream.ofNullable(parseKey(scheme, secret)).map(key -> new SigningKey(scheme, key, secret)))
                 .findFirst();
+    }
+
+    /** The key for the other scheme if this one signs each event, and the request has no list; else the same key. */
+    SigningKey adaptKey(SigningKey key, WebhookRequest request) {
+        return key.scheme().signsEachEvent()
+                        && eventsIn(request).isMissingNode()
+                        && otherSignature != null
+                        && parseKey(otherSignature, key.secret()) instanceof SecretKey other
+                ? new SigningKey(otherSignature, other, key.secret())
+                : key;
     }
 
     /** A random secret or pair of keys, as the provider would make it; empty if the provider does not sign. */
@@ -229,24 +265,30 @@ public record Webhook(
     }
 
     private JsonNode eventsIn(WebhookRequest request) {
-        return events == null ? MissingNode.getInstance() : eventsIn(request.json());
+        return events == null ? MissingNode.getInstance() : eventsIn(request.jsonWithList(placeOfEvents()));
     }
 
     private JsonNode eventsIn(JsonNode body) {
-        return events == null ? MissingNode.getInstance() : body.at(events.equals("/") ? "" : events);
+        return events == null ? MissingNode.getInstance() : body.at(placeOfEvents());
+    }
+
+    private JsonPointer placeOfEvents() {
+        return "/".equals(events) ? JsonPointer.empty() : JsonPointer.compile(events);
     }
 
     /** How many deliveries {@link #toDeliveries} makes of a request. */
     public int countEvents(WebhookRequest request) {
         JsonNode found = eventsIn(request);
-        return found.isArray() ? found.size() : 1;
+        return found.isContainer() ? splitEvents(found).size() : 1;
+    }
+
+    private List<JsonNode> splitEvents(JsonNode found) {
+        return NestedLists.split(found.isArray() ? found.valueStream().toList() : List.of(found), lists);
     }
 
     private Stream<WebhookRequest> split(WebhookRequest request) {
         JsonNode found = eventsIn(request);
-        return found.isArray()
-                ? found.valueStream().map(request::withBody)
-                : Stream.of(found.isObject() ? request.withBody(found) : request);
+        return found.isContainer() ? splitEvents(found).stream().map(request::withBody) : Stream.of(request);
     }
 
     /**
@@ -309,6 +351,31 @@ public record Webhook(
     private static @Nullable String readableText(WebhookRequest request, @Nullable String template) {
         String text = request.text(template);
         return text != null && AttributeSyntax.isNonEmptyText(text) ? text : null;
+    }
+
+    /**
+     * The answer to a webhook that is recorded or kept, for a provider that acts on it.
+     *
+     * @param when a template that has a value only in the requests that get this answer; by default all do
+     */
+    public record Answer(
+            @DefaultValue("") String when,
+            @DefaultValue("") String body,
+            @DefaultValue("text/plain") String contentType) {
+
+        public Answer {
+            Assert.isTrue(AttributeSyntax.parseMediaType(contentType) != null, "content-type must be a media type");
+        }
+    }
+
+    /** Null if the request gets the receiver's own answer. */
+    public @Nullable Answer findAnswer(WebhookRequest request) {
+        return answer != null && request.text(answer.when) != null ? answer : null;
+    }
+
+    /** Whether a request only checks that the address answers. It needs no credentials, and is not recorded. */
+    public boolean isPing(WebhookRequest request) {
+        return request.text(ping) != null;
     }
 
     /**

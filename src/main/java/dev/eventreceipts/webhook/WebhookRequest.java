@@ -50,6 +50,9 @@ public final class WebhookRequest {
     /** Each event of a list gets a copy of such a value, so a longer one counts as missing. */
     private static final int MAX_OUTER_LENGTH = 256;
 
+    /** The placeholder for the query of the signed address. No request can have a header with this name. */
+    private static final String SIGNED_QUERY = "signed query";
+
     private static final Pattern NO_HEADER = Pattern.compile("(\\.\\./|[/?']).*|body|hash|url|fields");
     private static final Pattern EPOCH_TIME = Pattern.compile("\\d{1,13}");
     private static final Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");
@@ -104,20 +107,49 @@ public final class WebhookRequest {
 
     /** The same request with the values for <code>{../pointer}</code> as headers, which each of its events keeps. */
     WebhookRequest withOuterValues() {
-        var request = new WebhookRequest(
-                name -> name.startsWith(OUTER) ? findOuterValue(name) : headers.apply(name), query, url, body);
+        var request = new WebhookRequest(this::findHeaderOrOuterValue, query, url, body);
         request.json = json();
         request.data = data;
         return request;
     }
 
-    private @Nullable String findOuterValue(String name) {
+    private @Nullable String findHeaderOrOuterValue(String name) {
+        if (name.equals(SIGNED_QUERY)) {
+            return url == null ? null : withoutToken(queryOf(signedUrl()));
+        }
+        if (!name.startsWith(OUTER)) {
+            return headers.apply(name);
+        }
         String value = value("/" + name.substring(OUTER.length()));
         return value.isEmpty() || value.length() > MAX_OUTER_LENGTH ? null : value;
     }
 
+    /**
+     * The configured address with the request's query. If that says the same as the configured one, the latter counts:
+     * HubSpot signs some characters decoded.
+     */
+    private String signedUrl() {
+        String configured = Objects.toString(url, "");
+        return url == null || query == null || fields(query).equals(fields(queryOf(configured)))
+                ? configured
+                : configured.split("\\?")[0] + "?" + query;
+    }
+
+    private static String queryOf(String address) {
+        return address.replaceFirst("^[^?]*\\??", "");
+    }
+
+    private static String withoutToken(String query) {
+        return Stream.of(query.split("&"))
+                .filter(field -> !field.startsWith("access_token="))
+                .collect(Collectors.joining("&"));
+    }
+
     /** The same request with one of its events as the body. */
     WebhookRequest withBody(JsonNode event) {
+        if (event.isBinary()) { // It is one of the OddItems.
+            return new WebhookRequest(headers, query, url, event.binaryValue());
+        }
         // UTF-8 has no bytes for a lone surrogate, so it stays an escape sequence.
         String text = LONE_SURROGATE
                 .matcher(event.toString())
@@ -167,6 +199,14 @@ public final class WebhookRequest {
             json = parsed == null ? MissingNode.getInstance() : parsed;
         }
         return json;
+    }
+
+    /** Like {@link #json()}, but tolerates {@link OddItems} in the list at this place. */
+    JsonNode jsonWithList(JsonPointer list) {
+        if (json().isMissingNode()) {
+            json = Objects.requireNonNullElse(OddItems.parse(body, list), json());
+        }
+        return json();
     }
 
     static boolean isForm(byte[] body) {
@@ -285,7 +325,7 @@ public final class WebhookRequest {
         return switch (name) {
             case "body" -> new String(body, ISO_8859_1);
             case "hash" -> isBodyKnown ? Fingerprint.sha256(body) : "";
-            case "url" -> utf8(url);
+            case "url" -> utf8(signedUrl());
             case "fields" ->
                 fields(new String(body, ISO_8859_1)).entrySet().stream()
                         .flatMap(field ->

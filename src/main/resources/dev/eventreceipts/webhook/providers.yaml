@@ -17,7 +17,7 @@ standard:
   subject: "{/data/id}"
 
 adyen:
-  # Standard webhooks in JSON. Adyen signs only the references, merchant account, amount, event code and success.
+  # In its standard webhooks, Adyen signs only the references, merchant account, amount, event code and success.
   signature:
     from: "{/NotificationRequestItem/additionalData/hmacSignature}"
     value: "{base64}"
@@ -27,11 +27,12 @@ adyen:
       [{/NotificationRequestItem/amount/value}]:[{/NotificationRequestItem/amount/currency}]:\
       {/NotificationRequestItem/eventCode}:{/NotificationRequestItem/success}"
     free-text: "{/NotificationRequestItem/merchantReference}"
+  other-signature: { header: HmacSignature, value: "{base64}", key: "{hex}" } # the other webhooks
   events: /notificationItems
-  id: "{/NotificationRequestItem/pspReference|hash}:{/NotificationRequestItem/eventCode}:{/NotificationRequestItem/success}"
-  type: "{/NotificationRequestItem/eventCode}"
-  time: "{/NotificationRequestItem/eventDate}"
-  subject: "{/NotificationRequestItem/originalReference|/NotificationRequestItem/pspReference}"
+  id: "{/NotificationRequestItem/pspReference|hash}[:{/NotificationRequestItem/eventCode}:{/NotificationRequestItem/success}]"
+  type: "{/NotificationRequestItem/eventCode|/type|/eventType}"
+  time: "{/NotificationRequestItem/eventDate|/timestamp|/createdAt}"
+  subject: "{/NotificationRequestItem/originalReference|/NotificationRequestItem/pspReference|/data/id}"
   extensions: { live: "{../live}" }
   payload: { object: /NotificationRequestItem }
 
@@ -481,6 +482,7 @@ mailtrap:
 meta:
   signature: { header: X-Hub-Signature-256, value: "sha256={hex}" }
   events: /entry
+  lists: [/changes, /messaging, /changes/0/value/messages, /changes/0/value/statuses]
   type: "{/changes/0/field|/changed_fields/0|/field|'messaging'}"
   time: "{/time}"
   subject: "{/id}"
@@ -725,22 +727,25 @@ sentry:
   subject: "{/data/issue/id}"
 
 shopify:
-  signature: { header: X-Shopify-Hmac-Sha256, value: "{base64}" }
-  id: "{X-Shopify-Webhook-Id}"
-  type: "{X-Shopify-Topic}"
-  time: "{X-Shopify-Triggered-At}"
-  subject: "{/id}"
-  schema-version: "{X-Shopify-API-Version}"
-  extensions: { shop: "{X-Shopify-Shop-Domain}", test: "{X-Shopify-Test}" }
+  # The headers without X- are those of Shopify's Events.
+  signature: { header: X-Shopify-Hmac-Sha256|Shopify-Hmac-Sha256, value: "{base64}" }
+  id: "{X-Shopify-Webhook-Id|Shopify-Webhook-Id|Shopify-Event-Id}"
+  type: "{X-Shopify-Topic|Shopify-Topic}[{X-Shopify-Topic=}.{Shopify-Action}]"
+  time: "{X-Shopify-Triggered-At|Shopify-Triggered-At}"
+  subject: "{/id|Shopify-Resource-Id}"
+  schema-version: "{X-Shopify-API-Version|Shopify-API-Version}"
+  extensions: { shop: "{X-Shopify-Shop-Domain|Shopify-Shop-Domain}", test: "{X-Shopify-Test}" }
   payload: { names: snake_case }
 
 slack:
-  # Commands and dialogs are recorded, but Slack cannot display the response.
+  # Slack would display the answer to a command, and closes a dialog only after an empty one.
   signature: { header: X-Slack-Signature, value: "v0={hex}", content: "v0:{X-Slack-Request-Timestamp}:{body}", timestamp: "{X-Slack-Request-Timestamp}" }
   id: "{/event_id|hash}"
   type: "{/event/type|/type|/command}"
   time: "{/event_time}"
   verification: { when: "{/type=url_verification}", answer: "{/challenge}" }
+  ping: "{/ssl_check|?ssl_check=1}"
+  answer: { when: "{/event_id=}", body: "" }
   payload: { names: snake_case, times: seconds }
 
 square:
@@ -817,11 +822,13 @@ telnyx:
   payload: { object: /data/payload, names: snake_case }
 
 twilio:
-  # For forms. The answer is not TwiML: use it for status callbacks, not to control calls.
+  # For forms: status callbacks and incoming messages, which get no reply. It cannot control calls.
   signature: { header: X-Twilio-Signature, value: "{base64}", content: "{url}{fields}", algorithm: HmacSHA1 }
   id: "{I-Twilio-Idempotency-Token|hash}"
-  type: "{/EventType|/MessageStatus|/SmsStatus|/CallStatus|'callback'}"
+  type: "[{/EventType|/MessageStatus|/SmsStatus=}{/CallStatus!=}call.]{/EventType|/MessageStatus|/SmsStatus|/CallStatus|'callback'}"
   subject: "{/MessageSid|/CallSid}"
+  extensions: { query: "{signed query}" }
+  answer: { when: "{/SmsStatus=received}", body: "<Response/>", content-type: text/xml }
   payload: { names: pascal-case }
 
 twitch:
@@ -876,10 +883,14 @@ webflow:
 whatsapp:
   signature: { header: X-Hub-Signature-256, value: "sha256={hex}" }
   events: /entry
+  lists: [/changes, /changes/0/value/messages, /changes/0/value/statuses]
   type: "{/changes/0/field}"
-  time: "{/time}"
+  time: "{/time|/changes/0/value/messages/0/timestamp|/changes/0/value/statuses/0/timestamp}"
   subject: "{/id}"
-  extensions: { object: "{../object}" }
+  extensions:
+    object: "{../object}"
+    message: "{/changes/0/value/messages/0/id|/changes/0/value/statuses/0/id}"
+    status: "{/changes/0/value/statuses/0/status}"
   verification: { method: GET, secret: "{?hub.verify_token}", answer: "{?hub.challenge}" }
   payload: { names: snake_case, times: seconds }
 

@@ -185,6 +185,19 @@ class WebhookTesterIntegrationTests {
     }
 
     @Test
+    void listenerGetsAWebhookWithManyValues() {
+        String body = invoicePaid("cus_1", "1200, \"lines\": [" + "0,".repeat(200_000) + "0]");
+
+        assertThat(webhooks.send("stripe", body)).isHandledBy("book");
+    }
+
+    @Test
+    void resultIsKnownAlsoIfTheProviderGetsAnotherAnswer() {
+        assertThat(webhooks.send("twilio", "SmsStatus=received&MessageSid=" + id))
+                .isHandledBy("notice");
+    }
+
+    @Test
     void sameEventIsADuplicate() {
         DeliveryResult first = webhooks.send("stripe", invoicePaid("cus_1", "1200"));
         DeliveryResult second = webhooks.send("stripe", invoicePaid("cus_1", "1200"));

@@ -171,7 +171,11 @@ class KnownProvidersTests {
     void descriptionMakesTheSignatureThatTheProviderHasMade(Sample sample) {
         Webhook webhook = Webhook.valueOf(sample.provider);
         SigningKey key = webhook.findSigningKey(sample.secret).orElseThrow();
-        var request = new OutgoingWebhook(webhook, sample.url, sample.headers, sample.body.getBytes(UTF_8));
+        var request = new OutgoingWebhook(
+                webhook,
+                sample.query == null ? sample.url : sample.url + "?" + sample.query,
+                sample.headers,
+                sample.body.getBytes(UTF_8));
 
         request.sign(key, Instant.ofEpochSecond(sample.now));
 
@@ -186,13 +190,14 @@ class KnownProvidersTests {
     @MethodSource("events")
     void eachEventHasTheObjectOfItsPayload(Sample sample) {
         Webhook webhook = Webhook.valueOf(sample.provider);
-        boolean isThinEventOfStripe = sample.body.contains("v2.core.event");
+        // Stripe's thin events and Adyen's other webhooks have another form.
+        boolean hasOtherForm = sample.body.contains("v2.core.event") || sample.headers.containsKey("HmacSignature");
 
         for (Delivery event : webhook.toDeliveries("producer", sample.request(sample.body), List.of())) {
             assertThat(JSON.readTree(event.body())
                             .at(webhook.payload().object())
                             .isObject())
-                    .isEqualTo(!isThinEventOfStripe);
+                    .isEqualTo(!hasOtherForm);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.eventreceipts.webhook;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -47,6 +48,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -54,6 +56,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.crypto.spec.SecretKeySpec;
 import org.htmlunit.WebClient;
@@ -148,7 +152,7 @@ class WebhookIntegrationTests {
         CONTRACTS.write("subscriptions", SUBSCRIPTIONS);
         CONTRACTS.write(
                 "others",
-                "{ id: others@1, types: [acme.*, block_actions, payment.*, AUTHORISATION], result-version: 1, reads: [], accepts: [{ version: 1 }, { version: 2 }] }");
+                "{ id: others@1, types: [acme.*, delivery, block_actions, payment.*, AUTHORISATION], result-version: 1, reads: [], accepts: [{ version: 1 }, { version: 2 }] }");
         database = PostgresServer.newDatabase();
         running = RunningReceiver.start(
                 database,
@@ -337,13 +341,84 @@ class WebhookIntegrationTests {
     }
 
     @Test
-    void slacksFormBecomesJson() {
+    void slacksFormBecomesJsonAndGetsAnEmptyAnswer() {
         Response response =
                 slack(FORM, "payload=" + Receiver.encode("{\"type\":\"block_actions\",\"text\":\"Käse & Brot\"}"));
 
-        assertThat(response.line()).isEqualTo(RECORDED);
-        assertThat(ada.get(response.at("/receipts/0/href")).at("/event/data/text"))
+        assertThat(response.status()).isEqualTo(200);
+        assertThat(response.text()).isEmpty();
+        assertThat(ada.get(ada.get("/receipts?type=block_actions").at("/items/0/href"))
+                        .at("/event/data/text"))
                 .isEqualTo("Käse & Brot");
+        assertThat(slack(FORM, "command=%2Forder&text=a").text())
+                .as("refused and kept")
+                .isEmpty();
+        assertThat(slack("application/json", "{\"event_id\":\"1\",\"type\":\"acme.seen\"}")
+                        .line())
+                .isEqualTo(RECORDED);
+    }
+
+    @Test
+    void slacksCheckOfTlsNeedsNoSignatureAndIsNotKept() {
+        assertThat(post("/webhooks/slack", "ssl_check=1&token=a&command=forged").status())
+                .isEqualTo(200);
+        assertThat(post("/webhooks/slack", "ssl_check=0&token=a&command=forged").status())
+                .isEqualTo(401);
+        assertThat(ada.get("/rejections?type=forged").body().path("items")).isEmpty();
+    }
+
+    @Test
+    void twilioSignsTheQueryAndGetsTwiMlForAMessage() {
+        String signed = "https://hooks.example/webhooks/twilio?order=7MessageSid" + id + "SmsStatusreceived";
+        var key = new SecretKeySpec("made-up-secret".getBytes(UTF_8), "HmacSHA1");
+        String signature = Base64.getEncoder().encodeToString(SignatureScheme.hmac(key, signed.getBytes(UTF_8)));
+        String body = "SmsStatus=received&MessageSid=" + id;
+
+        Response response = post("/webhooks/twilio?order=7", body, "X-Twilio-Signature", signature);
+
+        assertThat(response.text()).isEqualTo("<Response/>");
+        assertThat(response.headers()).containsEntry("Content-Type", "text/xml");
+        assertThat(ada.get(ada.get("/rejections?subject=" + id).at("/items/0/href"))
+                        .text())
+                .contains("order=7");
+        assertThat(post("/webhooks/twilio?order=8", body, "X-Twilio-Signature", signature)
+                        .status())
+                .isEqualTo(401);
+    }
+
+    @Test
+    void longListIsRecordedAndItsOddItemsAreKept() {
+        String item = "{\"event\":\"delivery\",\"event_id\":\"%s\",\"message_id\":\"%s\",\"note\":%s}";
+        String text = RandomGenerator.getDefault()
+                .ints(5_000)
+                .mapToObj(Integer::toHexString)
+                .collect(joining());
+        List<String> odd = List.of(
+                "7",
+                "{\"event_id\":\"without a type\"}",
+                item.formatted("a\\ud800", "", 0),
+                item.formatted("a\\u0000", "", 0),
+                item.formatted(id, "", "0,\"note\":1"),
+                item.formatted(id, "", "[".repeat(5_000) + "]".repeat(5_000)));
+        List<String> items = new ArrayList<>(odd);
+        items.add(item.formatted(text, text, "\"\\u0000\\ud800" + "x".repeat(300_000) + "\""));
+        IntStream.range(0, 3_000).forEach(n -> items.add(item.formatted(id + n, id, "\"" + "x".repeat(50) + "\"")));
+        String body = "{\"events\":[" + String.join(",", items) + "]}";
+        String signature = hexSignature("made-up-secret", body).replace("sha256=", "");
+
+        for (String state : List.of("effect-recorded", "duplicate-or-replay-suppressed")) {
+            JsonNode answers = post("/webhooks/mailtrap", body, "Mailtrap-Signature", signature)
+                    .body()
+                    .path("items");
+
+            assertThat(answers).hasSameSizeAs(items);
+            assertThat(answers.valueStream().limit(odd.size())).allMatch(answer -> answer.has("rejection"));
+            assertThat(answers.valueStream()
+                            .skip(odd.size())
+                            .map(answer -> answer.path("state").asString())
+                            .distinct())
+                    .containsExactly(state);
+        }
     }
 
     @Test
@@ -474,11 +549,11 @@ class WebhookIntegrationTests {
 
     @Test
     void webhookThatIsTooLargeBecomesAnIncidentThatOnlyADismissalCloses(CapturedOutput log) throws IOException {
-        Response response = github("k,with-a-comma", "{\"text\":\"" + "x".repeat(300_000) + "\"}");
+        Response response = github("k,with-a-comma", "{\"text\":\"" + "x".repeat(6_000_000) + "\"}");
 
         assertThat(response.line()).isEqualTo("413 rejected event-too-large");
         assertThat(response.at("/detail")).contains("event-receipts.max-event-size");
-        assertThat(log).contains("A webhook for github is refused as too large (300011 bytes)");
+        assertThat(log).contains("A webhook for github is refused as too large (6000011 bytes)");
         assertThat(ada.get("/actuator/prometheus").text())
                 .containsPattern("event_receipts_webhooks_oversized_total [1-9]");
         assertThat(ada.get("/incidents").text())
@@ -502,8 +577,25 @@ class WebhookIntegrationTests {
     }
 
     @Test
+    void webhookWithManyValuesIsRecordedShownAndReplayed() {
+        Response response =
+                acme("1", FORM, "{\"event\":\"pushed\",\"commits\":[" + "{\"id\":1},".repeat(60_000) + "{}]}");
+        assertThat(response.line()).isEqualTo(RECORDED);
+        CONTRACTS.write("pushes", "{ id: pushes@1, types: [acme.pushed], reads: [{ field: event, type: string }] }");
+        ContractDirectory.reload(running.bean(ContractRegistry.class));
+
+        ada.post("/replays", Map.of("Content-Type", "application/json"), "{\"events\":{\"consumer\":\"pushes@1\"}}");
+
+        await().untilAsserted(
+                        () -> assertThat(ada.get("/receipts?consumer=pushes@1").at("/items/0/projection/event"))
+                                .isEqualTo("pushed"));
+        assertThat(ada.get(response.at("/receipts/0/href")).body().at("/event/data/commits"))
+                .hasSize(60_001);
+    }
+
+    @Test
     void listOfTooManyEventsIsKeptAsAWebhookThatIsTooLarge() {
-        Response response = post("/webhooks/lists?token=made-up-token", "[" + "1,".repeat(4_096) + "1]");
+        Response response = post("/webhooks/lists?token=made-up-token", "[" + "1,".repeat(20_000) + "1]");
 
         assertThat(response.line()).isEqualTo("413 rejected event-too-large");
         assertThat(ada.get("/rejections?producer=lists").body().path("items")).hasSize(1);
@@ -528,7 +620,7 @@ class WebhookIntegrationTests {
             RawHttp.exchange(
                     running.port(),
                     "POST /webhooks/shopify HTTP/1.1\r\nHost: localhost\r\nX-Shopify-Webhook-Id: " + i
-                            + "\r\nX-Shopify-Topic: " + "x".repeat(5_000) + "\r\nContent-Length: 999999\r\n\r\n");
+                            + "\r\nX-Shopify-Topic: " + "x".repeat(5_000) + "\r\nContent-Length: 9999999\r\n\r\n");
         }
 
         JsonNode kept = ada.get("/rejections?producer=shopify&limit=200").body().path("items");

@@ -1,5 +1,6 @@
 package dev.eventreceipts.webhook;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
@@ -20,6 +21,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 
@@ -154,6 +156,123 @@ class WebhookTests {
                 .as("{hash} depends on these bytes")
                 .asString(UTF_8)
                 .isEqualTo("{\"id\":\"a?😀\"}");
+    }
+
+    private static List<String> bodies(String provider, String body) {
+        return deliveries(Webhook.valueOf(provider), Map.of(), body.replace('\'', '"')).stream()
+                .map(event -> new String(event.body(), UTF_8).replace('"', '\''))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{'a':1, 'a':2}", "'\t'", "[1e99999999999]", "{'a':NaN}", "NaN", "'\\x'"})
+    void oddItemIsKeptAsItCameAndChangesNoOther(String odd) {
+        assertThat(bodies("sendgrid", "[{'a': 'ä'}, 12," + odd + " ,null]"))
+                .containsExactly("{'a':'ä'}", "12", odd, "null");
+        assertThat(bodies("okta", "{'a':{'events':[]},'data':{'b':[1],'events':[" + odd + ",{}]},'c':1}"))
+                .containsExactly(odd, "{}");
+    }
+
+    @Test
+    void itemThatIsNotUtf8IsKeptAsItCame() {
+        var request = new WebhookRequest(name -> null, null, null, "[\"ä\",{}]".getBytes(ISO_8859_1));
+
+        assertThat(Webhook.valueOf("sendgrid").toDeliveries("producer", request, List.of()))
+                .map(event -> new String(event.body(), ISO_8859_1))
+                .containsExactly("\"ä\"", "{}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{'events':[1,2],'events':[3]}", "{'events':[1,2]} {}", "{'events':[1,2", "{'events':"})
+    void listInABodyThatIsOddItselfIsNotSplit(String body) {
+        assertThat(bodies("mailtrap", body)).containsExactly(body);
+    }
+
+    @Test
+    void eachMessageAndStatusOfWhatsAppIsAnEventAsIfItHadComeAlone() {
+        String change = "{'value':{'metadata':{},%s},'field':'messages'}";
+        String first = change.formatted("'statuses':[{'id':'a'},{'id':'b'}],'messages':[{'id':'c'}]");
+        String second = change.formatted("'statuses':[{'id':'d'}]");
+        String entry = "{'id':'1','changes':[%s]}";
+
+        assertThat(bodies("whatsapp", "{'entry':[" + entry.formatted(first + "," + second) + ",{'id':'2'}]}"))
+                .containsExactly(
+                        entry.formatted(change.formatted("'messages':[{'id':'c'}]")),
+                        entry.formatted(change.formatted("'statuses':[{'id':'a'}]")),
+                        entry.formatted(change.formatted("'statuses':[{'id':'b'}]")),
+                        entry.formatted(second),
+                        "{'id':'2'}");
+    }
+
+    @Test
+    void eventStaysWholeIfItsCopiesWouldFillTheMemory() {
+        String entry = "{'id':'" + "x".repeat(100_000) + "','changes':[" + "1,".repeat(10_000) + "1]}";
+
+        assertThat(bodies("meta", "{'entry':[" + entry + "]}")).containsExactly(entry);
+    }
+
+    @Test
+    void failedMessageAndFailedCallHaveDifferentTypes() {
+        Webhook twilio = Webhook.valueOf("twilio");
+
+        assertThat(List.of("MessageStatus=failed", "CallStatus=failed", "Other=failed"))
+                .map(body -> twilio.attributes("urn:a", request(Map.of(), body)).get("type"))
+                .containsExactly("failed", "call.failed", "callback");
+    }
+
+    @Test
+    void tokenInTheQueryIsNotKept() {
+        var request = new WebhookRequest(
+                name -> null, "access_token=hidden&order=7", "https://a.example", "a=1".getBytes(UTF_8));
+
+        assertThat(Webhook.valueOf("twilio")
+                        .toDeliveries("producer", request, List.of())
+                        .get(0)
+                        .headers("signed query"))
+                .containsExactly("order=7");
+    }
+
+    private static String sign(byte[] key, String text) {
+        return Base64.getEncoder()
+                .encodeToString(SignatureScheme.hmac(new SecretKeySpec(key, "HmacSHA256"), text.getBytes(UTF_8)));
+    }
+
+    /** The first two columns are the configured query and the signed text after the path. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''     | ?a=7{"b":"&type=c"} | a=7      | {"b":"&type=c"}     | true
+            ?a=1   | ?a=7{}              | a=7      | {}                  | true
+            ?a=b:c | ?a=b:c{}            | a=b%3Ac  | {}                  | true
+            ?a=7   | ?a=7{}              |          | {}                  | true
+            ''     | {}                  | a=7      | {}                  | false
+            ''     | ?a=7{"b":"&type=c"} | ''       | a=7{"b":"&type=c"}  | false
+            ''     | ?a=7{"b":"&type=c"} |          | ?a=7{"b":"&type=c"} | false
+            ''     | ?a=7{"b":{}}        | a=7{"b": | {}}                 | false
+            """)
+    void queryIsSignedAndSharesNothingWithTheBody(
+            String configured, String signed, String query, String body, boolean isAccepted) {
+        String signature = sign("made-up-secret".getBytes(UTF_8), "https://a.example/square" + signed);
+        var request = new WebhookRequest(
+                name -> signature, query, "https://a.example/square" + configured, body.getBytes(UTF_8));
+
+        assertThat(Webhook.valueOf("square").check(request, List.of("made-up-secret"), Instant.now()) == null)
+                .isEqualTo(isAccepted);
+    }
+
+    @Test
+    void adyensTwoSignaturesDoNotStandInForEachOther() {
+        Webhook adyen = Webhook.valueOf("adyen");
+        List<String> secrets = List.of("ABCDEF0123456789");
+        byte[] key = HexFormat.of().parseHex(secrets.get(0));
+        String fields = "A::::::CAPTURE:true";
+        String body = "{\"note\":\":::::CAPTURE:true\"}";
+        String item = """
+                {"notificationItems":[{"NotificationRequestItem":{"pspReference":"{\\"note\\"","originalReference":"\\"",
+                "eventCode":"CAPTURE","success":"true\\"}","additionalData":{"hmacSignature":"%s"}}}]}""".formatted(sign(key, body));
+
+        assertThat(List.of(request(Map.of("HmacSignature", sign(key, fields)), fields), request(Map.of(), item)))
+                .map(forged -> adyen.check(forged, secrets, Instant.now()).detail())
+                .containsOnly("The signature was made for another kind of webhook.");
     }
 
     @Test
