@@ -155,6 +155,10 @@ final class Comparison {
         } else if (!complete) {
             summary += " Some older events were not tried.";
         }
+        boolean hadNoTarget = current != null && current.deliverTo() == null;
+        if (candidate.deliverTo() == null && (!hadNoTarget || newlyAccepted.count() > 0)) {
+            summary += " The contract has no deliver-to, so its events are recorded and go nowhere.";
+        }
         return new CompatibilityReport(
                 verdict,
                 summary + changesOfMeaning(),

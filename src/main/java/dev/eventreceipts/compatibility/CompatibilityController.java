@@ -1,10 +1,8 @@
 package dev.eventreceipts.compatibility;
 
-import dev.eventreceipts.cloudevent.Delivery;
-import dev.eventreceipts.cloudevent.Header;
-import dev.eventreceipts.cloudevent.ReadResult;
 import dev.eventreceipts.cloudevent.StrictJson;
 import dev.eventreceipts.cloudevent.ValidEvent;
+import dev.eventreceipts.compatibility.ContractDraft.Offer;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Revision;
@@ -15,10 +13,8 @@ import dev.eventreceipts.web.ProblemType;
 import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.parameters.RequestBody;
-import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,13 +37,19 @@ class CompatibilityController {
     private final CompatibilityCheck check;
     private final ContractDraft draft;
     private final ContractEditor editor;
+    private final SampleReader samples;
 
     CompatibilityController(
-            ContractRegistry contracts, CompatibilityCheck check, ContractDraft draft, ContractEditor editor) {
+            ContractRegistry contracts,
+            CompatibilityCheck check,
+            ContractDraft draft,
+            ContractEditor editor,
+            SampleReader samples) {
         this.contracts = contracts;
         this.check = check;
         this.draft = draft;
         this.editor = editor;
+        this.samples = samples;
     }
 
     /**
@@ -72,28 +74,33 @@ class CompatibilityController {
     }
 
     /**
-     * Proposes a contract file for sample events: one event or a batch, as for {@code POST /events}.
+     * Proposes a contract file for sample events: CloudEvents as for {@code POST /events}, lines of
+     * {@code /events.jsonl}, or a provider's webhook.
      *
      * @param consumer whose contract is to accept the version of the first event; absent for a new consumer
+     * @param producer who has sent the samples; needed for a provider's body if several providers are configured
+     * @param read the JSON Pointers of the values that a new consumer reads, with commas between them; the others
+     *     become comments
      */
     @PostMapping(path = "/contracts/draft", produces = "application/yaml")
-    String draftContract(HttpServletRequest request, @RequestParam(required = false) @Nullable String consumer)
+    String draftContract(
+            InputStream body, // whatever media type curl gives it
+            @RequestHeader HttpHeaders headers,
+            @RequestParam(required = false) @Nullable String consumer,
+            @RequestParam(required = false) @Nullable String producer,
+            @RequestParam(defaultValue = "") List<String> read)
             throws IOException {
-        List<Header> headers = Collections.list(request.getHeaderNames()).stream()
-                .filter(name -> name.regionMatches(true, 0, "ce-", 0, 3) || name.equalsIgnoreCase("Content-Type"))
-                .map(name -> new Header(name, request.getHeader(name)))
-                .toList();
-        ReadResult samples =
-                draft.read(new Delivery(null, headers, request.getInputStream().readAllBytes()));
-        if (samples instanceof ReadResult.Invalid invalid) {
-            throw new ProblemException(
-                    ProblemType.INVALID_PARAMETER, invalid.violations().get(0).detail());
-        }
-        List<ValidEvent> events =
-                samples.events().stream().map(ReadResult.Item::event).toList();
-        ProblemType.INVALID_PARAMETER.throwIf(events.isEmpty(), "Send at least one event.");
+        SampleReader.Samples sent = samples.read(headers, body.readAllBytes(), producer);
+        List<ValidEvent> events = sent.events();
         if (consumer == null) {
-            return draft.create(events, null);
+            List<Offer> offers = draft.offers(events);
+            for (String pointer : read) {
+                ProblemType.INVALID_PARAMETER.throwIf(
+                        offers.stream().noneMatch(offer -> offer.pointer().equals(pointer)),
+                        "read must name values that the draft lists without it, and " + pointer + " is not one.");
+            }
+            String target = draft.proposeTarget(sent.producer()).orElse(null);
+            return draft.create(events, sent.producer(), offers, read, target);
         }
         ConsumerContract contract =
                 contracts.current().find(consumer).orElseThrow(() -> ProblemException.notFound("consumer"));

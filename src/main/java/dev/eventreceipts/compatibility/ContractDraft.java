@@ -1,9 +1,6 @@
 package dev.eventreceipts.compatibility;
 
 import dev.eventreceipts.cloudevent.CloudEventReader;
-import dev.eventreceipts.cloudevent.Delivery;
-import dev.eventreceipts.cloudevent.KnownVersions;
-import dev.eventreceipts.cloudevent.ReadResult;
 import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.contract.AcceptedVersion;
@@ -19,13 +16,16 @@ import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.web.Position;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -44,12 +44,16 @@ import tools.jackson.databind.node.StringNode;
 @Component
 public class ContractDraft {
 
-    private static final int MAX_FIELDS = 100;
+    /** The payloads of providers have several hundred values. */
+    private static final int MAX_FIELDS = 1_000;
+
     private static final int MAX_POINTER = 500;
     private static final int MAX_CANDIDATES = 4;
 
-    /** Where a moved field is looked for. The payloads of providers have several hundred values. */
+    /** Where a moved field is looked for: in so many places, and in so many items of each list. */
     private static final int MAX_PLACES = 5_000;
+
+    private static final int MAX_ITEMS = 10;
 
     /** Each place that is tried costs a verdict. */
     private static final int MAX_PLACES_TRIED = 100;
@@ -90,8 +94,9 @@ public class ContractDraft {
      * A field that an event does not have where the contract reads it.
      *
      * @param candidates other places with values that the contract would accept, the most similar first
+     * @param examples a value at each of these places
      */
-    public record Question(Field field, List<JsonPointer> candidates) {
+    public record Question(Field field, List<JsonPointer> candidates, Map<JsonPointer, String> examples) {
 
         /** The first candidate, if its name is like the field's. */
         Optional<JsonPointer> likelyPlace() {
@@ -99,61 +104,127 @@ public class ContractDraft {
         }
     }
 
-    /** Reads sample events, whatever version they have. */
-    public ReadResult read(Delivery delivery) {
-        return reader.read(delivery, new KnownVersions() {});
+    /**
+     * A value in sample events that a new consumer could read.
+     *
+     * @param isAlwaysThere whether each sample has it, and not as null
+     */
+    public record Offer(String pointer, Field.Type type, boolean isAlwaysThere, String example) {
+
+        private static Offer fromValues(JsonPointer place, List<JsonNode> found, int samples) {
+            List<JsonNode> values =
+                    found.stream().filter(value -> !value.isNull()).toList();
+            Field.Type type = Stream.of(Field.Type.values())
+                    .filter(each -> each != Field.Type.INTEGER) // the next amount may have a fraction
+                    .filter(each -> !values.isEmpty() && values.stream().allMatch(each::includes))
+                    .findFirst()
+                    .orElse(Field.Type.ANY);
+            String example = values.isEmpty() ? "null" : show(values.get(0));
+            return new Offer(place.toString(), type, values.size() == samples, example);
+        }
+
+        private String toYaml() {
+            String name = name(JsonPointer.compile(pointer));
+            String place = pointer.equals("/" + name) ? "" : ", pointer: " + quote(pointer);
+            return "- { field: %s, type: %s%s%s }"
+                    .formatted(quote(name), type, place, isAlwaysThere ? "" : ", default: null");
+        }
+    }
+
+    /** The values that any of these events has, except those that change in a retry. */
+    public List<Offer> offers(List<ValidEvent> samples) {
+        MultiValueMap<JsonPointer, JsonNode> places = MultiValueMap.fromMultiValue(new LinkedHashMap<>());
+        for (ValidEvent event : samples) {
+            values(event, false).forEach((place, value) -> {
+                if (places.size() < MAX_FIELDS || places.containsKey(place)) {
+                    places.add(place, value);
+                }
+            });
+        }
+        return places.entrySet().stream()
+                .filter(place -> !DELIVERY_COUNTER.matcher(name(place.getKey())).find())
+                .map(place -> Offer.fromValues(place.getKey(), place.getValue(), samples.size()))
+                .toList();
+    }
+
+    /** The targets that a new consumer can deliver to. A listener takes only the events of its own contract. */
+    public List<String> targets() {
+        return contracts.targets().stream()
+                .filter(target -> contracts.findListener(target).isEmpty())
+                .toList();
+    }
+
+    /** The only target that there is, or else the only one that gets this producer's events. */
+    public Optional<String> proposeTarget(@Nullable String producer) {
+        List<String> all = targets();
+        List<String> likely = all.stream()
+                .filter(target -> all.size() == 1 || (producer != null && getsEventsOf(target, producer)))
+                .toList();
+        return likely.size() == 1 ? Optional.of(likely.get(0)) : Optional.empty();
+    }
+
+    private boolean getsEventsOf(String target, String producer) {
+        return contracts.current().all().stream()
+                .anyMatch(each -> target.equals(each.deliverTo()) && each.from().contains(producer));
     }
 
     /**
-     * A contract for a new consumer of these events.
+     * A contract for a new consumer of these events. It reads only the picked values, because samples cannot show what
+     * later events lack.
      *
      * @param producer who has sent them; null if that is not known
+     * @param picked the pointers of the offers to read
+     * @param offers those that are not picked become comments
+     * @param target null for none
      */
-    public String create(List<ValidEvent> samples, @Nullable String producer) {
-        MultiValueMap<JsonPointer, JsonNode> places = MultiValueMap.fromMultiValue(new LinkedHashMap<>());
+    public String create(
+            List<ValidEvent> samples,
+            @Nullable String producer,
+            List<Offer> offers,
+            Collection<String> picked,
+            @Nullable String target) {
         Map<String, ValidEvent> versions =
                 new TreeMap<>(Comparator.comparing(String::length).thenComparing(Comparator.naturalOrder()));
         for (ValidEvent event : samples) {
-            values(event, false).forEach(places::add);
             versions.putIfAbsent(Objects.toString(proposeVersion(event), event.dataschema()), event);
         }
         List<String> types = samples.stream().map(ValidEvent::type).distinct().toList();
         StringBuilder yaml = new StringBuilder("# Choose the id now: it is a part of every receipt.\nid: ")
                 .append(quote(types.get(0)
                                 .replaceFirst("^.*\\.(?=[^.]+\\.[^.]+$)", "")
-                                .replace('.', '-') + "@1"))
+                                .replaceAll("[./ ]", "-") + "@1"))
                 .append(producer == null ? "" : "\nfrom: [" + quote(producer) + "]")
                 .append("\ntypes: [")
                 .append(types.stream().map(ContractDraft::quote).collect(Collectors.joining(", ")))
-                .append("]\nresult-version: 1\naccepts:\n");
+                .append("]\n")
+                .append(deliverTo(target))
+                .append("result-version: 1\naccepts:\n");
         long number = 0;
         for (ValidEvent event : versions.values()) {
             yaml.append("  - ").append(version(event, ++number)).append('\n');
         }
-        yaml.append(places.isEmpty() ? "reads: []\n" : "# Delete what the consumer does not need.\nreads:\n");
-        places.entrySet().stream()
-                .limit(MAX_FIELDS)
-                .forEach(place -> yaml.append(field(place.getKey(), place.getValue(), samples.size())));
+        if (!picked.containsAll(offers.stream().map(Offer::pointer).toList())) {
+            yaml.append("# Remove the # before each field that the consumer needs.\n");
+        }
+        yaml.append(offers.isEmpty() ? "reads: []\n" : "reads:\n");
+        for (Offer offer : offers) {
+            yaml.append(picked.contains(offer.pointer()) ? "  " : "  # ").append(offer.toYaml() + "\n");
+        }
         return yaml.toString();
     }
 
-    private static String field(JsonPointer place, List<JsonNode> values, int samples) {
-        String name = name(place);
-        String type = Stream.of(
-                        Field.Type.STRING, Field.Type.NUMBER, Field.Type.BOOLEAN, Field.Type.ARRAY, Field.Type.OBJECT)
-                .filter(each -> values.stream().allMatch(each::includes))
-                .map(Field.Type::toString)
-                .findFirst()
-                .orElse("string");
-        String pointer = place.toString().equals("/" + name) ? "" : ", pointer: " + quote(place.toString());
-        if (DELIVERY_COUNTER.matcher(name).find()) {
-            return "  # not %s: it changes in a retry\n".formatted(quote(name));
+    private String deliverTo(@Nullable String target) {
+        if (target != null) {
+            return "deliver-to: " + quote(target) + "\n";
         }
-        boolean certain = values.size() == samples && values.stream().noneMatch(JsonNode::isNull);
-        return certain
-                ? "  - { field: %s, type: %s%s }\n".formatted(quote(name), type, pointer)
-                : "  # - { field: %s, type: %s%s, default: null } # not in every event\n"
-                        .formatted(quote(name), type, pointer);
+        return "# Without deliver-to, the events are recorded and go nowhere.\n"
+                + targets().stream()
+                        .map(each -> "# deliver-to: " + quote(each) + "\n")
+                        .collect(Collectors.joining());
+    }
+
+    private static String show(JsonNode value) {
+        return StringUtils.truncate(value.toString(), 60);
     }
 
     /** {@code customerId} for {@code /customer/id}. */
@@ -176,39 +247,71 @@ public class ContractDraft {
                 .flatMap(newest -> receipts.findById(newest.id()));
     }
 
-    /** The fields that the contract would not find in any of these events if it accepted their schema version. */
+    /**
+     * The fields that the contract would not find in any of these events if it accepted their schema version. That
+     * includes a field with a default if it seems to have moved: the default would hide the move.
+     */
     public List<Question> questions(ConsumerContract contract, List<ValidEvent> samples) {
-        ValidEvent first = samples.get(0);
-        JsonNode before = lastAccepted(contract, first.type())
+        JsonNode before = lastAccepted(contract, samples.get(0).type())
                 .map(receipt -> receipt.event().toCloudEvent().json())
                 .orElse(MissingNode.getInstance());
-        return contract.reads().stream()
-                .filter(field ->
-                        samples.stream().noneMatch(event -> finds(with(contract, event, Map.of()), event, field)))
-                .map(field -> new Question(field, findCandidates(contract, field, first, before)))
-                .toList();
+        List<Question> questions = new ArrayList<>();
+        for (Field field : contract.reads()) {
+            if (samples.stream().noneMatch(event -> finds(with(contract, event, Map.of()), event, field))) {
+                questions.add(ask(contract, field, samples, before));
+            } else if ((before.isMissingNode()
+                            || !before.at(field.placeIn(before)).isMissingNode())
+                    && samples.stream().allMatch(event -> isAbsent(contract, event, field))) {
+                Question question = ask(contract, field, samples, before);
+                question.likelyPlace().ifPresent(place -> questions.add(question));
+            }
+        }
+        return questions;
     }
 
+    private static boolean isAbsent(ConsumerContract contract, ValidEvent event, Field field) {
+        AcceptedVersion version = contract.findVersion(event);
+        return event.json().at(field.placeIn(event.json())).isMissingNode()
+                && (version == null || version.adapter(field.name()).isEmpty());
+    }
+
+    /** A place in a sample, with its {@link Likeness}. */
+    private record Candidate(JsonPointer place, ValidEvent event, double likeness) {}
+
     /**
-     * Similar names come first, and of those the ones near the old place. So Stripe's {@code previous_attributes} come
-     * after the object itself.
+     * Of equally likely places, those near the old one come first, and then the less nested ones. So Stripe's object
+     * comes before its {@code previous_attributes}, and an invoice before its lines.
      *
-     * @param before data that the contract has accepted; a field that has moved since is not at one of their places
+     * @param before data that the contract has accepted. One of their places is offered only if it had the field's
+     *     value, or if the field had moved already
      */
-    private List<JsonPointer> findCandidates(
-            ConsumerContract contract, Field field, ValidEvent event, JsonNode before) {
-        String oldObject = Objects.toString(field.pointer().head(), "") + "/";
-        boolean hadMovedBefore = before.at(field.pointer()).isMissingNode();
-        return values(event, true).entrySet().stream()
-                .filter(value -> field.type().includes(value.getValue()))
-                .map(Map.Entry::getKey)
-                .filter(place -> before.at(place).isMissingNode() || (hadMovedBefore && isSimilar(place, field)))
-                .sorted(Comparator.comparing((JsonPointer place) -> !isSimilar(place, field))
-                        .thenComparing(place -> !place.toString().startsWith(oldObject)))
+    private Question ask(ConsumerContract contract, Field field, List<ValidEvent> samples, JsonNode before) {
+        JsonPointer oldPlace = field.placeIn(before);
+        boolean hadMovedBefore = before.at(oldPlace).isMissingNode();
+        Likeness likeness = new Likeness(field.name(), oldPlace, before.at(oldPlace));
+        Map<JsonPointer, Candidate> found = new LinkedHashMap<>();
+        for (ValidEvent event : samples) {
+            values(event, true).forEach((place, value) -> {
+                boolean isPossible = before.at(place).isMissingNode()
+                        || (hadMovedBefore ? isSimilar(place, field) : likeness.isOldValue(before.at(place)));
+                if (isPossible && field.type().includes(value) && found.size() < MAX_PLACES) {
+                    found.computeIfAbsent(place, key -> new Candidate(place, event, likeness.rate(place, value)));
+                }
+            });
+        }
+        String oldObject = Objects.toString(oldPlace.head(), "") + "/";
+        Set<String> withoutIndexes = new HashSet<>();
+        Map<JsonPointer, String> examples = new LinkedHashMap<>();
+        found.values().stream()
+                .sorted(Comparator.comparing((Candidate each) -> -each.likeness)
+                        .thenComparing(each -> !each.place.toString().startsWith(oldObject))
+                        .thenComparing(each -> StringUtils.countOccurrencesOf(each.place.toString(), "/")))
+                .filter(each -> withoutIndexes.add(each.place.toString().replaceAll("/\\d+(?=/|$)", "/*")))
                 .limit(MAX_PLACES_TRIED)
-                .filter(place -> finds(with(contract, event, Map.of(field.name(), place)), event, field))
+                .filter(each -> finds(with(contract, each.event, Map.of(field.name(), each.place)), each.event, field))
                 .limit(MAX_CANDIDATES)
-                .toList();
+                .forEach(each -> examples.put(each.place, show(each.event.json().at(each.place))));
+        return new Question(field, List.copyOf(examples.keySet()), examples);
     }
 
     private static boolean isSimilar(JsonPointer place, Field field) {
@@ -353,7 +456,7 @@ public class ContractDraft {
      * The values in the data of an event, without its schema version. A list is one value. Values with long pointers
      * are left out.
      *
-     * @param allPlaces whether objects count as values too, and the values in the first item of a list
+     * @param allPlaces whether objects count as values too, and the values in the first items of a list
      */
     private Map<JsonPointer, JsonNode> values(ValidEvent event, boolean allPlaces) {
         Map<JsonPointer, JsonNode> values = new LinkedHashMap<>();
@@ -374,8 +477,8 @@ public class ContractDraft {
             node.forEachEntry((name, value) -> collect(value, place.appendProperty(name), allPlaces, values));
         } else if (!place.matches()) {
             values.put(place, node);
-            if (allPlaces && node.has(0)) {
-                collect(node.get(0), place.appendIndex(0), true, values);
+            for (int i = 0; allPlaces && i < MAX_ITEMS && node.has(i); i++) {
+                collect(node.get(i), place.appendIndex(i), true, values);
             }
         }
     }

@@ -20,7 +20,8 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * Proposes a listener and its records from events of one type. The source compiles, and the listener accepts these
- * events. Senders choose the names in their payloads, so each is made a Java name or written as a literal.
+ * events. Each component is optional, because samples cannot show what later events lack. Senders choose the names in
+ * their payloads, so each is made a Java name or written as a literal.
  */
 final class ListenerDraft {
 
@@ -134,7 +135,8 @@ final class ListenerDraft {
                     : "@JsonProperty(%s) ".formatted(ListenerCode.literal(member));
             List<JsonNode> values =
                     objects.stream().map(object -> object.path(member)).toList();
-            components.add("\n            %s%s %s".formatted(rename, chooseType(component, values, depth), component));
+            components.add("\n            %s@Nullable %s %s"
+                    .formatted(rename, chooseType(component, values, depth), component));
         }
         records.set(position, "\n    record %s(%s) {}\n".formatted(typeName, String.join(",", components)));
         return typeName;
@@ -152,11 +154,7 @@ final class ListenerDraft {
         List<JsonNode> values = all.stream()
                 .filter(value -> !value.isMissingNode() && !value.isNull())
                 .toList();
-        String type = values.isEmpty() ? "JsonNode" : chooseClass(name, values, depth);
-        if (values.size() < all.size()) {
-            return "@Nullable " + type;
-        }
-        return type.equals("Long") || type.equals("Boolean") ? type.toLowerCase(Locale.ROOT) : type;
+        return values.isEmpty() ? "JsonNode" : chooseClass(name, values, depth);
     }
 
     private String chooseClass(String name, List<JsonNode> values, int depth) {
@@ -179,7 +177,8 @@ final class ListenerDraft {
             List<JsonNode> items =
                     values.stream().flatMap(JsonNode::valueStream).toList();
             String item = chooseType(name + "Item", items, depth + 1);
-            return "List<%s>".formatted(StringUtils.capitalize(item)); // Long for long
+            boolean mayBeNull = items.isEmpty() || items.stream().anyMatch(JsonNode::isNull);
+            return "List<%s%s>".formatted(mayBeNull ? "@Nullable " : "", item);
         }
         // The names in metadata are the sender's own, and differ from one event to the next.
         boolean isRecord = values.stream().allMatch(JsonNode::isObject)

@@ -187,7 +187,7 @@ class ConsumerPages {
                 .filter(version -> !version.isPattern())
                 .forEach(version -> versions.add(Objects.toString(version.name(), Long.toString(version.version()))));
         Map<String, Map<String, Counts>> sources = new TreeMap<>();
-        for (Usage usage : usages.find(contract.id(), null)) {
+        for (Usage usage : usages.find(contract, null)) {
             String version = usage.schemaVersion() == null ? "none" : usage.schemaVersion();
             if (versions.size() < MAX_VERSIONS) {
                 versions.add(version);

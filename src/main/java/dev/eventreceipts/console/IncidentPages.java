@@ -10,6 +10,7 @@ import dev.eventreceipts.compatibility.Advice;
 import dev.eventreceipts.compatibility.CompatibilityCheck;
 import dev.eventreceipts.compatibility.CompatibilityReport;
 import dev.eventreceipts.compatibility.ContractDraft;
+import dev.eventreceipts.compatibility.ContractDraft.Offer;
 import dev.eventreceipts.compatibility.ContractDraft.Question;
 import dev.eventreceipts.compatibility.ContractEditor;
 import dev.eventreceipts.contract.AcceptedVersion;
@@ -31,17 +32,22 @@ import dev.eventreceipts.replay.Dismissals;
 import dev.eventreceipts.replay.ReplayJobs;
 import dev.eventreceipts.replay.Selection;
 import dev.eventreceipts.security.Operators;
+import dev.eventreceipts.traffic.Kind;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
 import dev.eventreceipts.web.Search;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;
@@ -65,8 +71,14 @@ class IncidentPages {
     private static final int MAX_PREVIEW = 1000;
     private static final int SMALL_SAMPLE = 50_000;
 
-    /** How many events show which components of a proposed record are always there. */
-    private static final int SAMPLES_FOR_RECORD = 50;
+    /** A proposal is made from up to 500 events, from the whole time of an incident. */
+    private static final int PERIODS = 10;
+
+    private static final int EVENTS_OF_PERIOD = 50;
+    private static final int MAX_SHAPES = 50;
+
+    /** How many events the text for the producer names. */
+    private static final int MAX_IDS = 200;
 
     private final Incidents incidents;
     private final Rejections rejections;
@@ -132,7 +144,10 @@ class IncidentPages {
         }
     }
 
-    /** @param parameters {@code at.<field>} or {@code or.<field>}: where a field is now, as the operator says */
+    /**
+     * @param parameters the operator's answers. {@code at.<field>} or {@code or.<field>}: where a field is now. For a
+     *     new consumer, {@code read.<pointer>}: a value that it reads, and {@code target}: where its events go
+     */
     @GetMapping
     String incident(Cause cause, @RequestParam Map<String, String> parameters, Model model) {
         return show(cause, parameters, null, model);
@@ -144,7 +159,9 @@ class IncidentPages {
         try {
             ConsumerContract candidate = editor.parse(yaml);
             var report = check.check(candidate, new CompatibilityCheck.Filter(null, cause.type, null, null, null));
-            model.addAttribute("now", preview(candidate, cause)).addAttribute("report", report);
+            model.addAttribute("now", preview(candidate, cause))
+                    .addAttribute("report", report)
+                    .addAttribute("candidate", candidate);
         } catch (ProblemException e) {
             model.addAttribute("mistake", e.getBody().getDetail());
         }
@@ -220,6 +237,7 @@ class IncidentPages {
                 .addAttribute("incident", incident)
                 .addAttribute("byProducer", incident.fixedBy().equals("producer"))
                 .addAttribute("shown", contract(cause).map(contracts::revision).orElse("none"))
+                .addAttribute("taker", contract(cause).orElse(null))
                 .addAttribute("isFixed", false);
         contract(cause)
                 .flatMap(contract -> ListenerView.find(contract, contracts))
@@ -234,7 +252,7 @@ class IncidentPages {
         var newest = searchOpen(cause).read(NEWEST);
         model.addAttribute("isOpen", !newest.items().isEmpty()); // A replay may just have closed the last one.
         if (!newest.items().isEmpty()) {
-            addEvents(cause, newest.items(), parameters, yaml, model);
+            addEvents(cause, incident, newest.items(), parameters, yaml, model);
         }
         return "incident";
     }
@@ -268,32 +286,33 @@ class IncidentPages {
     }
 
     private void addEvents(
-            Cause cause, List<Rejection> newest, Map<String, String> parameters, @Nullable String yaml, Model model) {
+            Cause cause,
+            Incident incident,
+            List<Rejection> newest,
+            Map<String, String> parameters,
+            @Nullable String yaml,
+            Model model) {
         model.addAttribute("newest", newest.get(0)).addAttribute("why", texts.firstViolation(newest.get(0)));
         model.addAttribute(
                 "isBatch", reader.splitBatch(newest.get(0).delivery()).size() > 1);
-        List<ValidEvent> samples =
-                readSamples(cause, newest.get(0), newest.stream().skip(1));
         ConsumerContract contract = contract(cause).orElse(null);
         boolean isConflict = cause.reason.equals(Reason.IDENTITY_CONFLICT.code());
         if (newest.stream().anyMatch(diagnosis::isFixed)) {
             model.addAttribute("isFixed", true).addAttribute("forecast", diagnosis.forecast(oldest(cause)));
-            if (contract != null && !samples.isEmpty() && !isConflict) {
+            if (contract != null
+                    && !isConflict
+                    && !readEvents(cause, newest.stream()).isEmpty()) {
                 model.addAttribute("mayUndo", model.containsAttribute("change"));
             }
             return;
         }
-        if (samples.isEmpty() || isConflict) {
+        model.addAttribute("ids", findIds(cause)).addAttribute("hasAllIds", incident.count() <= MAX_IDS);
+        List<ValidEvent> samples = isConflict ? List.of() : readSamples(cause, incident, newest.get(0));
+        if (samples.isEmpty()) {
             return;
         }
         if (contract == null) {
-            model.addAttribute(
-                    "yaml", yaml == null ? draft.create(samples, newest.get(0).producer()) : yaml);
-            var older = searchOpen(cause).stream().skip(1).limit(SAMPLES_FOR_RECORD - 1);
-            advice.proposeListener(
-                            readSamples(cause, newest.get(0), older),
-                            newest.get(0).producer())
-                    .ifPresent(source -> model.addAttribute("newListener", source));
+            proposeConsumer(samples, incident.producer(), parameters, yaml, model);
             return;
         }
         CompatibilityReport now = check.check(contract, newest.stream());
@@ -326,10 +345,74 @@ class IncidentPages {
         addDifference(contract, event, questions, model);
     }
 
-    /** A parsed event takes many times its size in memory, so only the newest may be large. */
-    private List<ValidEvent> readSamples(Cause cause, Rejection newest, Stream<Rejection> older) {
-        return Stream.concat(Stream.of(newest), older.filter(rejection -> rejection.length() <= SMALL_SAMPLE))
-                .map(rejection -> rejection.read(reader, new KnownVersions() {}))
+    private void proposeConsumer(
+            List<ValidEvent> samples,
+            @Nullable String producer,
+            Map<String, String> parameters,
+            @Nullable String yaml,
+            Model model) {
+        List<Offer> offers = draft.offers(samples);
+        List<Offer> picked = offers.stream()
+                .filter(offer -> parameters.containsKey("read." + offer.pointer()))
+                .toList();
+        List<String> pointers = picked.stream().map(Offer::pointer).toList();
+        List<String> targets = draft.targets();
+        String target = Optional.ofNullable(parameters.get("target"))
+                .or(() -> draft.proposeTarget(producer))
+                .filter(targets::contains)
+                .orElse(null);
+        model.addAttribute("offers", offers)
+                .addAttribute("picked", pointers)
+                .addAttribute("targets", targets)
+                .addAttribute("target", target)
+                .addAttribute("yaml", yaml == null ? draft.create(samples, producer, picked, pointers, target) : yaml);
+        advice.proposeListener(samples, producer).ifPresent(source -> model.addAttribute("newListener", source));
+    }
+
+    /** The ids of the oldest refused events. An event that has none is left out. */
+    private List<String> findIds(Cause cause) {
+        return rejections.search().where(cause.filter().openRejections()).oldestFirst().stream()
+                .limit(MAX_IDS)
+                .flatMap(rejection ->
+                        Stream.ofNullable(rejection.event().abbreviated().id()))
+                .distinct()
+                .toList();
+    }
+
+    /**
+     * The newest event, and one of each other shape. A parsed event takes many times its size in memory, so only the
+     * newest may be large.
+     */
+    private List<ValidEvent> readSamples(Cause cause, Incident incident, Rejection newest) {
+        Set<Long> shapes = new HashSet<>();
+        List<Rejection> different = Stream.concat(
+                        Stream.of(newest), spread(cause, incident).filter(each -> each.length() <= SMALL_SAMPLE))
+                .filter(each -> shapes.addAll(readEvents(cause, Stream.of(each)).stream()
+                        .map(Kind::shapeOf)
+                        .toList()))
+                .toList();
+        int step = 1 + different.size() / MAX_SHAPES;
+        return readEvents(
+                cause,
+                IntStream.iterate(0, i -> i < different.size(), i -> i + step).mapToObj(different::get));
+    }
+
+    /** All open rejections of an incident; of a large one, some from each tenth of its time. */
+    private Stream<Rejection> spread(Cause cause, Incident incident) {
+        if (incident.count() <= PERIODS * EVENTS_OF_PERIOD) {
+            return searchOpen(cause).stream();
+        }
+        Duration period = Duration.between(incident.firstSeenAt(), incident.lastSeenAt())
+                .dividedBy(PERIODS)
+                .plusMillis(1);
+        return Stream.iterate(incident.firstSeenAt(), start -> start.plus(period))
+                .limit(PERIODS)
+                .map(start -> searchOpen(cause).between(start, start.plus(period)))
+                .flatMap(search -> search.oldestFirst().read(Paging.first(EVENTS_OF_PERIOD)).items().stream());
+    }
+
+    private List<ValidEvent> readEvents(Cause cause, Stream<Rejection> refused) {
+        return refused.map(rejection -> rejection.read(reader, new KnownVersions() {}))
                 .flatMap(result -> result.events().stream().map(ReadResult.Item::event))
                 .filter(event -> event.type().equals(cause.type))
                 .toList();
@@ -339,21 +422,26 @@ class IncidentPages {
         StoredReceipt accepted = draft.lastAccepted(contract, event.type()).orElse(null);
         ValidEvent earlier = accepted == null ? null : accepted.event().toCloudEvent();
         JsonNode before = earlier == null ? MissingNode.getInstance() : earlier.json();
-        AcceptedVersion version = earlier == null ? null : contract.findVersion(earlier);
+        Map<JsonPointer, String> read = read(contract, contract.findVersion(event));
+        if (earlier != null) {
+            read.putAll(read(contract, contract.findVersion(earlier)));
+        }
+        Set<String> lost = new HashSet<>();
         Map<JsonPointer, String> similar = new HashMap<>();
-        questions.forEach(question -> question.candidates().stream()
-                .limit(1)
-                .forEach(place -> similar.put(place, question.field().name())));
-        Map<JsonPointer, String> readNow = read(contract, contract.findVersion(event));
-        readNow.keySet().removeIf(place -> event.json().at(place).isMissingNode());
-        var lines = new PayloadDiff(reader.schemaVersion())
-                .compare(before, event.json(), read(contract, version), readNow, similar);
-        model.addAttribute("accepted", accepted).addAttribute("difference", lines);
+        for (Question question : questions) {
+            String field = question.field().name();
+            lost.add(field);
+            question.candidates().stream().limit(1).forEach(place -> similar.put(place, field));
+        }
+        var lines = new PayloadDiff(before, event.json(), reader.schemaVersion(), read, lost, similar).compare();
+        model.addAttribute("accepted", accepted)
+                .addAttribute("difference", lines)
+                .addAttribute("unfolded", PayloadDiff.countUnfolded(lines));
     }
 
     /** The fields that a contract reads from a version, by their place. */
     static Map<JsonPointer, String> read(ConsumerContract contract, @Nullable AcceptedVersion version) {
-        Map<JsonPointer, String> fields = new HashMap<>();
+        Map<JsonPointer, String> fields = new LinkedHashMap<>();
         for (Field field : contract.reads()) {
             fields.put(version == null ? field.pointer() : EventTypes.pointer(field, version), field.name());
         }

@@ -1,132 +1,119 @@
 package dev.eventreceipts.console;
 
-import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.StringUtils;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.StringNode;
 
 /**
- * Two payloads side by side. Values differ from event to event, so two lines count as equal if they have the same place
- * and JSON type.
+ * Two payloads side by side, one line for each place. Values differ from event to event, so only their JSON types are
+ * compared. Of a list, the first item stands for all.
  *
+ * @param before a missing node if no event was accepted
  * @param version where the schema version stands. It is the only value that is compared
+ * @param read the names of the fields that the consumer read before, or would read now, by their places
+ * @param lost the names of the fields that it finds no valid value for
+ * @param similar the names of the lost fields, by the places that look most like them
  */
-record PayloadDiff(JsonPointer version) {
+record PayloadDiff(
+        JsonNode before,
+        JsonNode now,
+        JsonPointer version,
+        Map<JsonPointer, String> read,
+        Set<String> lost,
+        Map<JsonPointer, String> similar) {
 
-    private static final int MAX_LINES = 400;
-    private static final int MAX_LENGTH = 200;
+    private static final int MAX_LINES = 1_000;
+    private static final int MAX_UNFOLDED = 12;
     private static final int MAX_POINTER = 500;
-    private static final Cell GAP = new Cell("", "gap", null);
 
-    /** Identifies a line within a payload. */
-    private record Key(JsonPointer place, String type) {}
-
-    /**
-     * One side of a line.
-     *
-     * @param style as the stylesheet names it
-     */
-    record Cell(String text, String style, @Nullable String note) {}
-
-    record Line(Cell before, Cell now, boolean isSame) {}
-
-    /**
-     * Compares payloads.
-     *
-     * @param before a missing node if there is none
-     * @param readBefore the fields that the consumer read, by their place
-     * @param readNow the fields that it would read
-     * @param similar the fields that it lacks, by the places that look like them
-     */
-    List<Line> compare(
-            JsonNode before,
-            JsonNode now,
-            Map<JsonPointer, String> readBefore,
-            Map<JsonPointer, String> readNow,
-            Map<JsonPointer, String> similar) {
-        Map<Key, String> left = new LinkedHashMap<>();
-        Map<Key, String> right = new LinkedHashMap<>();
-        print(before, JsonPointer.empty(), "", "", "", left);
-        print(now, JsonPointer.empty(), "", "", "", right);
-        List<Line> lines = new ArrayList<>();
-        for (Key key : merge(List.copyOf(left.keySet()), List.copyOf(right.keySet()))) {
-            String old = left.get(key);
-            String text = right.get(key);
-            boolean same = old != null && text != null && (!key.place.equals(version) || old.equals(text));
-            String style = same ? "" : "changed";
-            String lost = readBefore.get(key.place);
-            Cell missing = lost == null || !now.at(key.place).isMissingNode() || readNow.containsValue(lost)
-                    ? GAP
-                    : new Cell(indent(old) + lost + " is missing here", "missing", null);
-            Cell oldCell = old == null ? GAP : cell(old, key, style, readBefore, Map.of());
-            lines.add(new Line(oldCell, text == null ? missing : cell(text, key, style, readNow, similar), same));
-        }
-        return lines;
+    /** What a line shows, the most important first. */
+    enum Kind {
+        MISSING,
+        SIMILAR,
+        CHANGED,
+        READ,
+        /** Null in one payload, which is mostly chance. */
+        NULL_IN_ONE,
+        SAME
     }
 
-    private static Cell cell(
-            String text, Key key, String style, Map<JsonPointer, String> read, Map<JsonPointer, String> similar) {
-        String field = read.get(key.place);
-        String like = similar.get(key.place);
-        String note = field == null || key.place.toString().equals("/" + field) ? null : "read as " + field;
-        return new Cell(text, field == null ? style : style + " reads", like == null ? note : "looks like " + like);
+    /** @param before empty if that payload has nothing at the place; likewise {@code now} */
+    record Line(
+            String place,
+            String before,
+            String now,
+            Kind kind,
+            boolean isRead,
+            @Nullable String note) {}
+
+    /** The lines, the most important first. */
+    List<Line> compare() {
+        Set<JsonPointer> places = new LinkedHashSet<>(read.keySet());
+        places.addAll(similar.keySet());
+        collect(JsonPointer.empty(), places);
+        return places.stream()
+                .map(this::toLine)
+                .sorted(Comparator.comparing(Line::kind))
+                .toList();
     }
 
-    private static String indent(@Nullable String line) {
-        return line == null ? "" : line.replaceAll("\\S.*", "");
+    /** How many lines a page shows at first: all of a small payload, and otherwise the important ones. */
+    static int countUnfolded(List<Line> lines) {
+        return (int) lines.stream()
+                .filter(line -> lines.size() <= MAX_UNFOLDED || line.kind.compareTo(Kind.READ) <= 0)
+                .limit(MAX_UNFOLDED)
+                .count();
     }
 
-    private void print(
-            JsonNode node, JsonPointer place, String indent, String name, String comma, Map<Key, String> lines) {
-        if (node.isMissingNode()) {
+    /** An object or a list that only one of two payloads has is a single line. */
+    private void collect(JsonPointer place, Set<JsonPointer> places) {
+        if (places.size() >= MAX_LINES || place.length() > MAX_POINTER) {
             return;
         }
-        String type = node.getNodeType().name();
-        if (!node.isContainer() || node.isEmpty()) {
-            lines.put(new Key(place, type), indent + name + abbreviate(node.toString()) + comma);
-            return;
+        JsonNode current = now.at(place);
+        JsonNode old = before.isMissingNode() ? current : before.at(place);
+        if (old.getNodeType() != current.getNodeType() || old.isEmpty() || current.isEmpty()) {
+            places.add(place);
+        } else if (current.isArray()) {
+            collect(place.appendIndex(0), places);
+        } else {
+            Stream.concat(old.propertyNames().stream(), current.propertyNames().stream())
+                    .distinct()
+                    .forEach(name -> collect(place.appendProperty(name), places));
         }
-        if (place.length() > MAX_POINTER) {
-            lines.put(new Key(place, type), indent + name + "…" + comma);
-            return;
-        }
-        lines.put(new Key(place, type), indent + name + (node.isObject() ? "{" : "["));
-        Iterator<String> names = node.propertyNames().iterator();
-        int index = 0;
-        for (JsonNode child : node) {
-            if (lines.size() > MAX_LINES) {
-                break;
-            }
-            String member = node.isObject() ? names.next() : "";
-            JsonPointer childPlace = node.isObject() ? place.appendProperty(member) : place.appendIndex(index);
-            String label =
-                    node.isObject() ? abbreviate(StringNode.valueOf(member).toString()) + ": " : "";
-            print(child, childPlace, indent + "  ", label, ++index < node.size() ? "," : "", lines);
-        }
-        lines.put(new Key(place, type + " end"), indent + (node.isObject() ? "}" : "]") + comma);
     }
 
-    private static String abbreviate(String text) {
-        return text.length() > MAX_LENGTH ? text.substring(0, MAX_LENGTH) + "…" : text;
+    private Line toLine(JsonPointer place) {
+        JsonNode old = before.at(place);
+        JsonNode current = now.at(place);
+        String field = read.get(place);
+        boolean isSame = before.isMissingNode()
+                || (place.equals(version) ? old.equals(current) : old.getNodeType() == current.getNodeType());
+        boolean isNullInOne = (old.isNull() || current.isNull()) && !old.isMissingNode() && !current.isMissingNode();
+        Kind kind;
+        String note = field == null || place.toString().equals("/" + field) ? null : "read as " + field;
+        if (field != null && lost.contains(field)) {
+            kind = Kind.MISSING;
+            note = field + (current.isMissingNode() ? " is missing here" : " is not valid here");
+        } else if (similar.containsKey(place)) {
+            kind = Kind.SIMILAR;
+            note = "looks like " + similar.get(place);
+        } else if (!isSame && !isNullInOne) {
+            kind = Kind.CHANGED;
+        } else {
+            kind = field != null ? Kind.READ : isSame ? Kind.SAME : Kind.NULL_IN_ONE;
+        }
+        return new Line(place.toString(), show(old), show(current), kind, field != null, note);
     }
 
-    /** All lines of both. Those that only the newer payload has stand before the next one that both have. */
-    private static List<Key> merge(List<Key> before, List<Key> now) {
-        List<Key> all = new ArrayList<>(before);
-        int next = all.size();
-        for (int i = now.size() - 1; i >= 0; i--) {
-            int known = all.indexOf(now.get(i));
-            if (known < 0) {
-                all.add(next, now.get(i));
-            } else {
-                next = known;
-            }
-        }
-        return all;
+    private static String show(JsonNode value) {
+        return value.isMissingNode() ? "" : StringUtils.truncate(value.toString(), 80);
     }
 }

@@ -129,20 +129,24 @@ public class ContractRegistry {
         ConsumerContract contract =
                 yaml.read(name -> schemas.containsKey(name) ? schemas.get(name) : files.schema(name));
 
-        Set<String> targets = new TreeSet<>();
+        Set<String> targets = targets();
         Set<String> producers = new TreeSet<>();
         inForce.map(ConsumerContract::deliverTo).ifPresent(targets::add);
         inForce.map(ConsumerContract::from).ifPresent(producers::addAll);
-        for (RunningReceivers.Receiver receiver : receivers.list()) {
-            targets.addAll(receiver.has().targets());
-            producers.addAll(receiver.has().producers());
-        }
+        receivers.list().forEach(receiver -> producers.addAll(receiver.has().producers()));
         yaml.requireProducers(contract, producers);
         if (contract.deliverTo() != null && !targets.contains(contract.deliverTo())) {
             String rule = "must be the name of a target in event-receipts.targets, or of an EventHandler bean: ";
             throw yaml.invalid("/deliver-to", rule + targets);
         }
         return contract;
+    }
+
+    /** The names of the targets, handlers and listeners of all running receivers, sorted. */
+    public Set<String> targets() {
+        Set<String> targets = new TreeSet<>();
+        receivers.list().forEach(receiver -> targets.addAll(receiver.has().targets()));
+        return targets;
     }
 
     /**

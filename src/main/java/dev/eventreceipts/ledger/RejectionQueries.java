@@ -174,11 +174,16 @@ public class RejectionQueries {
     }
 
     /**
-     * The rejections of one consumer that have the same source, schema version and reason.
+     * The rejections that have the same cause and source.
      *
-     * @param source cut after 1,000 characters
+     * @param consumer null where the events are invalid, or no consumer takes their type
+     * @param type cut after 1,000 characters, like the source
+     * @param schemaVersion null where the events are invalid, or name none
      */
     public record SourceCount(
+            @Nullable String consumer,
+            @Nullable String producer,
+            String type,
             String source,
             @Nullable String schemaVersion,
             String reason,
@@ -186,32 +191,27 @@ public class RejectionQueries {
             Instant firstSeenAt,
             Instant lastSeenAt) {}
 
-    /**
-     * Groups what a consumer has refused, the largest group first. Reads one row for each of the 5,000 largest groups
-     * of all consumers.
-     *
-     * @param source null for all sources
-     */
-    public List<SourceCount> countBySource(String consumer, @Nullable String source, Limit limit) {
+    /** The 5,000 largest groups of rejections that have a type and a source. Reads one row for each. */
+    public List<SourceCount> countBySource() {
         return jdbc.sql("""
-                        select left(r.source, 1000), r.schema_version, r.reason, sum(c.inputs), min(c.first_at), max(c.last_at)
+                        select r.consumer, r.producer, left(r.type, 1000), left(r.source, 1000), r.schema_version, r.reason,
+                            c.inputs, c.first_at, c.last_at
                         from (select cause, source_hash, count(*) as inputs, min(first_seen_at) as first_at, max(last_seen_at) as last_at
                             from event_receipts_rejection group by cause, source_hash order by inputs desc limit 5000) c
                         join event_receipts_rejection r on r.id = (select s.id from event_receipts_rejection s
                             where s.first_seen_at = c.first_at and s.cause = c.cause and s.source_hash = c.source_hash
                             order by s.id limit 1)
-                        where r.consumer = ? and r.source = coalesce(?, r.source)
-                        group by left(r.source, 1000), r.schema_version, r.reason order by sum(c.inputs) desc limit ?""")
-                .param(consumer)
-                .param(source)
-                .param(limit.max())
+                        where r.type is not null and r.source is not null""")
                 .query((row, number) -> new SourceCount(
                         row.getString(1),
                         row.getString(2),
                         row.getString(3),
-                        row.getLong(4),
-                        row.getTimestamp(5).toInstant(),
-                        row.getTimestamp(6).toInstant()))
+                        row.getString(4),
+                        row.getString(5),
+                        row.getString(6),
+                        row.getLong(7),
+                        row.getTimestamp(8).toInstant(),
+                        row.getTimestamp(9).toInstant()))
                 .list();
     }
 }

@@ -3,17 +3,25 @@ package dev.eventreceipts.query;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.eventreceipts.cloudevent.CloudEventReader;
 import dev.eventreceipts.contract.AcceptedVersion;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Field;
+import dev.eventreceipts.contract.TargetNames;
 import dev.eventreceipts.ledger.ReceiptQueries;
 import dev.eventreceipts.ledger.Receipts;
+import dev.eventreceipts.ledger.RejectionQueries;
+import dev.eventreceipts.ledger.RejectionQueries.SourceCount;
 import dev.eventreceipts.ledger.StoredReceipt;
+import dev.eventreceipts.security.SecurityProperties;
+import dev.eventreceipts.security.SecurityProperties.Producer;
 import dev.eventreceipts.traffic.Kind;
 import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.traffic.Traffic.Row;
 import dev.eventreceipts.web.Position;
+import dev.eventreceipts.webhook.Webhook;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,6 +41,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Service;
 import org.springframework.util.StringUtils;
@@ -46,7 +55,7 @@ import tools.jackson.databind.node.StringNode;
 public class EventTypes {
 
     private static final int MAX_SHAPES = 120;
-    private static final int MAX_FIELDS = 500;
+    private static final int MAX_FIELDS = 1_000;
 
     /**
      * The longest pointer of a field that is listed. A pointer repeats all names above its field, so the pointers of a
@@ -61,24 +70,58 @@ public class EventTypes {
     private final ReceiptQueries queries;
     private final Receipts receipts;
     private final ContractRegistry contracts;
+    private final RejectionQueries rejections;
+    private final TargetNames targets;
+    private final CloudEventReader reader;
+    private final SecurityProperties security;
 
-    EventTypes(Traffic traffic, ReceiptQueries queries, Receipts receipts, ContractRegistry contracts) {
+    EventTypes(
+            Traffic traffic,
+            ReceiptQueries queries,
+            Receipts receipts,
+            ContractRegistry contracts,
+            RejectionQueries rejections,
+            TargetNames targets,
+            CloudEventReader reader,
+            SecurityProperties security) {
         this.traffic = traffic;
         this.queries = queries;
         this.receipts = receipts;
         this.contracts = contracts;
+        this.rejections = rejections;
+        this.targets = targets;
+        this.reader = reader;
+        this.security = security;
     }
 
     /** @param type empty for the events beyond the limit of kinds, which may have any type */
     public record EventType(String type, long events, List<String> consumers, List<Sender> senders) {}
 
+    /**
+     * @param schemaVersion null for refused events that were too invalid to tell it
+     * @param events how many were accepted
+     * @param refused how many were refused, even if a replay has accepted them since
+     */
     public record Sender(
             @Nullable String producer,
             String source,
-            String schemaVersion,
+            @Nullable String schemaVersion,
             long events,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long refused,
             Instant firstSeenAt,
-            Instant lastSeenAt) {}
+            Instant lastSeenAt) {
+
+        private Object key() {
+            return Arrays.asList(producer, source, schemaVersion);
+        }
+
+        private Sender plus(Sender more) {
+            Instant first = Collections.min(List.of(firstSeenAt, more.firstSeenAt));
+            Instant last = Collections.max(List.of(lastSeenAt, more.lastSeenAt));
+            return new Sender(
+                    producer, source, schemaVersion, events + more.events, refused + more.refused, first, last);
+        }
+    }
 
     /**
      * The fields of a schema version, and how they differ from the version before.
@@ -93,29 +136,91 @@ public class EventTypes {
             long examined,
             boolean exact,
             Map<String, DataField> fields,
-            Map<String, String> changes) {}
+            Map<String, String> changes) {
 
-    /** @param events how many of the examined events have it */
-    public record DataField(Set<String> types, long events, String example, List<String> readBy) {}
+        /** The pointers of the fields: those that contracts read, then those that have changed, then the others. */
+        public List<String> sortByImportance() {
+            return fields.keySet().stream()
+                    .sorted(Comparator.comparing((String path) -> !isReadValue(path))
+                            .thenComparing(path -> !changes.containsKey(path))
+                            .thenComparing(path -> StringUtils.countOccurrencesOf(path, "/")))
+                    .toList();
+        }
 
-    /** @param type null for all */
+        /** An object counts as read if a part of it is, which says little. */
+        private boolean isReadValue(String path) {
+            DataField field = Objects.requireNonNull(fields.get(path));
+            return !field.readBy.isEmpty() && !field.types.contains("object");
+        }
+
+        /** The pointers of the changes, without those inside an object or a list that has changed itself. */
+        public List<String> findOutermostChanges() {
+            return changes.keySet().stream()
+                    .filter(path -> !changes.containsKey(path.substring(0, path.lastIndexOf('/'))))
+                    .toList();
+        }
+    }
+
+    /**
+     * @param events how many of the examined events have it
+     * @param sentTo the targets that get it with the event, whether or not their contracts read it
+     */
+    public record DataField(
+            Set<String> types,
+            long events,
+            String example,
+            List<String> readBy,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> sentTo) {}
+
+    /** @param type null for all accepted types. Only one type comes with the senders whose events were refused */
     public List<EventType> find(@Nullable String type) {
-        return group(rows(type), row -> row.kind().type()).stream()
-                .map(this::toType)
-                .sorted(Comparator.comparing(EventType::type))
+        Map<String, List<Row>> types =
+                rows(type).stream().collect(groupingBy(row -> row.kind().type(), TreeMap::new, toList()));
+        List<Sender> refused = type == null ? List.of() : findRefused(type);
+        if (type != null && !refused.isEmpty()) {
+            types.putIfAbsent(type, List.of());
+        }
+        return types.entrySet().stream()
+                .map(each ->
+                        toType(each.getKey(), each.getValue(), each.getKey().equals(type) ? refused : List.of()))
                 .toList();
     }
 
-    private EventType toType(List<Row> rows) {
-        String type = rows.get(0).kind().type();
-        List<Sender> senders = new ArrayList<>();
+    private EventType toType(String type, List<Row> rows, List<Sender> refused) {
+        Map<Object, Sender> senders = new LinkedHashMap<>();
         for (List<Row> sent : group(rows, this::sender)) {
             Kind kind = sent.get(0).kind();
             Instant first = Collections.min(sent.stream().map(Row::first).toList());
             Instant last = Collections.max(sent.stream().map(Row::last).toList());
-            senders.add(new Sender(kind.producer(), kind.source(), version(sent.get(0)), count(sent), first, last));
+            var sender = new Sender(kind.producer(), kind.source(), version(sent.get(0)), count(sent), 0, first, last);
+            senders.put(sender.key(), sender);
         }
-        return new EventType(type, count(rows), consumers(type, contract -> takesAny(contract, rows)), senders);
+        refused.forEach(sender -> senders.merge(sender.key(), sender, Sender::plus));
+        List<String> consumers = consumers(type, contract -> rows.isEmpty() || takesAny(contract, rows));
+        return new EventType(type, count(rows), consumers, List.copyOf(senders.values()));
+    }
+
+    /** Several consumers may refuse the same events, so only the one that has refused the most of a sender counts. */
+    private List<Sender> findRefused(String type) {
+        Map<Object, Sender> byConsumer = new LinkedHashMap<>();
+        for (SourceCount group : rejections.countBySource()) {
+            if (group.type().equals(type)) {
+                var sender = new Sender(
+                        group.producer(),
+                        group.source(),
+                        group.schemaVersion(),
+                        0,
+                        group.count(),
+                        group.firstSeenAt(),
+                        group.lastSeenAt());
+                byConsumer.merge(Arrays.asList(sender.key(), group.consumer()), sender, Sender::plus);
+            }
+        }
+        Set<Object> seen = new HashSet<>();
+        return byConsumer.values().stream()
+                .sorted(Comparator.comparing(Sender::refused).reversed())
+                .filter(sender -> seen.add(sender.key()))
+                .toList();
     }
 
     private static boolean takesAny(ConsumerContract contract, List<Row> rows) {
@@ -195,11 +300,12 @@ public class EventTypes {
     }
 
     private void add(Map<String, DataField> fields, String path, JsonNode value, long events, Row row) {
-        var known = fields.computeIfAbsent(path, key -> new DataField(new TreeSet<>(), 0, "", readers(row, path)));
+        var known = fields.computeIfAbsent(
+                path, key -> new DataField(new TreeSet<>(), 0, "", readers(row, path), recipients(row)));
         known.types.add(value.getNodeType().name().toLowerCase(Locale.ROOT));
         boolean isExample = known.example.isEmpty() && value.isValueNode() && !value.isNull();
         String example = isExample ? StringUtils.truncate(value.toString()) : known.example;
-        fields.put(path, new DataField(known.types, known.events + events, example, known.readBy));
+        fields.put(path, new DataField(known.types, known.events + events, example, known.readBy, known.sentTo));
     }
 
     private static Map<String, String> compare(Map<String, DataField> before, Map<String, DataField> now) {
@@ -222,10 +328,37 @@ public class EventTypes {
                 : StringNode.valueOf(version);
         Predicate<ConsumerContract> readsIt = contract -> contract.accepts().stream()
                 .filter(accepted -> accepted.covers(named))
-                .flatMap(accepted -> contract.reads().stream().map(field -> pointer(field, accepted) + "/"))
-                .map(read -> read.replaceAll("/\\d+(?=/)", "/*"))
+                .flatMap(accepted -> placesRead(contract, accepted, row.kind().producer()))
+                .map(read -> (read + "/").replaceAll("/\\d+(?=/)", "/*"))
                 .anyMatch(read -> read.startsWith(place) || place.startsWith(read));
         return consumers(row.kind().type(), readsIt.and(contract -> takesAny(contract, List.of(row))));
+    }
+
+    /** The pointers that a verdict depends on: the contract's fields, its conditions, and the schema version. */
+    private Stream<String> placesRead(ConsumerContract contract, AcceptedVersion accepted, @Nullable String producer) {
+        List<String> places = new ArrayList<>();
+        for (Field field : contract.reads()) {
+            places.add(pointer(field, accepted).toString());
+            field.otherPointers().forEach(other -> places.add(other.toString()));
+        }
+        contract.when().forEach(condition -> places.add(condition.place()));
+        Producer sender = producer == null ? null : security.producers().get(producer);
+        Webhook webhook = sender == null ? null : sender.webhook();
+        String version = webhook == null ? reader.schemaVersion().toString() : String.valueOf(webhook.schemaVersion());
+        places.addAll(List.of(StringUtils.tokenizeToStringArray(version, "{|}"))); // a provider's is a template
+        return places.stream();
+    }
+
+    /** The targets that get the whole data of these events. A listener with a record gets only its components. */
+    private List<String> recipients(Row row) {
+        return contracts.current().all().stream()
+                .filter(contract -> takesAny(contract, List.of(row)))
+                .filter(contract -> contract.reads().isEmpty()
+                        || contracts.findListener(contract.id()).isEmpty())
+                .flatMap(contract -> Stream.ofNullable(contract.deliverTo()))
+                .filter(target -> !targets.getsReceipts(target))
+                .distinct()
+                .toList();
     }
 
     /** Where a field stands in the data of a schema version. */

@@ -159,7 +159,11 @@ class QueryController {
         return unwanted == null ? incidents.findOpen(paging) : incidents.findUnwanted(unwanted, paging);
     }
 
-    /** Event types: who sends each in which schema version, and which consumers take it. */
+    /**
+     * Event types: who sends each in which schema version, and which consumers take it.
+     *
+     * @param type lists only this type, and also the senders whose events were refused
+     */
     @GetMapping("/types")
     Page<EventTypes.EventType> listTypes(@RequestParam(required = false) @Nullable String type) {
         return new Page<>(types.find(type), null);
@@ -192,7 +196,7 @@ class QueryController {
     /** Who sends what to a consumer, by source and schema version. */
     @GetMapping("/consumers/{id}/usage")
     Page<Usages.Usage> listUsage(@PathVariable String id, @RequestParam(required = false) @Nullable String source) {
-        return new Page<>(usages.find(findContract(id).id(), source), null);
+        return new Page<>(usages.find(findContract(id), source), null);
     }
 
     /** @param problem why the contract files on disk are not in force; absent if they are */

@@ -1,10 +1,12 @@
 package dev.eventreceipts.query;
 
+import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.ledger.RejectionQueries;
 import dev.eventreceipts.ledger.RejectionQueries.SourceCount;
 import dev.eventreceipts.traffic.Kind;
 import dev.eventreceipts.traffic.Traffic;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -12,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.data.domain.Limit;
 import org.springframework.stereotype.Service;
 
 /** Counts who sends what to a consumer. */
@@ -20,7 +21,7 @@ import org.springframework.stereotype.Service;
 public class Usages {
 
     /** Of recorded events, and as many of refused ones. */
-    private static final Limit MAX_ROWS = Limit.of(1000);
+    private static final int MAX_ROWS = 1000;
 
     private final Traffic traffic;
     private final RejectionQueries rejections;
@@ -73,23 +74,31 @@ public class Usages {
      *
      * @param source null for all sources
      */
-    public List<Usage> find(String consumer, @Nullable String source) {
-        Stream<Usage> refused =
-                rejections.countBySource(consumer, source, MAX_ROWS).stream().map(Usage::fromRefused);
-        return Stream.concat(findRecorded(consumer, source), refused)
+    public List<Usage> find(ConsumerContract contract, @Nullable String source) {
+        var ofConsumer = new Traffic.Filter(contract.id(), null, source, null, null, null, null);
+        Stream<Usage> recorded = traffic.flushAndFind(ofConsumer).stream().map(Usage::fromRecorded);
+        Stream<Usage> refused = rejections.countBySource().stream()
+                .filter(group -> isMeantFor(contract, group))
+                .filter(group -> source == null || source.equals(group.source()))
+                .map(Usage::fromRefused);
+        return Stream.concat(addUp(recorded), addUp(refused))
                 .sorted(Comparator.comparing(Usage::source))
                 .toList();
     }
 
-    private Stream<Usage> findRecorded(String consumer, @Nullable String source) {
-        Map<List<Object>, Usage> bySourceAndVersion = new HashMap<>();
-        var ofConsumer = new Traffic.Filter(consumer, null, source, null, null, null, null);
-        for (Traffic.Row row : traffic.flushAndFind(ofConsumer)) {
-            Usage usage = Usage.fromRecorded(row);
-            bySourceAndVersion.merge(List.of(usage.source(), row.kind().version()), usage, Usage::plus);
-        }
-        return bySourceAndVersion.values().stream()
+    /** An invalid event reaches no consumer, but its producer is still one of those who send the type. */
+    private static boolean isMeantFor(ConsumerContract contract, SourceCount group) {
+        return group.consumer() == null
+                ? contract.takes(group.type(), group.producer())
+                : contract.id().equals(group.consumer());
+    }
+
+    private static Stream<Usage> addUp(Stream<Usage> parts) {
+        Map<List<@Nullable String>, Usage> sums = new HashMap<>();
+        parts.forEach(
+                part -> sums.merge(Arrays.asList(part.source, part.schemaVersion, part.reason), part, Usage::plus));
+        return sums.values().stream()
                 .sorted(Comparator.comparing(Usage::count).reversed())
-                .limit(MAX_ROWS.max());
+                .limit(MAX_ROWS);
     }
 }

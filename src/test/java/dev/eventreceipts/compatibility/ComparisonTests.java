@@ -154,7 +154,7 @@ class ComparisonTests {
 
         assertThat(comparison.report().summary())
                 .contains("Of 2 accepted events, 1 would be refused")
-                .endsWith("The check tried 2 of about 2,000,000 accepted events.");
+                .contains("The check tried 2 of about 2,000,000 accepted events.");
     }
 
     @Test

@@ -165,13 +165,13 @@ class CompatibilityIntegrationTests {
         }
 
         @Test
-        void draftForANewConsumerReadsWhatEverySampleHas() {
+        void draftForANewConsumerReadsOnlyWhatIsPicked() {
             String event = """
                     {"specversion":"1.0","id":"%s","source":"urn:checkout:a","type":"com.example.refund.created",
                     "subject":"r","data":{"schemaVersion":1,"amount":%s,"order":{"id":"order-104"}%s}}""";
 
             Response draft = receiver.post(
-                    "/contracts/draft",
+                    "/contracts/draft?read=/amount",
                     Map.of("Content-Type", "application/cloudevents-batch+json"),
                     "[" + event.formatted("a", 1, ",\"note\":\"late\"") + "," + event.formatted("b", 1.5, "") + "]");
 
@@ -179,16 +179,17 @@ class CompatibilityIntegrationTests {
                     # Choose the id now: it is a part of every receipt.
                     id: refund-created@1
                     types: [com.example.refund.created]
+                    # Without deliver-to, the events are recorded and go nowhere.
                     result-version: 1
                     accepts:
                       - { version: 1 }
-                    # Delete what the consumer does not need.
+                    # Remove the # before each field that the consumer needs.
                     reads:
                       - { field: amount, type: number }
-                      - { field: orderId, type: string, pointer: /order/id }
-                      # - { field: note, type: string, default: null } # not in every event
+                      # - { field: orderId, type: string, pointer: /order/id }
+                      # - { field: note, type: string, default: null }
                     """);
-            assertThat(check("", draft.text()).status()).isEqualTo(200);
+            assertThat(check("", draft.text()).at("/summary")).endsWith("its events are recorded and go nowhere.");
         }
 
         @Test

@@ -42,7 +42,7 @@ class ListenerDraftTests {
     Path directory;
 
     @Test
-    void recordIsInTheProvidersStyleAndNullableWhereAFieldIsNotAlwaysThere() throws Exception {
+    void recordIsInTheProvidersStyleAndRequiresNothing() throws Exception {
         String source = propose(
                 StripeEvents.subscription(TYPE, "sub_1", StripeEvents.ACACIA),
                 StripeEvents.subscription(TYPE, "sub_2", StripeEvents.BASIL));
@@ -50,7 +50,10 @@ class ListenerDraftTests {
         assertThat(source)
                 .contains("id = \"customer-subscription-updated\", from = \"stripe\"")
                 .contains("versions = {\"*.acacia\", \"*.basil\"}")
-                .contains("  String collectionMethod,", "  boolean cancelAtPeriodEnd,", "  long unitAmount,")
+                .contains(
+                        "@Nullable String collectionMethod,",
+                        "@Nullable Boolean livemode,",
+                        "@Nullable Long unitAmount,")
                 .contains(
                         "@Nullable Instant currentPeriodEnd", "@Nullable JsonNode cancelAt,", "List<String> discounts");
     }
@@ -63,7 +66,8 @@ class ListenerDraftTests {
                  "object":{"record":{"java":{"override":1}}}, "mixed":[1, "two"], "lists":[[true], []], "huge":1e5000,
                  "big":99999999999999999999, "nul":"\\u0000", "%s":{"%d":1}, "time":"2026-01-01T00:00:00Z"}""";
 
-        assertThat(propose(event(object))).contains("@JsonProperty(\"class\") long classValue", "List<@Nullable Long>");
+        assertThat(propose(event(object)))
+                .contains("@JsonProperty(\"class\") @Nullable Long classValue", "List<@Nullable Long>");
     }
 
     @Test

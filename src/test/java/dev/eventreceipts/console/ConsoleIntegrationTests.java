@@ -8,6 +8,7 @@ import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebServer;
 import dev.eventreceipts.contract.ContractRegistry;
+import dev.eventreceipts.listener.StripeEvents;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -29,6 +31,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The pages as a browser without scripts sees them. */
 class ConsoleIntegrationTests {
@@ -42,6 +47,7 @@ class ConsoleIntegrationTests {
             """;
 
     private static final String REFUND = "refund.created";
+    private static final String NOWHERE = "has no deliver-to, so its events are recorded and go nowhere.";
 
     @TempDir
     static Path contracts;
@@ -64,7 +70,9 @@ class ConsoleIntegrationTests {
         declare("letters@1", "letter.sent", 1);
         declare("parcels@1", "parcel.sent", 1);
         Files.writeString(contracts.resolve("parcels@1.yaml"), "deliver-to: parcels\n", StandardOpenOption.APPEND);
-        target = new WebServer(WebServer.answer(422));
+        target = new WebServer(exchange -> WebServer.answer(
+                        exchange.getRequestHeaders().getFirst("ce-type").equals("parcel.sent") ? 422 : 204)
+                .handle(exchange));
         running = RunningReceiver.start(
                 OnH2.Database.newDatabase(),
                 "--event-receipts.targets.parcels.url=" + target.url(),
@@ -120,6 +128,119 @@ class ConsoleIntegrationTests {
             assertThat(incident.asNormalizedText())
                     .contains("Your event bad was refused")
                     .contains("The other events of its batch were refused with it, so send them again too.");
+        }
+    }
+
+    /** Sends a batch. The ids are the type with a number. */
+    private static void deliverAll(String type, int count, IntFunction<String> data) {
+        String event = """
+                {"specversion":"1.0","id":"%s-%d","source":"%s","type":"%1$s","subject":"s","data":%s}""";
+        for (int start = 0; start < count; start += 100) {
+            String batch = IntStream.range(start, Math.min(count, start + 100))
+                    .mapToObj(n -> event.formatted(type, n, Receiver.SOURCE, data.apply(n)))
+                    .collect(Collectors.joining(",", "[", "]"));
+            receiver.post("/shop/events", Map.of("Content-Type", "application/cloudevents-batch+json"), batch);
+        }
+    }
+
+    private static HtmlPage incident(WebClient browser, String type, String reason, String consumer, int version)
+            throws IOException {
+        return open(
+                browser,
+                "/console/incident?type=%s&reason=%s&consumer=%s&schemaVersion=%d"
+                        .formatted(type, reason, consumer, version));
+    }
+
+    private static List<String> texts(HtmlPage page, String selector) {
+        return page.querySelectorAll(selector).stream()
+                .map(DomNode::getTextContent)
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, Their ids:, 20", "201, The first 200 ids:, 200"})
+    void textForTheProducerNamesTheEvents(int count, String introduction, int named) throws IOException {
+        String type = "trip.lost" + count;
+        deliverAll(type, count, n -> "{\"schemaVersion\":1}");
+        try (WebClient browser = browser()) {
+            HtmlPage page = incident(browser, type, "missing-data-status", "trips@1", 1);
+            String text = texts(page, "pre.wrap").get(0);
+
+            assertThat(text).startsWith(count + " of your events were refused").contains(introduction);
+            assertThat(text.split(type + "-")).hasSize(named + 1);
+            assertThat(receiver.get(page.<HtmlAnchor>querySelector("a[href$=csv]")
+                                    .getHrefAttribute())
+                            .text())
+                    .hasLineCount(count + 1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {120, 600})
+    void newConsumerIsOfferedTheFieldsOfAllEventsAndTheOnlyTarget(int count) throws IOException {
+        String type = "crate.packed" + count;
+        deliverAll(type, count, n -> "{\"schemaVersion\":1,\"a\":1%s}".formatted(n < 100 ? ",\"early\":1" : ""));
+        try (WebClient browser = browser()) {
+            HtmlPage page = incident(browser, type, "type-not-in-contract", "", 1);
+            assertThat(texts(page, "#yaml").get(0)).contains("\ndeliver-to: parcels\n", "reads: []");
+
+            page.<HtmlInput>getElementByName("read./early").setChecked(true);
+            HtmlPage picked = button(page, "Show the contract").click();
+            assertThat(texts(picked, "#yaml").get(0))
+                    .endsWith("reads:\n  - { field: early, type: number, default: null }\n");
+            assertThat(button(picked, "Check").<HtmlPage>click().asNormalizedText())
+                    .contains("would accept %d of the %1$d".formatted(count), "Accepted events go to parcels.");
+        }
+    }
+
+    /** The newest invoice has no subscription, and a default would hide that it has moved. */
+    @ParameterizedTest
+    @CsvSource({"required, ''", "optional, ', default: null'"})
+    void movedFieldOfALargeInvoiceIsShownAndOfferedFirst(String name, String orElse) throws IOException {
+        String type = "invoice." + name;
+        put("/shop/consumers/" + name + "?reason=test", """
+                id: %s
+                types: [%s]
+                deliver-to: parcels
+                reads: [{ field: subscription, type: string, pointer: /data/object/subscription%s }]
+                """.formatted(name, type, orElse));
+        deliver(type, Receiver.newId(), invoice(1, StripeEvents.ACACIA, "sub_1"), 201);
+        deliver(type, Receiver.newId(), invoice(2, StripeEvents.BASIL, "sub_2"), 422);
+        deliver(type, Receiver.newId(), invoice(2, StripeEvents.BASIL, ""), 422);
+        try (WebClient browser = browser()) {
+            HtmlPage page = incident(browser, type, "schema-version-not-accepted", name, 2);
+            assertThat(texts(page, ".choice code").get(0))
+                    .isEqualTo("/data/object/parent/subscription_details/subscription");
+            assertThat(texts(page, "div > .diff tbody th"))
+                    .startsWith("/data/object/subscription")
+                    .hasSizeLessThan(9);
+            assertThat(texts(page, ".more .diff th")).hasSizeGreaterThan(100);
+            assertThat(texts(page, "#yaml").get(0)).contains("deliver-to: parcels");
+
+            HtmlPage fields = open(browser, "/console/types?type=" + type);
+            assertThat(texts(fields, "section > .fields b")).hasSize(12).contains("/data/object/subscription");
+            assertThat(fields.asNormalizedText().replaceAll("\\s+", " "))
+                    .contains("/schemaVersion number always 1 " + name, "sent to parcels", "version 2 0 2")
+                    .doesNotContain("no contract");
+        }
+    }
+
+    private static String invoice(int number, String version, String subscription) {
+        return "{\"schemaVersion\":" + number + ","
+                + StripeEvents.invoice("in_1", version, subscription).substring(1);
+    }
+
+    @Test
+    void senderOfInvalidEventsIsAmongThoseWhoSendAType() throws IOException {
+        Map<String, String> headers = Receiver.headers(Receiver.newId());
+        headers.putAll(Map.of("ce-type", "trip.late", "ce-source", "urn:checkout:till", "ce-time", "noon"));
+        receiver.post("/shop/events", headers, Receiver.data(1, "paid"));
+        try (WebClient browser = browser()) {
+            assertThat(open(browser, "/console/types?type=trip.late")
+                            .asNormalizedText()
+                            .replaceAll("\\s+", " "))
+                    .contains("urn:checkout:till version unknown 0 1");
+            assertThat(receiver.get("/shop/consumers/trips@1/usage").text()).contains("urn:checkout:till");
         }
     }
 
@@ -179,18 +300,23 @@ class ConsoleIntegrationTests {
             HtmlPage incident = open(browser, "/console")
                     .getAnchorByText("No consumer takes invoice.sent")
                     .click();
-            HtmlPage checked = button(incident, "Check").click();
-            assertThat(checked.asNormalizedText()).contains("of 1 refused events would be accepted");
+            incident.<HtmlInput>getElementByName("read./number").setChecked(true);
+            incident.<HtmlInput>querySelector("[name=target][value='-']").setChecked(true);
+            HtmlPage proposed = button(incident, "Show the contract").click();
+            HtmlPage checked = button(proposed, "Check").click();
+            assertThat(checked.asNormalizedText()).contains("of 1 refused events would be accepted", NOWHERE);
             HtmlInput reason = checked.getElementByName("why");
             reason.type("billing wants them");
             HtmlPage applied = button(checked, "Apply contract").click();
-            assertThat(applied.asNormalizedText()).contains("of 1 refused events will be accepted");
-            assertThat(textInForce("invoice-sent@1")).contains("field: number");
+            assertThat(applied.asNormalizedText()).contains("of 1 refused events will be accepted", NOWHERE);
+            assertThat(textInForce("invoice-sent@1")).contains("\n  - { field: number");
+            assertThat(open(browser, "/console/consumer?id=invoice-sent@1").asNormalizedText())
+                    .contains(NOWHERE);
 
             HtmlPage replaying = button(applied, "Replay 1 event").click();
             await().until(
                             () -> browser.<HtmlPage>getPage(replaying.getUrl()).asNormalizedText(),
-                            text -> text.contains("Replay finished: 1 of 1 events accepted"));
+                            text -> text.contains("Replay finished: 1 of 1 events accepted") && text.contains(NOWHERE));
             assertThat(open(browser, "/console/activity").asNormalizedText())
                     .contains(
                             "anonymous applied a contract: “billing wants them”",

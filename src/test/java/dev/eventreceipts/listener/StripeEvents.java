@@ -1,9 +1,10 @@
 package dev.eventreceipts.listener;
 
+import java.util.Collections;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Events about a subscription in Stripe's form and of its size, written by hand. */
+/** Events about subscriptions and invoices in Stripe's form and of its size, written by hand. */
 public final class StripeEvents {
 
     public static final String ACACIA = "2025-02-24.acacia";
@@ -38,15 +39,43 @@ public final class StripeEvents {
              "recurring":{"interval":"month", "interval_count":1, "meter":null, "usage_type":"licensed"},
              "transform_quantity":null, "unit_amount":1200, "unit_amount_decimal":"1200"}""";
 
+    private static final String INVOICE = """
+            {"id":"evt_%1$s", "object":"event", "api_version":"%2$s", "created":1764547200, "type":"invoice.paid",
+             "pending_webhooks":1, "data":{"object":{
+              "id":"%1$s", "object":"invoice", "amount_paid":1200, "billing_reason":"subscription_cycle",
+              "customer":"cus_secret", "lines":{"object":"list", "data":[%3$s]},
+              "payment_settings":{"payment_method_options":{%4$s}}, %5$s, "status":"paid"}}}""";
+
     private StripeEvents() {}
+
+    /**
+     * An invoice of 10 KB. From basil on, its subscription is in its parent, and in the parent of each line.
+     *
+     * @param subscription empty for an invoice that has none
+     */
+    public static String invoice(String id, String version, String subscription) {
+        String own = subscription.isEmpty() ? "\"subscription\":null" : "\"subscription\":\"" + subscription + "\"";
+        String ofLine = own;
+        if (!version.endsWith("acacia")) {
+            ofLine = "\"parent\":{\"subscription_item_details\":{\"subscription_item\":\"si_1\", %s}}".formatted(own);
+            own = subscription.isEmpty()
+                    ? "\"parent\":null"
+                    : "\"parent\":{\"type\":\"subscription_details\", \"subscription_details\":{%s}}".formatted(own);
+        }
+        String line = "{\"id\":\"il_1\", \"amount\":1200, \"price\":%s, %s}".formatted(PRICE, ofLine);
+        return INVOICE.formatted(id, version, String.join(",", Collections.nCopies(12, line)), options(), own);
+    }
+
+    private static String options() {
+        return IntStream.range(0, 40)
+                .mapToObj("\"method_%d\":{\"network\":null, \"request_three_d_secure\":\"automatic\"}"::formatted)
+                .collect(Collectors.joining(","));
+    }
 
     /** From basil on, the period is in each item, behind more than a hundred other values. */
     public static String subscription(String type, String id, String version) {
         String period = "\"current_period_end\":%d, \"current_period_start\":1764547200,".formatted(PERIOD_END);
         boolean isInItem = !version.endsWith("acacia");
-        String options = IntStream.range(0, 40)
-                .mapToObj("\"method_%d\":{\"network\":null, \"request_three_d_secure\":\"automatic\"}"::formatted)
-                .collect(Collectors.joining(","));
-        return EVENT.formatted(id, version, type, PRICE, isInItem ? "" : period, isInItem ? period : "", options);
+        return EVENT.formatted(id, version, type, PRICE, isInItem ? "" : period, isInItem ? period : "", options());
     }
 }

@@ -27,14 +27,16 @@ import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.TenantSecrets;
 import dev.eventreceipts.WebServer;
+import dev.eventreceipts.cloudevent.CloudEventReader;
 import dev.eventreceipts.cloudevent.Delivery;
-import dev.eventreceipts.cloudevent.ReadResult;
+import dev.eventreceipts.cloudevent.KnownVersions;
 import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.compatibility.ContractDraft;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractDirectory;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.ledger.Rejections;
+import dev.eventreceipts.listener.StripeEvents;
 import dev.eventreceipts.traffic.Traffic;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
@@ -740,15 +742,42 @@ class WebhookIntegrationTests {
     }
 
     @Test
-    void proposedContractReadsNothingThatChangesInARetry() throws Exception {
-        stripe(
-                "stripe",
-                "whsec_new-secret",
-                subscription("2025-02-24.acacia", "{\"total\":1}").replace("customer.subscription", "invoice"));
+    void draftTakesAProvidersBodyAndOffersNothingThatChangesInARetry() {
+        String invoice = StripeEvents.invoice("in_1", StripeEvents.ACACIA, "sub_1");
+        Map<String, String> asCurlSendsIt = Map.of("Content-Type", FORM);
 
-        assertThat(running.bean(ContractDraft.class).create(refusedEvents(), null))
-                .contains("field: dataObjectTotal")
-                .doesNotContain("field: pending_webhooks");
+        assertThat(ada.post("/contracts/draft?producer=stripe", asCurlSendsIt, invoice)
+                        .text())
+                .contains("from: [stripe]", "types: [invoice.paid]", "name: \"*.acacia\"", "# deliver-to: unused")
+                .contains("# - { field: dataObjectSubscription, type: string, pointer: /data/object/subscription }")
+                .doesNotContain("pending_webhooks");
+        assertThat(ada.post("/contracts/draft", asCurlSendsIt, invoice).at("/detail"))
+                .contains("set the parameter producer to one of", "stripe-test");
+    }
+
+    @Test
+    void draftNeedsOnlyTheHeaderWithTheType() {
+        String address = "/contracts/draft?producer=shopify";
+
+        assertThat(ada.post(address, Map.of(), "{\"id\":1}").at("/detail"))
+                .startsWith("Send the header X-Shopify-Topic");
+        assertThat(ada.post(address, Map.of("X-Shopify-Topic", "orders/paid"), "{\"id\":1}")
+                        .text())
+                .contains("id: orders-paid@1", "types: [orders/paid]", "name: \"*\"");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/events.jsonl", "/events/sample.jsonl", "/receipts"})
+    void draftTakesALineOfAnExport(String export) throws Exception {
+        String type = "customer.subscription." + id;
+        String body = subscription("2025-02-24.acacia", "{\"current_period_end\":1}");
+        stripe("stripe", "whsec_new-secret", body.replace("customer.subscription.updated", type));
+        Response exported = ada.get(export + "?type=" + type);
+        String line =
+                export.equals("/receipts") ? exported.body().at("/items/0").toString() : exported.text();
+
+        assertThat(ada.post("/contracts/draft", Map.of(), line + "\n" + line).text())
+                .contains("from: [stripe]", type, "name: \"*.acacia\"", "pointer: /data/object/current_period_end");
     }
 
     private List<ValidEvent> refusedEvents() {
@@ -756,7 +785,8 @@ class WebhookIntegrationTests {
                 .findById(UUID.fromString(ada.get("/rejections?id=" + id).at("/items/0/id")))
                 .orElseThrow()
                 .delivery();
-        return List.of(((ReadResult.Valid) running.bean(ContractDraft.class).read(input))
+        return List.of(running.bean(CloudEventReader.class)
+                .read(input, new KnownVersions() {})
                 .events()
                 .get(0)
                 .event());

@@ -21,7 +21,7 @@ function ago(at) {
 function prepare(root) {
   root.querySelectorAll('time[datetime]').forEach(showTime);
   root.querySelectorAll('.editor textarea').forEach(markNewLines);
-  root.querySelectorAll('button[data-copy]').forEach(button => { button.hidden = false; });
+  root.querySelectorAll('button[data-copy], .filter').forEach(control => { control.hidden = false; });
   root.querySelectorAll('input[data-value]').forEach(input => { // in the time zone of the reader
     const at = new Date(input.dataset.value);
     input.value = new Date(at - at.getTimezoneOffset() * 60000).toISOString().slice(0, 16);
@@ -47,7 +47,21 @@ function markNewLines(textarea) {
   }));
 }
 
+// shows only the rows that contain the text, folded ones too
+function filterRows(input) {
+  const scope = input.closest('[data-filtered]');
+  const text = input.value.trim().toLowerCase();
+  scope.querySelectorAll('[data-row]').forEach(row => { row.hidden = !row.textContent.toLowerCase().includes(text); });
+  scope.querySelectorAll('details.more').forEach(more => { more.open = text !== ''; });
+}
+
+// Enter in a filter must not apply the contract of the form around it
+document.addEventListener('keydown', event => {
+  if (event.key === 'Enter' && event.target.closest('.filter')) event.preventDefault();
+});
+
 document.addEventListener('input', event => {
+  if (event.target.closest('.filter')) filterRows(event.target);
   if (event.target.closest('.editor')) markNewLines(event.target);
 });
 
@@ -76,7 +90,7 @@ document.addEventListener('formdata', event => {
 
 // If a request finds the session expired, this tab keeps the page's fields and brings them back after the login.
 const isLogin = document.body.classList.contains('login');
-const fields = () => [...document.querySelectorAll('main :is(input, textarea, select):not([type=hidden]), main [name=basedOn]')];
+const fields = () => [...document.querySelectorAll('main :is(input, textarea, select):not([type=hidden], .filter *), main [name=basedOn]')];
 const isChoice = field => field.type === 'radio' || field.type === 'checkbox';
 const keyOf = field => [field.form.getAttribute('action'), field.name, isChoice(field) && field.value].join();
 const propertyOf = field => isChoice(field) ? 'checked' : 'value';
