@@ -250,7 +250,8 @@ class LargeDatabaseIntegrationTests {
         @Test
         @Order(AFTER_THE_OTHERS)
         void largeDecisionsOfTheConsoleFinishInTheBackground() {
-            String decision = "target=billing&all=undecided&decision=DISMISS&reason=old&seenAt=" + Instant.now();
+            String decision =
+                    "target=billing&all=undecided&decision=DISMISS&sure=true&reason=old&seenAt=" + Instant.now();
 
             assertThat(submit("/console/outbox", decision))
                     .contains("applied to 1,000 events at once", "follow in the background");

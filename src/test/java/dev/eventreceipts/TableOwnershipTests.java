@@ -20,7 +20,7 @@ class TableOwnershipTests {
     private static final Pattern TABLE = Pattern.compile("\\bevent_receipts_([a-z_]+)");
 
     private static final Map<String, List<String>> TABLES_BY_PACKAGE = Map.of(
-            "audit", List.of("audit_entry"),
+            "audit", List.of("audit_entry", "audit_item"),
             "contract", List.of("receiver", "revision"),
             "database", List.of("history", "turn"),
             "job", List.of("job"),

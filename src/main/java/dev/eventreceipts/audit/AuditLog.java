@@ -2,10 +2,8 @@ package dev.eventreceipts.audit;
 
 import dev.eventreceipts.web.Position;
 import dev.eventreceipts.web.Search;
-import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.springframework.data.domain.Limit;
 import org.springframework.data.jpa.repository.JpaSpecificationExecutor;
 import org.springframework.data.jpa.repository.Modifying;
 import org.springframework.data.jpa.repository.NativeQuery;
@@ -22,16 +20,21 @@ public interface AuditLog extends Repository<AuditEntry, UUID>, JpaSpecification
      * @param target the path of what the action changes, such as {@code /rejections/…}, without a context path
      * @param reason as the operator wrote it
      * @param outcome such as {@code dismissed}
+     * @return the entry's id
      */
+    default UUID add(String operator, String action, String target, @Nullable String reason, String outcome) {
+        UUID id = UUID.randomUUID();
+        addWithId(id, operator, action, target, reason, outcome);
+        return id;
+    }
+
+    /** Like {@link #add}, for the start of a job: its steps then know the entry by the job's id. */
     @Transactional
     @Modifying
     @NativeQuery("""
             insert into event_receipts_audit_entry (id, at, operator, action, target, reason, outcome)
-            values (:#{T(java.util.UUID).randomUUID()}, current_timestamp, :operator, :action, :target, :reason, :outcome)""")
-    void add(String operator, String action, String target, @Nullable String reason, String outcome);
-
-    /** What was done to these targets, which are paths without a context path; newest first. */
-    List<AuditEntry> findByTargetInOrderByAtDesc(List<String> targets, Limit limit);
+            values (:id, current_timestamp, :operator, :action, :target, :reason, :outcome)""")
+    void addWithId(UUID id, String operator, String action, String target, @Nullable String reason, String outcome);
 
     /** All entries, by their time. */
     default Search<AuditEntry> search() {

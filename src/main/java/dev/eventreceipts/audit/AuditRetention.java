@@ -23,9 +23,13 @@ public class AuditRetention implements FreeTexts {
         this.database = database;
     }
 
-    /** Removes the oldest entries from before a time in the caller's transaction, and returns how many. */
+    /**
+     * Removes the oldest entries and items from before a time in the caller's transaction. Returns the larger count.
+     */
     public int removeEntries(Instant before, int limit) {
-        return database.shared().deleteOldest("event_receipts_audit_entry", "at", before, limit);
+        return Math.max(
+                database.shared().deleteOldest("event_receipts_audit_entry", "at", before, limit),
+                database.shared().deleteOldest("event_receipts_audit_item", "at", before, limit));
     }
 
     @Override

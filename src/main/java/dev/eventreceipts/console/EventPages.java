@@ -1,7 +1,6 @@
 package dev.eventreceipts.console;
 
-import dev.eventreceipts.audit.AuditEntry;
-import dev.eventreceipts.audit.AuditLog;
+import dev.eventreceipts.audit.AuditedItems;
 import dev.eventreceipts.cloudevent.CloudEventWriter;
 import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.ledger.Receipts;
@@ -9,6 +8,7 @@ import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
 import dev.eventreceipts.ledger.StoredReceipt;
+import dev.eventreceipts.outbox.OutboxMessage;
 import dev.eventreceipts.outbox.OutboxMessages;
 import dev.eventreceipts.query.EventHistories;
 import dev.eventreceipts.query.EventHistories.History;
@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.data.domain.Limit;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
 import org.springframework.util.StringUtils;
@@ -52,16 +52,27 @@ import org.springframework.web.servlet.support.ServletUriComponentsBuilder;
 @Controller
 class EventPages {
 
-    private static final Limit MAX_ACTIONS = Limit.of(50);
     private static final Paging FOUND = Paging.first(50);
     private static final String EVENT = "event/source,event/id,event/type,event/subject,producer,consumer";
+
+    private static final String REPLAYED = "replayed it";
+
+    /** How the timeline words the actions of the audit log; {@code %s} is the target. */
+    private static final Map<String, String> ACTIONS = Map.of(
+            "replay", REPLAYED,
+            "replay-start", REPLAYED,
+            "dismiss", "dismissed the refusal",
+            "outbox-retry", "sent it to %s again",
+            "outbox-resend", "sent it to %s again, after it had been delivered",
+            "outbox-confirm", "confirmed that it has arrived at %s",
+            "outbox-dismiss", "decided never to send it to %s");
 
     private final ReceiptSearch search;
     private final Rejections rejections;
     private final RejectionSearch rejectionSearch;
     private final EventHistories histories;
     private final OutboxMessages messages;
-    private final AuditLog audit;
+    private final AuditedItems audit;
     private final Replayer replayer;
     private final Dismissals dismissals;
     private final Texts texts;
@@ -73,7 +84,7 @@ class EventPages {
             RejectionSearch rejectionSearch,
             EventHistories histories,
             OutboxMessages messages,
-            AuditLog audit,
+            AuditedItems audit,
             Replayer replayer,
             Dismissals dismissals,
             Texts texts,
@@ -93,7 +104,8 @@ class EventPages {
     @GetMapping("/console/events")
     String accepted(ReceiptFilter filter, Paging paging, WebRequest request, Model model) {
         var listing = new Listing<>(
-                "recordedAt," + EVENT + ",inputSchemaVersion,repeats,projection,id,inputSchemaVersionName,filteredBy",
+                "recordedAt," + EVENT
+                        + ",inputSchemaVersion,repeats,projection,id,inputSchemaVersionName,filteredBy,receivedAt",
                 page -> search.find(filter, page));
         return list(filter, request, model.addAttribute("accepted", byEvent(listing.show(paging, model))));
     }
@@ -219,9 +231,12 @@ class EventPages {
     }
 
     private String show(History history, Model model) {
-        model.addAttribute("history", history).addAttribute("timeline", timeline(history));
+        model.addAttribute("seenAt", messages.now());
         List<UUID> receipts = history.receipts().stream().map(StoredReceipt::id).toList();
-        model.addAttribute("messages", messages.findByIdInOrderByTarget(receipts));
+        List<OutboxMessage> sent = messages.findByIdInOrderByTarget(receipts);
+        model.addAttribute("history", history)
+                .addAttribute("timeline", timeline(history, sent))
+                .addAttribute("messages", sent);
         return "event";
     }
 
@@ -246,10 +261,11 @@ class EventPages {
         }
     }
 
-    /** What happened to an event, and what operators did about its rejections, in the order of time. */
-    private List<Step> timeline(History history) {
+    /** What happened to an event, and what operators did about it, in the order of time. */
+    private List<Step> timeline(History history, List<OutboxMessage> sent) {
         List<Step> steps = new ArrayList<>();
-        List<String> targets = new ArrayList<>();
+        Map<String, String> namesByPath = new HashMap<>();
+        sent.forEach(message -> namesByPath.put("/outbox/" + message.id(), message.target()));
         String producer = "The producer";
         long repeats = 0;
         Instant last = Instant.MIN;
@@ -262,31 +278,37 @@ class EventPages {
                 String reason = rejection.lastTryReason();
                 steps.add(new Step(rejection.lastTriedAt(), "refused", who, "refused it again", reason));
             }
-            targets.add(path);
+            namesByPath.put(path, who);
             producer = Objects.requireNonNullElse(rejection.producer(), producer);
             repeats = Math.max(repeats, rejection.count() - 1);
             last = rejection.count() > 1 && rejection.lastSeenAt().isAfter(last) ? rejection.lastSeenAt() : last;
         }
         for (StoredReceipt receipt : history.receipts()) {
             steps.add(toStep(receipt));
+            namesByPath.put("/receipts/" + receipt.id(), receipt.consumer());
             producer = Objects.requireNonNullElse(receipt.producer(), producer);
             repeats = Math.max(repeats, receipt.repeats()); // Each consumer counts all repeats.
             Instant repeated = receipt.lastRepeatedAt();
             last = repeated != null && repeated.isAfter(last) ? repeated : last;
         }
-        Instant first = Collections.min(steps, Comparator.comparing(Step::at)).at();
+        Instant first = Collections.min(Stream.concat(
+                        steps.stream().map(Step::at), history.events().stream().map(RecordedEvent::arrivedAt))
+                .toList());
         steps.add(0, new Step(first, "sent", producer, "sent it", null));
         if (repeats > 0) {
             String times = repeats == 1 ? "once more" : repeats + " times more";
             steps.add(new Step(last, "sent", producer, "sent it " + times, "Repeats have no effect"));
         }
-        for (AuditEntry action : audit.findByTargetInOrderByAtDesc(targets, MAX_ACTIONS)) {
-            String text = action.action().equals("replay") ? "replayed it" : "dismissed the refusal";
+        for (AuditedItems.Action action : audit.find(List.copyOf(namesByPath.keySet()))) {
+            String text =
+                    ACTIONS.getOrDefault(action.action(), action.action()).formatted(namesByPath.get(action.target()));
             String reason = action.reason() == null ? null : "“" + action.reason() + "”";
             steps.add(new Step(action.at(), "action", action.operator(), text, reason));
         }
-        // The database sets the time of an action, and its clock may be up to a second ahead of the receiver's.
-        steps.sort(Comparator.comparing(step -> step.style.equals("action") ? step.at.minusSeconds(1) : step.at));
+        // A replay comes before its result, although the database's clock may be up to a second ahead of the
+        // receiver's.
+        steps.sort(Comparator.comparing(step ->
+                step.text.equals(REPLAYED) ? Collections.max(List.of(step.at.minusSeconds(1), first)) : step.at));
         return steps;
     }
 

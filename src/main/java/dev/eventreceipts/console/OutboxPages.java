@@ -2,13 +2,17 @@ package dev.eventreceipts.console;
 
 import dev.eventreceipts.audit.AuditLog;
 import dev.eventreceipts.job.Job;
+import dev.eventreceipts.outbox.Cause;
 import dev.eventreceipts.outbox.MessageDecisions;
 import dev.eventreceipts.outbox.MessageDecisions.Command;
 import dev.eventreceipts.outbox.MessageDecisions.Decision;
+import dev.eventreceipts.outbox.MessageDecisions.Preview;
 import dev.eventreceipts.outbox.MessageFilter;
 import dev.eventreceipts.outbox.MessageSearch;
 import dev.eventreceipts.outbox.MessageState;
+import dev.eventreceipts.outbox.Outage;
 import dev.eventreceipts.outbox.Outbox;
+import dev.eventreceipts.outbox.OutboxMessage;
 import dev.eventreceipts.outbox.OutboxMessages;
 import dev.eventreceipts.outbox.TargetReports;
 import dev.eventreceipts.outbox.TargetStatus;
@@ -18,10 +22,12 @@ import dev.eventreceipts.web.ProblemType;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
+import org.springframework.util.MultiValueMap;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
@@ -36,6 +42,9 @@ class OutboxPages {
             "undecided", MessageState.UNDECIDED,
             "waiting", MessageState.ON_THE_WAY,
             "done", MessageState.FINISHED);
+
+    /** Up to so many uncertain messages of a cause are listed, each with its own buttons. */
+    private static final int MAX_LISTED = 10;
 
     private final Outbox outbox;
     private final OutboxMessages messages;
@@ -77,12 +86,20 @@ class OutboxPages {
 
     /**
      * @param all instead of the selected messages: all {@code undecided} ones, or all that are {@code safe} to retry
+     * @param sure true once the operator has answered the question of the page {@code decision}
      */
-    record Form(@Nullable List<UUID> message, @Nullable String all, Decision decision, String reason, Instant seenAt) {}
+    record Form(
+            @Nullable List<UUID> message,
+            @Nullable String all,
+            Decision decision,
+            @Nullable String reason,
+            Instant seenAt,
+            @Nullable Boolean sure) {}
 
     @PostMapping("/console/outbox")
     String decide(
             @RequestParam(defaultValue = "undecided") String show,
+            @RequestParam MultiValueMap<String, String> fields,
             Form form,
             MessageFilter filter,
             Paging paging,
@@ -90,27 +107,90 @@ class OutboxPages {
             RedirectAttributes next) {
         ProblemType.INVALID_PARAMETER.throwIf(form.decision == null || form.seenAt == null, "Choose a decision.");
         String target = filter.target();
+        boolean isForAll = form.all != null && target != null;
+        if (!isForAll && form.message == null) {
+            return outbox(show, filter, paging, model.addAttribute("mistake", "Select at least one event."));
+        }
+        List<UUID> selected = Objects.requireNonNullElse(form.message, List.of());
         List<MessageState> states =
                 "safe".equals(form.all) ? outbox.statesSafeToRetry(target) : filter.stateOr(findStates(show));
         Command command = new Command(form.decision, states, form.seenAt, Operators.actingAs(null), form.reason);
-        if (form.all != null && target != null) {
+        if (!Boolean.TRUE.equals(form.sure) && !"safe".equals(form.all)) {
+            Preview preview =
+                    isForAll ? decisions.preview(filter, command) : new Preview(messages.findByIdIn(selected), true);
+            if (needsQuestion(form.decision, preview, filter.result())) {
+                fields.keySet().removeAll(List.of("reason", "sure", "_csrf"));
+                model.addAttribute("preview", preview)
+                        .addAttribute("fields", fields)
+                        .addAttribute("resendWarning", MessageDecisions.RESEND_WARNING);
+                return "decision";
+            }
+        }
+        if (isForAll) {
             Job job = decisions.decideAll(filter, command);
-            next.addAttribute("target", target)
-                    .addAttribute("decided", job.done())
-                    .addAttribute("goesOn", !job.hasEnded());
-            outbox.probe(form.decision == Decision.RETRY ? target : null);
-            return "redirect:/console/outage";
+            next.addAttribute("decided", job.count(MessageDecisions.CHANGED)).addAttribute("goesOn", !job.hasEnded());
+        } else {
+            int changed = decisions.decide(selected, command);
+            if (target == null) {
+                return show.equals("done")
+                        ? "redirect:/console/receipts/" + selected.get(0)
+                        : "redirect:/console/outbox";
+            }
+            next.addAttribute("decided", changed);
         }
-        if (form.message == null) {
-            return outbox(show, filter, paging, model.addAttribute("mistake", "Select at least one event."));
-        }
-        decisions.decide(form.message, command);
-        return "redirect:/console/outbox";
+        outbox.probe(form.decision == Decision.RETRY ? target : null);
+        next.addAttribute("target", target);
+        return "redirect:/console/outage";
+    }
+
+    /** @param cause the last result of all the messages; null if the operator has not chosen one */
+    private boolean needsQuestion(Decision decision, Preview preview, @Nullable String cause) {
+        boolean areMany = preview.messages().size() > 1 || !preview.isComplete();
+        boolean mayRepeat = !preview.isComplete()
+                || preview.messages().stream()
+                        .anyMatch(message ->
+                                message.state() == MessageState.UNCERTAIN && !outbox.isIdempotent(message.target()));
+        return switch (decision) {
+            case RESEND -> true;
+            case DISMISS -> areMany;
+            case CONFIRM -> areMany && cause == null;
+            case RETRY -> areMany && mayRepeat && !Cause.isErrorOfTarget(cause);
+        };
     }
 
     /** The states of a tab in which a person can decide about a message. */
     private static List<MessageState> findStates(String tab) {
-        return tab.equals("waiting") ? List.of(MessageState.WAITING, MessageState.PENDING) : MessageState.UNDECIDED;
+        return switch (tab) {
+            case "waiting" -> List.of(MessageState.WAITING, MessageState.PENDING);
+            case "done" -> List.of(MessageState.CONFIRMED);
+            default -> MessageState.UNDECIDED;
+        };
+    }
+
+    /**
+     * A cause with messages that a target may have processed, and must not get twice.
+     *
+     * @param messages empty if there are too many to list
+     */
+    record Doubt(Cause cause, boolean isErrorOfTarget, List<OutboxMessage> messages) {}
+
+    private List<Doubt> findDoubts(List<Outage> outages) {
+        return outages.stream()
+                .flatMap(outage -> outage.causes().stream())
+                .filter(cause -> cause.uncertain().value() > 0
+                        && cause.missingTarget() == null
+                        && !outbox.isIdempotent(cause.target()))
+                .map(cause -> new Doubt(cause, Cause.isErrorOfTarget(cause.result()), findUncertain(cause)))
+                .toList();
+    }
+
+    private List<OutboxMessage> findUncertain(Cause cause) {
+        if (cause.uncertain().value() > MAX_LISTED) {
+            return List.of();
+        }
+        var filter = new MessageFilter(null, cause.target(), cause.result(), null, null, null, null, null, null);
+        return search.find(filter, List.of(MessageState.UNCERTAIN), Paging.first(MAX_LISTED), "receipt.event")
+                .items();
     }
 
     @GetMapping("/console/outage")
@@ -121,8 +201,10 @@ class OutboxPages {
             Model model) {
         model.addAttribute("seenAt", messages.now());
         TargetStatus status = reports.find(target);
+        List<Outage> outages = reports.findOutages(List.of(status));
         model.addAttribute("target", status)
-                .addAttribute("outages", reports.findOutages(List.of(status)))
+                .addAttribute("outages", outages)
+                .addAttribute("doubts", findDoubts(outages))
                 .addAttribute("isIdempotent", outbox.isIdempotent(target))
                 .addAttribute("decided", decided)
                 .addAttribute("goesOn", goesOn);

@@ -163,6 +163,11 @@ public class Job {
         return results;
     }
 
+    /** How many items ended with this result. */
+    public long count(String result) {
+        return results.getOrDefault(result, 0L);
+    }
+
     /** Whether it has left out an item that always ended in an error. */
     public boolean hasSkippedItems() {
         return results.containsKey(SKIPPED);
@@ -250,7 +255,7 @@ public class Job {
     /** Halves the next step. Ends the job if skipping items does not help. */
     void countFailedStep(Instant now) {
         failedSteps++;
-        if (failedSteps > FAILURES_BEFORE_SKIPPING || results.getOrDefault(SKIPPED, 0L) >= MAX_SKIPPED) {
+        if (failedSteps > FAILURES_BEFORE_SKIPPING || count(SKIPPED) >= MAX_SKIPPED) {
             fail("Its pages keep failing. The receiver's log names the error.", now);
         }
     }

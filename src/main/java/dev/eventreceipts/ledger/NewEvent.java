@@ -3,6 +3,7 @@ package dev.eventreceipts.ledger;
 import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.cloudevent.TraceContext;
 import dev.eventreceipts.cloudevent.ValidEvent;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -14,15 +15,22 @@ import tools.jackson.databind.json.JsonMapper;
  * @param key see {@link Ids#eventKey}
  * @param producer who delivered the event first; null where no producers are configured
  * @param trace where the attempts to send it continue its trace; null if it has none
+ * @param arrivedAt when it was first delivered; null unless a replay records it
  */
 record NewEvent(
         UUID key,
         ValidEvent event,
         @Nullable String producer,
-        @Nullable TraceContext trace) {
+        @Nullable TraceContext trace,
+        @Nullable Instant arrivedAt) {
 
     NewEvent(UUID key, Candidate.Valid candidate, @Nullable String producer) {
-        this(key, candidate.event(), producer, TraceContext.find(candidate.event(), candidate.delivery()));
+        this(
+                key,
+                candidate.event(),
+                producer,
+                TraceContext.find(candidate.event(), candidate.delivery()),
+                candidate.arrivedAt());
     }
 
     @Nullable

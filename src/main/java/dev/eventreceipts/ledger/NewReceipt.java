@@ -50,6 +50,7 @@ record NewReceipt(UUID id, NewEvent eventRow, Verdict.Accepted verdict, Candidat
                 eventRow.producer(),
                 event.summary(),
                 messageState,
+                eventRow.arrivedAt(),
                 now,
                 0,
                 null,

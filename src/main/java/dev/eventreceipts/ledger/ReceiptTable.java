@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -50,6 +51,7 @@ class ReceiptTable {
                 select r.id, r.event, r.consumer, r.schema_version, r.result_version, r.projection, r.projection_hash,
                     r.adaptations, r.filtered_by, r.recorded_at, r.repeats, r.last_repeated_at, r.input_differed,
                     e.source, e.event_id, e.type, e.subject, e.datacontenttype, e.producer, e.data_removed,
+                    coalesce(e.arrived_at, e.received_at) as arrived_at,
                     e.schema_version as named_version, %s as message_state
                 from event_receipts_receipt r join %s e on e.id = r.event
                 where r.id = any(?)""".formatted(messages.stateSql("r.id"), dialect.tableForJoin(EVENTS, "r.event"));
@@ -91,6 +93,12 @@ class ReceiptTable {
                 .column("traceparent", String.class, NewEvent::traceparent)
                 .column("tracestate", String.class, NewEvent::tracestate)
                 .column("data", byte[].class, row -> row.event().data());
+        if (events.stream().anyMatch(row -> row.arrivedAt() != null)) {
+            eventRows.column(
+                    "arrived_at",
+                    OffsetDateTime.class,
+                    row -> SqlValues.timestamp(Objects.requireNonNullElse(row.arrivedAt(), now)));
+        }
         return writer.claim(
                 receiptRows,
                 List.of(new DependentRows(eventRows, "event"), new DependentRows(messages.toRows(newMessages), "id")));
@@ -258,6 +266,7 @@ class ReceiptTable {
                 row.getString("producer"),
                 event,
                 row.getString("message_state"),
+                SqlValues.readInstant(row, "arrived_at"),
                 SqlValues.readInstant(row, "recorded_at"),
                 row.getLong("repeats"),
                 lastRepeatedAt == null ? null : lastRepeatedAt.toInstant(),

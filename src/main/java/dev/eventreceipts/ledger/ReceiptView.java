@@ -24,14 +24,31 @@ import org.jspecify.annotations.Nullable;
  *     filtered event has an empty projection and no message
  * @param producer who delivered the event first; null where no producers are configured
  * @param messageState the state of the outbox message; null if the contract names no target
+ * @param receivedAt when the event was first delivered, if that was before it was recorded, as in a replay
  * @param repeats how many duplicates came since
  * @param inputDiffered whether a duplicate was equal in what the consumer reads and differed elsewhere
  */
 @Schema(name = "Receipt")
 @JsonPropertyOrder({
-    "id", "consumer", "key", "state", "inputSchemaVersion", "inputSchemaVersionName",
-    "resultVersion", "projection", "applied", "filteredBy", "producer", "event",
-    "messageState", "recordedAt", "repeats", "lastRepeatedAt", "inputDiffered", "href"
+    "id",
+    "consumer",
+    "key",
+    "state",
+    "inputSchemaVersion",
+    "inputSchemaVersionName",
+    "resultVersion",
+    "projection",
+    "applied",
+    "filteredBy",
+    "producer",
+    "event",
+    "messageState",
+    "receivedAt",
+    "recordedAt",
+    "repeats",
+    "lastRepeatedAt",
+    "inputDiffered",
+    "href"
 })
 public record ReceiptView(
         UUID id,
@@ -49,10 +66,15 @@ public record ReceiptView(
         @JsonInclude(Include.NON_NULL) @Nullable String producer,
         EventSummary event,
         @JsonInclude(Include.NON_NULL) @Nullable String messageState,
+        @JsonInclude(Include.NON_NULL) @Nullable Instant receivedAt,
         Instant recordedAt,
         long repeats,
         @Nullable Instant lastRepeatedAt,
         boolean inputDiffered) {
+
+    public ReceiptView {
+        receivedAt = receivedAt != null && receivedAt.isBefore(recordedAt) ? receivedAt : null;
+    }
 
     /** The receipt's identity for people. Only the id is unique. */
     @JsonProperty
@@ -84,6 +106,7 @@ public record ReceiptView(
                 producer,
                 event,
                 messageState,
+                receivedAt,
                 recordedAt,
                 repeats + more,
                 now,

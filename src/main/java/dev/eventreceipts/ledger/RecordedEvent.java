@@ -55,6 +55,7 @@ public class RecordedEvent implements Sized {
     private UUID id;
 
     private Instant receivedAt;
+    private @Nullable Instant arrivedAt;
     private boolean dataIsJson;
     private boolean dataRemoved;
     private String source;
@@ -220,9 +221,15 @@ public class RecordedEvent implements Sized {
         return traceparent == null ? null : new TraceContext(traceparent, tracestate);
     }
 
-    @JsonProperty
-    public Instant receivedAt() {
+    /** When the row was written, which is the time in its key. */
+    public Instant storedAt() {
         return receivedAt;
+    }
+
+    /** When the event was first delivered, also if it was refused then. */
+    @JsonProperty("receivedAt")
+    public Instant arrivedAt() {
+        return arrivedAt == null ? receivedAt : arrivedAt;
     }
 
     public EventSummary summary() {

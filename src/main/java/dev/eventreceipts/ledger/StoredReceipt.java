@@ -68,6 +68,7 @@ public class StoredReceipt implements Sized {
                 event.producer(),
                 event.summary(),
                 messageState,
+                event.arrivedAt(),
                 recordedAt,
                 repeats,
                 lastRepeatedAt,

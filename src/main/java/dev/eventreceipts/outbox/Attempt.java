@@ -25,6 +25,9 @@ record Attempt(Outcome outcome, Availability availability, String result, String
     /** How much of an answer is kept, in characters. */
     static final int MAX_ANSWER = 200;
 
+    /** With these results, the target itself has said that it has given up. */
+    static final Set<String> GIVEN_UP = Set.of("status 500", "status 503");
+
     /** After so many attempts with an unknown outcome, a person decides even if the target is idempotent. */
     private static final int MAX_ATTEMPTS = 75;
 
@@ -92,9 +95,9 @@ record Attempt(Outcome outcome, Availability availability, String result, String
         return outcome == Outcome.CONFIRMED;
     }
 
-    /** Whether the target may still be working on the message. With 500 or 503, it has said that it has given up. */
+    /** Whether the target may still be working on the message. */
     boolean mayStillRun() {
-        return outcome == Outcome.UNKNOWN && !result.equals("status 500") && !result.equals("status 503");
+        return outcome == Outcome.UNKNOWN && !GIVEN_UP.contains(result);
     }
 
     Attempt withAnswer(String whole) {

@@ -144,7 +144,7 @@ final class HttpSender implements Sender {
     @Override
     public Attempt send(OutboxMessage message, EventSpan span) {
         Delivery delivery = toDelivery(message);
-        HttpPost request = toRequest(delivery, message.id());
+        HttpPost request = toRequest(delivery, message.idempotencyKey());
         span.handOver("send", Kind.CLIENT).forEach(request::addHeader);
         if (message.overtaken()) {
             request.addHeader(OVERTAKEN, "true");

@@ -71,6 +71,23 @@ class MessageCounts {
         return countChangedSince(target, states, Instant.EPOCH);
     }
 
+    /** Whether the target itself, and not a person, has confirmed a message since this time. */
+    boolean hasSucceededSince(String target, Instant since) {
+        return jdbc.sql("""
+                        select count(*) > 0 from (
+                            select result from event_receipts_outbox
+                            where state = 'confirmed' and target = ? and changed_at > ?
+                            order by state, target, changed_at limit 1000) confirmed
+                        where result like 'status 2%' or result in (?, ?)""")
+                .params(
+                        target,
+                        SqlValues.timestamp(since),
+                        AttemptResult.STORED.toAttempt().result(),
+                        AttemptResult.HANDLED.toAttempt().result())
+                .query(Boolean.class)
+                .single();
+    }
+
     /** How many messages wait behind the head of a lane. */
     CappedCount countWaiting(UUID lane) {
         return new CappedCount(

@@ -1,6 +1,7 @@
 package dev.eventreceipts.outbox;
 
 import dev.eventreceipts.audit.AuditLog;
+import dev.eventreceipts.audit.AuditedItems;
 import dev.eventreceipts.database.Database;
 import dev.eventreceipts.database.SqlValues;
 import dev.eventreceipts.job.Job;
@@ -13,11 +14,15 @@ import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
@@ -27,27 +32,49 @@ import org.springframework.util.StringUtils;
 @Component
 public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
 
+    /** What a person must know before a {@link Decision#RESEND}. */
+    public static final String RESEND_WARNING = """
+            The target has confirmed these events, and will process them once more. A URL gets a new Idempotency-Key, \
+            and a listener or handler makes its changes again. The events' own ids stay the same.""";
+
+    /** The results that a job counts. */
+    public static final String CHANGED = "changed";
+
+    static final String WITHOUT_DATA = "without-data";
+
+    private static final int MAX_PAGES_OF_PREVIEW = 5;
+
     /**
      * Locks messages by their ids, and returns null for each that the decision must leave alone. In the {@code where}
      * clause, these conditions could make the database choose an index in which millions of rows match.
      */
     private static final String LOCK = """
-            select case when state = any(?) and changed_at <= ? and state <> 'confirmed'
+            select case when state = any(?) and changed_at <= ?
                     and (state <> 'sending' or due_at < (select current_timestamp))
                     and (? <> 'pending' or %s)
                 then receipt end
             from event_receipts_outbox where receipt = any(?) order by receipt for update""".formatted(MessageRoutes.IS_OF_CONSUMERS);
 
     /**
-     * The message starts afresh in the queue of new messages. It stays a part of its outage until it is confirmed. One
-     * that was superseded is wanted after all, so it is not superseded again.
+     * The message starts afresh in the queue of new messages, and is no failure unless it fails again. One that was
+     * superseded is wanted after all, so it is not superseded again.
      */
     private static final String RETRY = """
             update event_receipts_outbox
             set state = ?, due_at = current_timestamp, attempts = 0, retry = false, claim = null, %s,
+                result = null, failed_at = null,
                 order_mode = case when state = 'superseded' then 'ONE_AT_A_TIME' else order_mode end,
                 changed_at = case when state = ? then changed_at else (select current_timestamp) end
             where receipt = any(?)""".formatted(Sequencer.REJOIN_LANE);
+
+    /**
+     * A message that version 1.0.0 has confirmed does not name its consumer, so it could not follow to a new target.
+     */
+    private static final String RESEND = """
+            update event_receipts_outbox
+            set state = 'pending', due_at = current_timestamp, attempts = 0, retry = false, claim = null, %s,
+                result = null, changed_at = current_timestamp, resends = coalesce(resends, 0) + 1, consumer = ?
+            where receipt = ?""".formatted(Sequencer.REJOIN_LANE);
 
     private static final String FINISH = """
             update event_receipts_outbox
@@ -58,13 +85,17 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
     private final Database database;
     private final JdbcTemplate jdbc;
     private final AuditLog audit;
+    private final AuditedItems audited;
     private final MessageSearch search;
+    private final OutboxMessages stored;
     private final MessageRoutes routes;
     private final Jobs jobs;
 
     public enum Decision {
         /** Send the message again. */
         RETRY(MessageState.PENDING),
+        /** Send a confirmed message again, with a new idempotency key. */
+        RESEND(MessageState.PENDING),
         /** The target has processed the message. */
         CONFIRM(MessageState.CONFIRMED),
         /** Never send the message. */
@@ -89,7 +120,35 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
             List<MessageState> states,
             Instant seenAt,
             String operator,
-            @Nullable String reason) {}
+            @Nullable String reason) {
+
+        /** A confirmed message can only be resent, and only a confirmed one can. */
+        public Command {
+            states = states.stream()
+                    .filter(state -> (state == MessageState.CONFIRMED) == (decision == Decision.RESEND))
+                    .toList();
+        }
+    }
+
+    /**
+     * The messages that a decision would cover.
+     *
+     * @param isComplete false if there may be more
+     */
+    public record Preview(List<OutboxMessage> messages, boolean isComplete) {
+
+        /** How many messages have each target, state and last result. */
+        public Map<String, Long> counts() {
+            return messages.stream()
+                    .collect(Collectors.groupingBy(Preview::describe, TreeMap::new, Collectors.counting()));
+        }
+
+        private static String describe(OutboxMessage message) {
+            String result =
+                    message.receipt().lacksData() ? "cannot be sent, because the data are removed" : message.result();
+            return message.target() + ", " + message.state() + (result == null ? "" : ": " + result);
+        }
+    }
 
     /** What a job decides, and about which messages. It is stored as JSON. */
     public record Selection(MessageFilter filter, Command command) {}
@@ -98,13 +157,17 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
             Database database,
             JdbcTemplate jdbc,
             AuditLog audit,
+            AuditedItems audited,
             MessageSearch search,
+            OutboxMessages stored,
             MessageRoutes routes,
             Jobs jobs) {
         this.database = database;
         this.jdbc = jdbc;
         this.audit = audit;
+        this.audited = audited;
         this.search = search;
+        this.stored = stored;
         this.routes = routes;
         this.jobs = jobs;
     }
@@ -116,6 +179,25 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
      */
     public Job decideAll(MessageFilter filter, Command command) {
         return jobs.startNow(new JobRequest<>(this, new Selection(filter, command), command.operator, command.reason));
+    }
+
+    /** What {@link #decideAll} would cover, up to 1,000 messages. */
+    public Preview preview(MessageFilter filter, Command command) {
+        Page<OutboxMessage> page = findPage(filter, command, Paging.first(Paging.MAX_LIMIT));
+        List<OutboxMessage> found = new ArrayList<>(page.items());
+        for (int pages = 1; pages < MAX_PAGES_OF_PREVIEW && page.next() != null; pages++) {
+            page = findPage(filter, command, new Paging(Paging.MAX_LIMIT, page.next()));
+            found.addAll(page.items());
+        }
+        return new Preview(
+                stored.findByIdIn(found.stream().map(OutboxMessage::id).toList()), page.next() == null);
+    }
+
+    /** Oldest first, so that an old state does not overwrite a newer one at the target. */
+    private Page<OutboxMessage> findPage(MessageFilter filter, Command command, Paging paging) {
+        return search.search(filter.until(command.seenAt), command.states)
+                .oldestFirst()
+                .read(paging);
     }
 
     @Override
@@ -130,34 +212,60 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
 
     @Override
     public Step findNextStep(Job job, Selection selection, Paging paging) {
-        Page<OutboxMessage> page = search.find(selection.filter, selection.command.states, paging);
+        Page<OutboxMessage> page = findPage(selection.filter, selection.command, paging);
         return Step.fromPage(page, OutboxMessage::id, messages -> {
-            int changed = decide(messages.stream().map(OutboxMessage::id).toList(), selection.command);
-            return Collections.nCopies(changed, "changed");
+            List<UUID> ids = messages.stream().map(OutboxMessage::id).toList();
+            List<String> results = new ArrayList<>(Collections.nCopies(decide(ids, selection.command), CHANGED));
+            if (selection.command.decision == Decision.RESEND) {
+                messages.stream()
+                        .filter(message -> message.receipt().lacksData())
+                        .forEach(message -> results.add(WITHOUT_DATA));
+            }
+            return results;
         });
     }
 
     /**
-     * Applies a decision in one transaction. It leaves out messages that are being sent or are confirmed. A retry also
-     * leaves out messages whose consumer has no target.
+     * Applies a decision in one transaction. It leaves out messages that are being sent. A retry or a resend also
+     * leaves out messages whose consumer has no target, and a resend those whose data are removed.
      *
      * @return how many messages were changed
      * @throws ProblemException with 400 if there is no reason
      */
     public int decide(List<UUID> messages, Command command) {
         ProblemType.INVALID_PARAMETER.throwIf(!StringUtils.hasText(command.reason), "reason is required.");
-        String state = command.decision.state.toString();
-        String update = command.decision == Decision.RETRY ? RETRY : FINISH;
         return database.inWriteTransaction(() -> {
-            int changed = jdbc.update(update, state, state, SqlValues.ids(lockDecidable(messages, command)));
-            if (changed > 0) {
-                boolean isSingle = messages.size() == 1;
-                String action = "outbox-" + command.decision.name().toLowerCase(Locale.ROOT);
-                String path = isSingle ? "/outbox/" + messages.get(0) : "/outbox";
-                audit.add(command.operator, action, path, command.reason, isSingle ? state : changed + " " + state);
+            List<UUID> changed = change(lockDecidable(messages, command), command.decision);
+            List<String> paths = changed.stream().map(id -> "/outbox/" + id).toList();
+            String action = "outbox-" + command.decision.name().toLowerCase(Locale.ROOT);
+            String state = command.decision.state.toString();
+            if (paths.size() == 1) {
+                audit.add(command.operator, action, paths.get(0), command.reason, state);
+            } else if (paths.size() > 1) {
+                audited.add(
+                        audit.add(command.operator, action, "/outbox", command.reason, paths.size() + " " + state),
+                        paths);
             }
-            return changed;
+            return changed.size();
         });
+    }
+
+    /** Returns those of the locked messages that it has changed. */
+    private List<UUID> change(List<UUID> locked, Decision decision) {
+        if (decision != Decision.RESEND) {
+            String state = decision.state.toString();
+            jdbc.update(decision == Decision.RETRY ? RETRY : FINISH, state, state, SqlValues.ids(locked));
+            return locked;
+        }
+        List<OutboxMessage> sendable = stored.findByIdIn(locked).stream()
+                .filter(message -> !message.receipt().lacksData() && routes.findTargetOf(message.consumer()) != null)
+                .toList();
+        jdbc.batchUpdate(
+                RESEND,
+                sendable.stream()
+                        .map(message -> new Object[] {message.consumer(), message.id()})
+                        .toList());
+        return sendable.stream().map(OutboxMessage::id).toList();
     }
 
     private List<UUID> lockDecidable(List<UUID> messages, Command command) {

@@ -1,6 +1,7 @@
 package dev.eventreceipts.outbox;
 
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,14 @@ public record MessageFilter(
         @Nullable String type,
         @Nullable Instant from,
         @Nullable Instant to) {
+
+    /** This filter without the messages that have changed after a time. */
+    MessageFilter until(Instant time) {
+        Instant end = time.plus(1, ChronoUnit.MICROS);
+        return to != null && to.isBefore(end)
+                ? this
+                : new MessageFilter(state, target, result, consumer, source, id, type, from, end);
+    }
 
     /** The state that the filter names, or else these states. An unknown state is answered 400. */
     public List<MessageState> stateOr(List<MessageState> states) {

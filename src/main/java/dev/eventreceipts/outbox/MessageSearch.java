@@ -34,6 +34,11 @@ public class MessageSearch {
      * @param fetch the associations to load with the messages
      */
     public Page<OutboxMessage> find(MessageFilter filter, List<MessageState> states, Paging paging, String... fetch) {
+        return search(filter, states).fetching(fetch).read(paging);
+    }
+
+    /** The search for the messages that match. */
+    Search<OutboxMessage> search(MessageFilter filter, List<MessageState> states) {
         Specification<OutboxMessage> indexed = Specification.allOf(
                 Conditions.equal("result", filter.result()),
                 (message, query, criteria) ->
@@ -45,13 +50,11 @@ public class MessageSearch {
                 Conditions.equal("receipt.event.type", filter.type()),
                 Conditions.equal("receipt.event.source", filter.source()),
                 Conditions.equal("receipt.event.eventId", filter.id()));
-        Search<OutboxMessage> search = messages.search()
-                .where(conditions.and(indexed))
-                .between(filter.from(), filter.to())
-                .fetching(fetch);
+        Search<OutboxMessage> search =
+                messages.search().where(conditions.and(indexed)).between(filter.from(), filter.to());
         List<UUID> ids = findIdsOfEvent(filter);
         if (ids != null) {
-            return search.where(Conditions.idIn(ids)).read(paging);
+            return search.where(Conditions.idIn(ids));
         }
         // The messages of each target and state are one range of the index outbox_by_state.
         List<Specification<OutboxMessage>> ranges = counts.findGroups(states).stream()
@@ -59,7 +62,7 @@ public class MessageSearch {
                 .map(group -> indexed.and(Conditions.equal("state", group.state()))
                         .and(Conditions.equal("target", group.target())))
                 .toList();
-        return search.inSlicesOf(ranges).read(paging);
+        return search.inSlicesOf(ranges);
     }
 
     /** The messages that were refused because their events no longer fitted a listener, with their data. */

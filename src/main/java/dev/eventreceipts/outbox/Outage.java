@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param blockedKeys the ten keys in strict order whose heads have failed last
  * @param trend how many of the unfinished messages came in each five minutes of the last two hours
  * @param lastFailed the five messages that have failed last
+ * @param recovered whether the target has processed a message since the last of them failed
  */
 public record Outage(
         TargetStatus target,
@@ -19,7 +20,12 @@ public record Outage(
         List<BlockedKey> blockedKeys,
         @Nullable Instant nextAttemptAt,
         List<Long> trend,
-        List<OutboxMessage> lastFailed) {
+        List<OutboxMessage> lastFailed,
+        boolean recovered) {
+
+    public CappedCount failed() {
+        return causes.stream().map(Cause::events).reduce(CappedCount.ZERO, CappedCount::plus);
+    }
 
     public CappedCount refused() {
         return causes.stream().map(Cause::refused).reduce(CappedCount.ZERO, CappedCount::plus);

@@ -24,6 +24,7 @@ import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
 import jakarta.persistence.OneToOne;
 import jakarta.persistence.Table;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -71,11 +72,11 @@ public class OutboxMessage implements Sized {
     private @Nullable String result;
     private @Nullable String history;
 
-    /** When the last attempt failed; null before that, and once the message is finished. */
-    @SuppressWarnings("UnusedVariable") // queries use it
+    /** When the last attempt failed; null before that, and after a confirmation or a person's decision. */
     private @Nullable Instant failedAt;
 
     private Instant changedAt;
+    private @Nullable Integer resends;
 
     // These are null without order; see Sequencer.
 
@@ -92,10 +93,21 @@ public class OutboxMessage implements Sized {
     @SuppressWarnings("NullAway.Init")
     protected OutboxMessage() {}
 
-    /** The receipt's id, and the {@code Idempotency-Key} of every request. */
+    /** The receipt's id. */
     @JsonProperty
     public UUID id() {
         return id;
+    }
+
+    /** The same in every attempt. It is the id until a person sends the confirmed message again. */
+    @JsonProperty
+    public UUID idempotencyKey() {
+        return resends == null ? id : UUID.nameUUIDFromBytes((id + "/" + resends).getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Nullable
+    Instant failedAt() {
+        return failedAt;
     }
 
     @JsonProperty

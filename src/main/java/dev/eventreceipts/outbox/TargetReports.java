@@ -89,14 +89,25 @@ public class TargetReports {
                 .collect(Collectors.groupingBy(Cause::target));
         return targets.stream()
                 .filter(target -> causes.containsKey(target.name()))
-                .map(target -> new Outage(
-                        target,
-                        causes.getOrDefault(target.name(), List.of()),
-                        findBlockedKeys(target.name()),
-                        counts.findFirstDue(target.name()).orElse(null),
-                        findTrend(target.name()),
-                        messages.findTop5ByTargetAndFailedAtNotNullOrderByFailedAtDesc(target.name())))
+                .map(target -> toOutage(target, causes.getOrDefault(target.name(), List.of())))
                 .toList();
+    }
+
+    private Outage toOutage(TargetStatus target, List<Cause> causes) {
+        String name = target.name();
+        List<OutboxMessage> lastFailed = messages.findTop5ByTargetAndFailedAtNotNullOrderByFailedAtDesc(name);
+        boolean hasRecovered = !lastFailed.isEmpty()
+                && causes.get(0).missingTarget() == null
+                && counts.hasSucceededSince(
+                        name, Objects.requireNonNull(lastFailed.get(0).failedAt()));
+        return new Outage(
+                target,
+                causes,
+                findBlockedKeys(name),
+                counts.findFirstDue(name).orElse(null),
+                findTrend(name),
+                lastFailed,
+                hasRecovered);
     }
 
     private List<BlockedKey> findBlockedKeys(String target) {

@@ -133,7 +133,8 @@ class QueryController {
             @Nullable Instant from,
             @Nullable Instant to) {
         ReceiptFilter receipts() {
-            return new ReceiptFilter(null, null, source, null, type, null, schemaVersion, null, null, from, to);
+            return new ReceiptFilter(
+                    null, null, source, null, type, null, schemaVersion, null, null, from, to, null, null);
         }
     }
 

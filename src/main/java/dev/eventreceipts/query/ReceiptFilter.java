@@ -5,6 +5,8 @@ import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.traffic.Kind;
 import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.web.Conditions;
+import jakarta.persistence.criteria.Expression;
+import jakarta.persistence.criteria.Path;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -21,6 +23,8 @@ import tools.jackson.databind.node.StringNode;
  * @param filtered whether the consumer has filtered the event
  * @param from recorded at this time or later
  * @param to recorded before this time
+ * @param receivedFrom first delivered at this time or later; a replay may have recorded it much later
+ * @param receivedTo first delivered before this time
  */
 public record ReceiptFilter(
         @Nullable String consumer,
@@ -33,18 +37,31 @@ public record ReceiptFilter(
         @Nullable String schemaVersionName,
         @Nullable Boolean filtered,
         @Nullable Instant from,
-        @Nullable Instant to) {
+        @Nullable Instant to,
+        @Nullable Instant receivedFrom,
+        @Nullable Instant receivedTo) {
 
     public static ReceiptFilter byEventId(String id) {
-        return new ReceiptFilter(null, null, null, id, null, null, null, null, null, null, null);
+        return new ReceiptFilter(null, null, null, id, null, null, null, null, null, null, null, null, null);
     }
 
     public static ReceiptFilter bySubject(String subject) {
-        return new ReceiptFilter(null, null, null, null, null, subject, null, null, null, null, null);
+        return new ReceiptFilter(null, null, null, null, null, subject, null, null, null, null, null, null, null);
     }
 
     boolean hasOnlyTimes() {
-        return Stream.of(consumer, producer, source, id, type, subject, schemaVersion, schemaVersionName, filtered)
+        return Stream.of(
+                        consumer,
+                        producer,
+                        source,
+                        id,
+                        type,
+                        subject,
+                        schemaVersion,
+                        schemaVersionName,
+                        filtered,
+                        receivedFrom,
+                        receivedTo)
                 .allMatch(Objects::isNull);
     }
 
@@ -62,7 +79,27 @@ public record ReceiptFilter(
                 Conditions.equal("consumer", consumer),
                 Conditions.equal("schemaVersion", schemaVersion),
                 Conditions.equal("event.schemaVersion", nameAsJson()),
-                hasFilterResult());
+                hasFilterResult(),
+                hasArrivedInPeriod());
+    }
+
+    /** No event is recorded before it has arrived. */
+    @Nullable
+    Instant earliestRecording() {
+        return from != null ? from : receivedFrom;
+    }
+
+    private Specification<StoredReceipt> hasArrivedInPeriod() {
+        if (receivedFrom == null && receivedTo == null) {
+            return Specification.unrestricted();
+        }
+        return (row, query, criteria) -> {
+            Path<RecordedEvent> event = row.get("event");
+            Expression<Instant> arrival = criteria.coalesce(event.get("arrivedAt"), event.<Instant>get("receivedAt"));
+            return criteria.and(
+                    receivedFrom == null ? criteria.and() : criteria.greaterThanOrEqualTo(arrival, receivedFrom),
+                    receivedTo == null ? criteria.and() : criteria.lessThan(arrival, receivedTo));
+        };
     }
 
     /** Whether the receipts of a kind are filtered, or not, as wanted. */

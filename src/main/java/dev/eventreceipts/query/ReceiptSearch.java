@@ -47,7 +47,7 @@ public class ReceiptSearch {
         // An event's first receipts have the event's own time. If there are several, they follow each other.
         AtomicLong previous = new AtomicLong();
         return search(filter).oldestFirst().fetching("event.content").stream()
-                .filter(receipt -> receipt.recordedAt().equals(receipt.event().receivedAt()))
+                .filter(receipt -> receipt.recordedAt().equals(receipt.event().storedAt()))
                 .map(StoredReceipt::event)
                 .filter(event ->
                         !event.dataRemoved() && previous.getAndSet(event.contentHash()) != event.contentHash());
@@ -55,8 +55,9 @@ public class ReceiptSearch {
 
     /** The search for these receipts, to which conditions can be added. */
     public Search<StoredReceipt> search(ReceiptFilter filter) {
-        Search<StoredReceipt> search =
-                receipts.search().where(filter.conditionsWithoutTimes()).between(filter.from(), filter.to());
+        Search<StoredReceipt> search = receipts.search()
+                .where(filter.conditionsWithoutTimes())
+                .between(filter.earliestRecording(), filter.to());
         return filter.hasOnlyTimes() ? search : search.inSlices(chooseSlices(filter));
     }
 

@@ -208,7 +208,13 @@ public class DeploymentReplay {
         String reason = "%d kept event(s) are now accepted by %s".formatted(found.size(), String.join(", ", names));
         var request = new JobRequest<>(steps, selection, Revision.DEPLOYMENT, reason);
         Job job = jobs.startInBackground(request, found.size(), ReplayJobs.DEFAULT_RATE);
-        audit.add(Revision.DEPLOYMENT, "replay-start", steps.toReplay(job).path(), reason, "running");
+        audit.addWithId(
+                job.id(),
+                Revision.DEPLOYMENT,
+                "replay-start",
+                steps.toReplay(job).path(),
+                reason,
+                "running");
         log.info("{}. They are being replayed, oldest first", reason);
     }
 

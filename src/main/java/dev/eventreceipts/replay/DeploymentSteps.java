@@ -1,5 +1,6 @@
 package dev.eventreceipts.replay;
 
+import dev.eventreceipts.audit.AuditedItems;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.RunningReceivers;
 import dev.eventreceipts.database.DatabaseClock;
@@ -45,6 +46,7 @@ class DeploymentSteps implements JobKind<DeploymentSteps.Accepted> {
     private final ContractRegistry contracts;
     private final RunningReceivers receivers;
     private final DatabaseClock clock;
+    private final AuditedItems audited;
 
     DeploymentSteps(
             Rejections rejections,
@@ -53,7 +55,8 @@ class DeploymentSteps implements JobKind<DeploymentSteps.Accepted> {
             Replayer replayer,
             ContractRegistry contracts,
             RunningReceivers receivers,
-            DatabaseClock clock) {
+            DatabaseClock clock,
+            AuditedItems audited) {
         this.rejections = rejections;
         this.openRejections = openRejections;
         this.dryRuns = dryRuns;
@@ -61,6 +64,7 @@ class DeploymentSteps implements JobKind<DeploymentSteps.Accepted> {
         this.contracts = contracts;
         this.receivers = receivers;
         this.clock = clock;
+        this.audited = audited;
     }
 
     @Override
@@ -88,7 +92,7 @@ class DeploymentSteps implements JobKind<DeploymentSteps.Accepted> {
             }
             return new Step(List.of(), cursorAt(all.get(start)), List::of);
         }
-        return new Step(ids, end == all.size() ? null : cursorAt(all.get(end)), () -> replay(inputs));
+        return new Step(ids, end == all.size() ? null : cursorAt(all.get(end)), () -> replay(job, inputs));
     }
 
     /** After a rollback, no receiver accepts the events. If one does later, it starts another job. */
@@ -109,7 +113,12 @@ class DeploymentSteps implements JobKind<DeploymentSteps.Accepted> {
         return dryRuns.readForListeners(openRejections.lockOpen(inOrder), contracts.listeners());
     }
 
-    private List<String> replay(List<StoredInput> inputs) {
+    private List<String> replay(Job job, List<StoredInput> inputs) {
+        audited.add(
+                job.id(),
+                inputs.stream()
+                        .map(input -> Replayer.path(input.rejection().id()))
+                        .toList());
         return replayer.replayForListeners(inputs, contracts.listeners()).stream()
                 .map(DeliveryService.Result::summary)
                 .toList();

@@ -1,6 +1,7 @@
 package dev.eventreceipts.replay;
 
 import dev.eventreceipts.audit.AuditLog;
+import dev.eventreceipts.audit.AuditedItems;
 import dev.eventreceipts.database.Database;
 import dev.eventreceipts.job.Job;
 import dev.eventreceipts.job.JobKind;
@@ -27,13 +28,21 @@ public class Dismissals implements JobKind<RejectionFilter> {
     private final OpenRejections openRejections;
     private final Database database;
     private final AuditLog audit;
+    private final AuditedItems audited;
     private final Jobs jobs;
 
-    Dismissals(Rejections rejections, OpenRejections openRejections, Database database, AuditLog audit, Jobs jobs) {
+    Dismissals(
+            Rejections rejections,
+            OpenRejections openRejections,
+            Database database,
+            AuditLog audit,
+            AuditedItems audited,
+            Jobs jobs) {
         this.rejections = rejections;
         this.openRejections = openRejections;
         this.database = database;
         this.audit = audit;
+        this.audited = audited;
         this.jobs = jobs;
     }
 
@@ -83,11 +92,14 @@ public class Dismissals implements JobKind<RejectionFilter> {
                 .where(filter.openRejections())
                 .between(null, job.createdAt())
                 .read(paging);
-        return Step.fromPage(page, Rejection::id, open -> {
-            int dismissed =
-                    openRejections.dismiss(open.stream().map(Rejection::id).toList());
+        return Step.fromPage(page, Rejection::id, found -> {
+            List<UUID> open =
+                    openRejections.lockOpen(found).stream().map(Rejection::id).toList();
+            int dismissed = openRejections.dismiss(open);
             if (dismissed > 0) {
-                audit.add(job.operator(), "dismiss", "/rejections", job.reason(), dismissed + " dismissed");
+                UUID entry =
+                        audit.add(job.operator(), "dismiss", "/rejections", job.reason(), dismissed + " dismissed");
+                audited.add(entry, Replayer.paths(open));
             }
             return Collections.nCopies(dismissed, "dismissed");
         });

@@ -62,7 +62,7 @@ class EventReplayer {
                 // The rejection names all consumers, so that its own replay reaches none of the others.
                 List<String> offeredTo = consumersOf(event, snapshot);
                 refused.add(
-                        NewRejection.fromValid(withInput(candidates.get(i)), refusal, offeredTo, event.receivedAt()));
+                        NewRejection.fromValid(withInput(candidates.get(i)), refusal, offeredTo, event.arrivedAt()));
             }
         }
         Set<UUID> kept = keeper.keepFromReplay(refused);
@@ -78,7 +78,7 @@ class EventReplayer {
         ValidEvent event = recorded.toCloudEvent();
         Delivery empty = new Delivery(recorded.producer(), List.of(), new byte[0]).withTrace(recorded.trace());
         return new Candidate.Valid(event, empty, List.of(consumer.verdict(event)), snapshot)
-                .withArrival(recorded.receivedAt());
+                .withArrival(recorded.arrivedAt());
     }
 
     /** A rejection keeps an input, so a refused event is written as a delivery again. */

@@ -106,7 +106,7 @@ public class ReplayJobs {
         var request = new JobRequest<>(steps, selection, operator, reason);
         return transactions.execute(status -> {
             ReplayJob replay = toReplay(jobs.startInBackground(request, total, rate));
-            audit.add(operator, "replay-start", replay.path(), reason, "running");
+            audit.addWithId(replay.id(), operator, "replay-start", replay.path(), reason, "running");
             return replay;
         });
     }

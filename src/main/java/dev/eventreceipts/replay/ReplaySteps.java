@@ -1,5 +1,6 @@
 package dev.eventreceipts.replay;
 
+import dev.eventreceipts.audit.AuditedItems;
 import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
@@ -60,6 +61,7 @@ class ReplaySteps implements JobKind<Selection> {
     private final EventReplayer eventReplayer;
     private final ContractRegistry contracts;
     private final DatabaseClock clock;
+    private final AuditedItems audited;
 
     ReplaySteps(
             Rejections rejections,
@@ -68,7 +70,8 @@ class ReplaySteps implements JobKind<Selection> {
             Replayer replayer,
             EventReplayer eventReplayer,
             ContractRegistry contracts,
-            DatabaseClock clock) {
+            DatabaseClock clock,
+            AuditedItems audited) {
         this.rejections = rejections;
         this.events = events;
         this.receipts = receipts;
@@ -76,6 +79,7 @@ class ReplaySteps implements JobKind<Selection> {
         this.eventReplayer = eventReplayer;
         this.contracts = contracts;
         this.clock = clock;
+        this.audited = audited;
     }
 
     @Override
@@ -102,7 +106,11 @@ class ReplaySteps implements JobKind<Selection> {
                 rejections.search().where(selection.openRejections()).between(null, job.createdAt());
         Page<Rejection> page = readWithinMaxBytes(
                 search, paging, rejection -> rejection.delivery().body());
-        return Step.fromPage(page, Rejection::id, inputs -> summaries(replayer.replay(inputs)));
+        return Step.fromPage(page, Rejection::id, inputs -> {
+            audited.add(
+                    job.id(), Replayer.paths(inputs.stream().map(Rejection::id).toList()));
+            return summaries(replayer.replay(inputs));
+        });
     }
 
     private Step findEvents(Job job, EventFilter filter, boolean deliver, Paging paging) {
@@ -115,6 +123,11 @@ class ReplaySteps implements JobKind<Selection> {
                 ? readFilteredEvents(filter, consumer, paging)
                 : readEvents(filter, consumer, paging);
         return Step.fromPage(page, RecordedEvent::id, recorded -> {
+            audited.add(
+                    job.id(),
+                    recorded.stream()
+                            .map(event -> "/receipts/" + Ids.receiptId(event.source(), event.eventId(), consumer.id()))
+                            .toList());
             EventReplayer.Replayed replayed = eventReplayer.replay(recorded, consumer, snapshot, deliver);
             if (!replayed.isEachRefusalKept()) {
                 job.fail(NO_SPACE, clock.instant());

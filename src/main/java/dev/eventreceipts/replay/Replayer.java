@@ -177,6 +177,10 @@ public class Replayer {
         return new ProblemException(ProblemType.REJECTION_CLOSED, "The rejection was resolved or dismissed before.");
     }
 
+    static List<String> paths(List<UUID> rejections) {
+        return rejections.stream().map(Replayer::path).toList();
+    }
+
     static String path(UUID rejection) {
         return "/rejections/" + rejection;
     }

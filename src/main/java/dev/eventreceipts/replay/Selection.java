@@ -82,7 +82,7 @@ public record Selection(
 
         /** Filtered events are found through their receipts. The other events are not read for that. */
         ReceiptFilter filteredReceipts() {
-            return new ReceiptFilter(consumer, null, source, null, type, null, null, null, true, from, to);
+            return new ReceiptFilter(consumer, null, source, null, type, null, null, null, true, from, to, null, null);
         }
 
         Traffic.Filter kinds() {

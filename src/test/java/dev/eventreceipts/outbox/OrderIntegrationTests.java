@@ -239,7 +239,8 @@ class OrderIntegrationTests {
         }
 
         private void decide(String name, String decision) {
-            Response response = receiver.post(messages.get(key + name) + "/" + decision, JSON, "{\"reason\":\"test\"}");
+            Response response = receiver.post(
+                    messages.get(key + name) + "/" + decision, JSON, "{\"reason\":\"test\",\"processAgain\":true}");
             assertThat(response.status()).as(response.text()).isEqualTo(200);
         }
 
@@ -452,6 +453,22 @@ class OrderIntegrationTests {
             Request wanted = expect("stale");
             assertThat(wanted.isOvertaken).isTrue();
             wanted.answer(200);
+        }
+
+        @Test
+        void resentEventWaitsForItsKeyAndDoesNotOverwriteANewerOne() throws InterruptedException {
+            deliver("latest", "old", 1);
+            expect("old").answer(200);
+            deliver("latest", "new", 5);
+            Request newer = expect("new");
+
+            decide("old", "resend");
+
+            awaitState("old", "waiting");
+            newer.answer(200);
+            awaitState("old", "superseded");
+            decide("new", "resend");
+            expect("new").answer(200);
         }
 
         @Test

@@ -12,8 +12,11 @@ import dev.eventreceipts.OnPostgres;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.WebServer;
+import dev.eventreceipts.query.RejectionFilter;
+import dev.eventreceipts.replay.Dismissals;
 import java.io.IOException;
 import java.net.http.HttpHeaders;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -385,10 +388,14 @@ class OutboxIntegrationTests {
         }
 
         private static String submit(HtmlPage page, String label) throws IOException {
+            return press(page, label).asNormalizedText();
+        }
+
+        private static HtmlPage press(HtmlPage page, String label) throws IOException {
             HtmlButton button = page.getFirstByXPath("//button[.='" + label + "']");
             assertThat(button).as(page.asNormalizedText()).isNotNull();
-            button.getEnclosingForm().getInputByName("reason").setValue("repaired");
-            return button.<HtmlPage>click().asNormalizedText();
+            button.getEnclosingForm().getInputsByName("reason").forEach(reason -> reason.setValue("repaired"));
+            return button.click();
         }
 
         private String deliverUntil(String state, String target, String subject) {
@@ -422,7 +429,7 @@ class OutboxIntegrationTests {
             List<String> messages = deliverMany(12, "billing", "404-wordy");
             await().until(() -> count("billing", "state = 'refused'") == 12);
             assertThat(open("/console").asNormalizedText())
-                    .containsPattern("billing has been failing since .*: status 404\\s*12 events wait");
+                    .containsPattern("billing has been failing since .*: status 404\\s*12 events are undecided");
             assertThat(open("/console/outbox").asNormalizedText()).containsPattern("billing: status 404\\s+12\\s+12");
             Response outages = receiver.get("/outages");
             assertThat(outages.at("/items/0/causes/0/events")).isEqualTo("12");
@@ -491,9 +498,171 @@ class OutboxIntegrationTests {
 
             HtmlPage outage = open("/console/outage?target=mail");
             deliverUntil("uncertain", "mail", "500"); // not on the page
-            assertThat(submit(outage, "Send again")).contains("applied to 1 event.");
+            assertThat(submit(outage, "Send this one again")).contains("applied to 1 event.");
             assertThat(awaitState(uncertain, "uncertain").body().path("history"))
                     .hasSize(2);
+        }
+
+        @Test
+        void uncertainEventsAreDecidedByCauseAndEachKeepsATrace() throws IOException {
+            removeMessages("mail");
+            List<String> errors = deliverMany(2, "mail", "500-200");
+            List<String> unanswered = deliverMany(3, "mail", "408-200");
+            await().until(() -> count("mail", "state = 'uncertain'") == 5);
+            HtmlPage outage = open("/console/outage?target=mail");
+            assertThat(outage.asNormalizedText())
+                    .contains(
+                            "has been failing",
+                            "2 events may have arrived: status 500",
+                            "3 events may have arrived: status 408",
+                            "408-200");
+
+            assertThat(submit(outage, "Send these 2 again"))
+                    .contains("applied to 2 events.")
+                    .doesNotContain("status 500", "is repaired");
+
+            errors.forEach(message -> awaitState(message, "confirmed"));
+            outage = open("/console/outage?target=mail");
+            assertThat(outage.asNormalizedText()).contains("mail takes events again, with 3 failed events left");
+            assertThat(open("/console").asNormalizedText()).doesNotContain("mail has been failing");
+            assertThat(submit(open("/console/outage?target=mail"), "Send these 3 again"))
+                    .contains("Send 3 events again?", "process them twice");
+            assertThat(submit(open("/console/outage?target=mail"), "It arrived"))
+                    .contains("applied to 1 event.");
+            HtmlPage question = press(open("/console/outage?target=mail"), "Never send these 2");
+            assertThat(count("mail", "state = 'uncertain'")).isEqualTo(2);
+            assertThat(submit(question, "Dismiss 2 events")).contains("mail has no failed events");
+
+            assertThat(readEvent(errors.get(0))).containsPattern("anonymous sent it to mail again\\s*“repaired”");
+            assertThat(readEvent(unanswered.get(0))).contains("anonymous decided never to send it to mail");
+            assertThat(readEvent(unanswered.get(2))).contains("anonymous confirmed that it has arrived at mail");
+        }
+
+        private String readEvent(String message) throws IOException {
+            return open("/console/receipts/" + message).asNormalizedText();
+        }
+
+        @Test
+        void decisionAboutSeveralCausesAsksFirstAndCountsEach() throws IOException {
+            removeMessages("mail");
+            deliverUntil("uncertain", "mail", "500");
+            deliverUntil("uncertain", "mail", "408");
+            HtmlPage list = open("/console/outbox?target=mail");
+            list.getElementByName("all").click();
+
+            assertThat(submit(list, "Send again"))
+                    .containsPattern("uncertain: status 408\\s+1\\s+mail, uncertain: status 500\\s+1");
+            assertThat(count("mail", "state = 'uncertain'")).isEqualTo(2);
+        }
+
+        @Test
+        void deliveredEventIsSentAgainAfterAWarningWithANewKey() throws IOException {
+            String id = Receiver.newId();
+            String message = awaitState(deliver(id, "billing", "200-500-200"), "confirmed")
+                    .at("/id");
+            assertThat(decide(message, "retry").at("/detail")).contains("use resend");
+            assertThat(decide(message, "resend").at("/detail")).contains("new Idempotency-Key", "processAgain");
+
+            assertThat(resend("/outbox/" + message + "/resend").status()).isEqualTo(200);
+            awaitState(message, "confirmed");
+            HtmlPage warning = press(open("/console/receipts/" + message), "Send it to billing again…");
+            assertThat(warning.asNormalizedText()).contains("will process them once more");
+            assertThat(REQUESTS.get(id)).hasSize(3);
+            assertThat(submit(warning, "Send 1 event again")).contains("again, after it had been delivered");
+            awaitState(message, "confirmed");
+
+            List<String> keys = REQUESTS.get(id).stream()
+                    .map(each -> each.headers().get("idempotency-key"))
+                    .toList();
+            assertThat(keys.get(2)).as("the retry of a resend").isEqualTo(keys.get(1));
+            assertThat(List.of(keys.get(0), keys.get(1), keys.get(3))).doesNotHaveDuplicates();
+            assertThat(receiver.get("/audit?target=/outbox/" + message).at("/items/0/action"))
+                    .isEqualTo("outbox-resend");
+        }
+
+        private Response resend(String path) {
+            return receiver.post(
+                    path, Map.of("Content-Type", "application/json"), "{\"reason\":\"test\",\"processAgain\":true}");
+        }
+
+        @Test
+        void deliveredEventsAreSentAgainByFilterUnlessTheirDataAreRemoved() throws IOException {
+            removeMessages("mail");
+            List<String> ids = List.of(Receiver.newId(), Receiver.newId(), Receiver.newId());
+            List<String> messages =
+                    ids.stream().map(id -> deliver(id, "mail", "200")).toList();
+            String uncertain = deliverUntil("uncertain", "mail", "500");
+            messages.forEach(message -> awaitState(message, "confirmed"));
+            jdbc.update(
+                    "update event_receipts_event set data = null, data_removed = true where event_id = ?", ids.get(2));
+            assertThat(resend("/outbox/" + messages.get(2) + "/resend").at("/detail"))
+                    .contains("has removed");
+            assertThat(resend("/outbox/" + uncertain + "/resend").status()).isEqualTo(409);
+
+            assertThat(resend("/outbox/resend?target=mail").text()).isEqualTo("{\"changed\":2,\"withoutData\":1}");
+            messages.forEach(message -> awaitState(message, "confirmed"));
+            HtmlPage done = open("/console/outbox?show=done&target=mail");
+            done.getElementByName("all").click();
+            HtmlPage warning = press(done, "Send delivered events again…");
+            assertThat(warning.asNormalizedText()).containsPattern("data are removed\\s+1");
+            assertThat(submit(warning, "Send 3 events again")).contains("applied to 2 events.");
+            messages.forEach(message -> awaitState(message, "confirmed"));
+
+            assertThat(ids).map(id -> REQUESTS.get(id).size()).containsExactly(3, 3, 1);
+            assertThat(readEvent(messages.get(0))).contains("after it had been delivered", "“test”", "“repaired”");
+        }
+
+        @Test
+        void handlerIsCalledOnceMoreForAResend() {
+            String id = Receiver.newId();
+            String message =
+                    awaitState(deliver(id, "invoices", "order-1"), "confirmed").at("/id");
+            jdbc.update("delete from invoice where event = ?", id);
+
+            resend("/outbox/" + message + "/resend");
+
+            awaitState(message, "confirmed");
+            assertThat(jdbc.queryForList("select 1 from invoice where event = ?", id))
+                    .hasSize(1);
+        }
+
+        @Test
+        void replayedEventKeepsItsFirstTimeAndShowsWhoDecidedAmongMany(@Autowired Dismissals dismissals)
+                throws IOException {
+            String replayed = Receiver.newId();
+            String dismissed = Receiver.newId();
+            Map<String, String> json = Map.of("Content-Type", "application/json");
+            for (String id : List.of(replayed, dismissed)) {
+                Map<String, String> headers = Receiver.headers(id);
+                headers.put("ce-type", "late");
+                receiver.post("/events", headers, Receiver.data(1, "paid"));
+            }
+            String firstSeenAt =
+                    receiver.items("/rejections", replayed).at("/0/firstSeenAt").asString();
+            dismissals.dismissAll(RejectionFilter.byEventId(dismissed), "ada", "a test");
+            receiver.send(receiver.request("/consumers/late@1?reason=new")
+                    .PUT(BodyPublishers.ofString("{ id: late@1, types: [late] }"))
+                    .build());
+            receiver.post(
+                    "/replays",
+                    json,
+                    "{\"rejections\":{\"type\":\"late\"},\"operator\":\"bob\",\"reason\":\"wanted\"}");
+            await().until(() -> !receiver.items("/receipts", replayed).isEmpty());
+
+            String event = "/console/event?source=" + Receiver.SOURCE + "&id=";
+            assertThat(open(event + replayed).asNormalizedText())
+                    .containsSubsequence("refused it", "bob replayed it", "“wanted”", "late@1 accepted it");
+            assertThat(open(event + dismissed).asNormalizedText())
+                    .containsPattern("ada dismissed the refusal\\s*“a test”");
+            assertThat(open("/console/rejections?type=late").asNormalizedText()).contains("order-104");
+            Response receipts = receiver.get("/receipts?id=" + replayed);
+            assertThat(receipts.at("/items/0/receivedAt")).isEqualTo(firstSeenAt);
+            String recordedAt = receipts.at("/items/0/recordedAt");
+            assertThat(open("/console/events?type=late&receivedTo=" + recordedAt)
+                            .asNormalizedText())
+                    .contains(replayed, "order-104", "later, at");
+            assertThat(receiver.get("/receipts?receivedFrom=" + recordedAt).text())
+                    .doesNotContain(replayed);
         }
 
         @Test

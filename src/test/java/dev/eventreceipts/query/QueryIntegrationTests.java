@@ -140,7 +140,7 @@ class QueryIntegrationTests {
 
         @ParameterizedTest
         @CsvSource(delimiter = '|', textBlock = """
-                /receipts?Source=x             | Unknown parameter; allowed are consumer, cursor, filtered, from, id, limit, producer, schemaVersion, schemaVersionName, source, subject, to, type.
+                /receipts?Source=x             | Unknown parameter; allowed are consumer, cursor, filtered, from, id, limit, producer, receivedFrom, receivedTo, schemaVersion, schemaVersionName, source, subject, to, type.
                 /rejections?size=5             | Unknown parameter; allowed are consumer, cursor, from, id, limit, producer, reason, resolution, schemaVersion, source, state, subject, to, type.
                 /events?source=x&id=x&limit=1  | Unknown parameter; allowed are id, source.
                 /events.jsonl?limit=1          | Unknown parameter; allowed are from, schemaVersion, source, to, type.
