@@ -164,3 +164,19 @@ tests:
             exp_annotations:
               summary: The previous secrets stay in use on one. Its log names the invalid file
               console: https://receipts.example/console/receivers
+
+  - interval: 1m
+    input_series:
+      - { series: 'event_receipts_producer_silent{job="event-receipts",instance="a",producer="stripe"}', values: 0x19 1x9 0x9 }
+      - { series: 'event_receipts_producer_silent{job="event-receipts",instance="b",producer="stripe"}', values: 0x19 1x9 0x9 }
+      - { series: 'event_receipts_producer_silent{job="event-receipts",instance="a",producer="shop"}', values: 0x39 }
+    alert_rule_test:
+      - { alertname: ProducerSilent, eval_time: 19m }
+      - alertname: ProducerSilent
+        eval_time: 21m
+        exp_alerts:
+          - exp_labels: { job: event-receipts, severity: critical, producer: stripe }
+            exp_annotations:
+              summary: The producer stripe has sent nothing for longer than its expect-every
+              console: https://receipts.example/console
+      - { alertname: ProducerSilent, eval_time: 31m }

@@ -50,6 +50,13 @@ groups:
           summary: Refused events wait for a fix
           console: https://receipts.example/console
 
+      - alert: ProducerSilent
+        expr: max by (job, producer) (event_receipts_producer_silent{job="event-receipts"}) == 1
+        labels: { severity: critical }
+        annotations:
+          summary: The producer {{ $labels.producer }} has sent nothing for longer than its expect-every
+          console: https://receipts.example/console
+
       - alert: AuthenticationFailing
         expr: sum by (job) (increase(event_receipts_authentication_failures_total{job="event-receipts",reason!="wrong-password"}[10m])) > 0
         for: 15m

@@ -33,6 +33,7 @@ class AlertRulesIntegrationTests {
                 OnH2.Database.newDatabase(),
                 "--spring.config.additional-location=classpath:secured.yaml",
                 "--event-receipts.contracts=" + contracts,
+                "--event-receipts.producers.shop.expect-every=2h",
                 "--event-receipts.targets.billing.url=http://127.0.0.1:1/",
                 "--event-receipts.targets.billing.idempotent=true")) {
             Map<String, String> headers = Receiver.headers(Receiver.newId());

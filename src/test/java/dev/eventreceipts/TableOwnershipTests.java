@@ -25,9 +25,10 @@ class TableOwnershipTests {
             "database", List.of("history", "turn"),
             "job", List.of("job"),
             "ledger", List.of("erased", "event", "receipt", "rejection", "retention"),
+            "notice", List.of("notice"),
             "outbox", List.of("outbox", "sequencer"),
             "security", List.of("session"),
-            "traffic", List.of("traffic", "traffic_minute"));
+            "traffic", List.of("producer", "traffic", "traffic_minute"));
 
     @Test
     void onlyItsOwnerNamesATable() throws IOException {

@@ -9,6 +9,7 @@ import dev.eventreceipts.delivery.DeliveryProperties;
 import dev.eventreceipts.host.HostProperties;
 import dev.eventreceipts.host.InvalidSetupException;
 import dev.eventreceipts.ledger.RejectionLimits;
+import dev.eventreceipts.notice.NoticeProperties;
 import dev.eventreceipts.outbox.TargetProperties;
 import dev.eventreceipts.replay.ReplayProperties;
 import dev.eventreceipts.retention.RetentionLimits;
@@ -48,6 +49,7 @@ public final class Settings {
             DatabaseProperties.class,
             DeliveryProperties.class,
             HostProperties.class,
+            NoticeProperties.class,
             RejectionLimits.class,
             ReplayProperties.class,
             TargetProperties.class,

@@ -153,7 +153,9 @@ public final class CloudEventReader {
 
     private ReadResult readSingle(RawEvent raw, Delivery delivery, KnownVersions versions) {
         boolean isWebhook = delivery.producer() != null && webhooks.containsKey(delivery.producer());
-        return new EventValidator(rules, versions, raw, isWebhook).validate(delivery);
+        // Like a provider, the receiver does not follow the rules that are configured for producers of CloudEvents.
+        boolean isOwn = OwnEvents.PRODUCER.equals(delivery.producer());
+        return new EventValidator(rules, versions, raw, isWebhook || isOwn).validate(delivery);
     }
 
     /** One invalid event refuses the whole batch; each violation tells its event's place. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.eventreceipts.cloudevent.AvroData;
+import dev.eventreceipts.cloudevent.OwnEvents;
 import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.cloudevent.Violation;
@@ -138,13 +139,21 @@ public record ConsumerContract(
      * @param producer null where no producers are configured
      */
     public boolean takes(String type, @Nullable String producer) {
+        if (OwnEvents.isOwnType(type)) {
+            return takes(type) && OwnEvents.PRODUCER.equals(producer);
+        }
         return takes(type) && (from.isEmpty() || (producer != null && from.contains(producer)));
     }
 
-    /** Whether this consumer takes events of the type from any producer. */
+    /**
+     * Whether this consumer takes events of the type from any producer. The receiver's own types must be asked for:
+     * {@code *} does not include them.
+     */
     public boolean takes(String type) {
         for (String taken : types) {
-            if (taken.endsWith("*") ? type.regionMatches(0, taken, 0, taken.length() - 1) : taken.equals(type)) {
+            boolean matches =
+                    taken.endsWith("*") ? type.regionMatches(0, taken, 0, taken.length() - 1) : taken.equals(type);
+            if (matches && OwnEvents.isOwnType(taken) == OwnEvents.isOwnType(type)) {
                 return true;
             }
         }

@@ -5,6 +5,9 @@ import dev.eventreceipts.cloudevent.Header;
 import dev.eventreceipts.cloudevent.TraceContext;
 import dev.eventreceipts.security.ProducerAuthentication;
 import dev.eventreceipts.security.SecurityProperties.Producer;
+import dev.eventreceipts.traffic.Silences;
+import dev.eventreceipts.web.ProblemException;
+import dev.eventreceipts.web.ProblemType;
 import io.swagger.v3.oas.annotations.Operation;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
@@ -36,27 +39,43 @@ class DeliveryController {
     private final ProducerAuthentication producers;
     private final DeliveryService deliveries;
     private final BodyReader bodies;
+    private final Silences silences;
     private final JsonMapper mapper;
 
     DeliveryController(
-            ProducerAuthentication producers, DeliveryService deliveries, BodyReader bodies, JsonMapper mapper) {
+            ProducerAuthentication producers,
+            DeliveryService deliveries,
+            BodyReader bodies,
+            Silences silences,
+            JsonMapper mapper) {
         this.producers = producers;
         this.deliveries = deliveries;
         this.bodies = bodies;
+        this.silences = silences;
         this.mapper = mapper;
     }
 
     @DeliveryOperation
     @PostMapping("/events")
     ResponseEntity<byte[]> receive(HttpServletRequest request) {
+        try {
+            return respond(DeliveryResponses.respond(process(request)), Preferences.from(request));
+        } catch (ProblemException e) {
+            if (e.getBody().getStatus() == ProblemType.UNAUTHORIZED.status()) {
+                silences.noteUnauthorizedCloudEvent();
+            }
+            throw e;
+        }
+    }
+
+    private DeliveryService.Result process(HttpServletRequest request) {
         Function<byte[], @Nullable String> findProducer = producers.authenticate(request);
-        DeliveryService.Result result = bodies.read(request, body -> {
+        return bodies.read(request, body -> {
             String producer = findProducer.apply(body); // a signature can be checked only with the body
             var delivery = new Delivery(producer, eventHeaders(request), body)
                     .withTrace(TraceContext.read(request::getHeader));
             return deliveries.process(delivery, events -> producers.countEvents(producer, events));
         });
-        return respond(DeliveryResponses.respond(result), Preferences.from(request));
     }
 
     private ResponseEntity<byte[]> respond(DeliveryResponses.Response result, Preferences preferences) {

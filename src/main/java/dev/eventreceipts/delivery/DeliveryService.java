@@ -12,6 +12,7 @@ import dev.eventreceipts.ledger.InputKept;
 import dev.eventreceipts.ledger.Ledger;
 import dev.eventreceipts.ledger.Outcome;
 import dev.eventreceipts.ledger.UnwantedTypes;
+import dev.eventreceipts.traffic.Silences;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ public class DeliveryService {
     private final ContractRegistry contracts;
     private final Ledger ledger;
     private final UnwantedTypes unwanted;
+    private final Silences silences;
     private final DeliveryMetrics metrics;
     private final ApplicationEventPublisher publisher;
     private final ObservationRegistry observations;
@@ -42,12 +44,14 @@ public class DeliveryService {
             ContractRegistry contracts,
             Ledger ledger,
             UnwantedTypes unwanted,
+            Silences silences,
             DeliveryMetrics metrics,
             ApplicationEventPublisher publisher,
             Host host) {
         this.validation = validation;
         this.contracts = contracts;
         this.ledger = ledger;
+        this.silences = silences;
         this.unwanted = unwanted;
         this.metrics = metrics;
         this.publisher = publisher;
@@ -83,6 +87,7 @@ public class DeliveryService {
      * @throws DatabaseUnavailableException if nothing is known to be recorded
      */
     Result process(Delivery delivery, IntConsumer rateLimit) {
+        silences.noteEvent(delivery.producer());
         Contracts snapshot = contracts.confirmed();
         ReadResult read = validation.validate(delivery, snapshot);
         rateLimit.accept(Math.max(1, read.events().size()));
@@ -98,13 +103,15 @@ public class DeliveryService {
     }
 
     /**
-     * Processes deliveries together whose sender will not send a refused one again: those of a topic or a provider.
+     * Processes deliveries together whose sender will not send a refused one again: those of a topic, a provider or the
+     * receiver itself.
      *
      * @return the outcomes of all their events
      * @throws NoSpaceException if a refused event could not be kept, unless its type is unwanted
      * @throws DatabaseUnavailableException if nothing is known to be recorded
      */
-    List<Outcome> keepAll(List<Delivery> deliveries, Duration timeout) {
+    public List<Outcome> keepAll(List<Delivery> deliveries, Duration timeout) {
+        deliveries.forEach(delivery -> silences.noteEvent(delivery.producer()));
         Contracts snapshot = contracts.confirmed();
         List<Candidate> candidates = new ArrayList<>();
         for (Delivery delivery : deliveries) {

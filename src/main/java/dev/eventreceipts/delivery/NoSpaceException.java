@@ -1,7 +1,7 @@
 package dev.eventreceipts.delivery;
 
 /** A refused event could not be kept, because rejections have used up their space. The sender must send it again. */
-class NoSpaceException extends RuntimeException {
+public class NoSpaceException extends RuntimeException {
 
     NoSpaceException() {
         super("There is no space for refused events: dismiss some, or raise event-receipts.rejections.max-size and"

@@ -7,6 +7,7 @@ import dev.eventreceipts.cloudevent.TraceContext;
 import dev.eventreceipts.ledger.Outcome;
 import dev.eventreceipts.security.ProducerAuthentication;
 import dev.eventreceipts.security.SecurityProperties.Producer;
+import dev.eventreceipts.traffic.Silences;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
 import dev.eventreceipts.webhook.Webhook;
@@ -45,6 +46,7 @@ class WebhookController {
     private final DeliveryService deliveries;
     private final BodyReader bodies;
     private final OversizedWebhooks oversized;
+    private final Silences silences;
     private final Clock clock;
 
     WebhookController(
@@ -52,11 +54,13 @@ class WebhookController {
             DeliveryService deliveries,
             BodyReader bodies,
             OversizedWebhooks oversized,
+            Silences silences,
             Clock clock) {
         this.authentication = authentication;
         this.deliveries = deliveries;
         this.bodies = bodies;
         this.oversized = oversized;
+        this.silences = silences;
         this.clock = clock;
     }
 
@@ -89,6 +93,8 @@ class WebhookController {
         } catch (ProblemException e) {
             if (e.getBody().getStatus() == ProblemType.EVENT_TOO_LARGE.status()) {
                 oversized.keep(producer, secrets.isEmpty() ? null : tenant, webhook, request, TIMEOUT);
+            } else if (e.getBody().getStatus() == ProblemType.UNAUTHORIZED.status()) {
+                silences.noteUnauthorizedWebhook(name);
             }
             throw e;
         }

@@ -9,6 +9,7 @@
             "ledger",
             "security",
             "trace",
+            "traffic",
             "web",
             "webhook"
         })

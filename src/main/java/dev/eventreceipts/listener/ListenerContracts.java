@@ -2,6 +2,7 @@ package dev.eventreceipts.listener;
 
 import dev.eventreceipts.Order;
 import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.cloudevent.OwnEvents;
 import dev.eventreceipts.contract.AcceptedVersion;
 import dev.eventreceipts.contract.Condition;
 import dev.eventreceipts.contract.ConsumerContract;
@@ -68,7 +69,9 @@ final class ListenerContracts {
     /** The producers that can reach the listener. */
     private static List<Producer> findProducers(WebhookListener annotation, Map<String, Producer> configured) {
         if (annotation.from().length == 0) {
-            return List.copyOf(configured.values());
+            return Stream.of(annotation.type()).allMatch(OwnEvents::isOwnType)
+                    ? List.of()
+                    : List.copyOf(configured.values());
         }
         List<Producer> producers = new ArrayList<>();
         for (String name : annotation.from()) {

@@ -81,12 +81,17 @@ public class TargetReports {
                 .toList();
     }
 
-    /** An outage for each of these targets that has one. */
-    public List<Outage> findOutages(List<TargetStatus> targets) {
+    /** The causes of all outages, in the order of {@link Outage#causes}. */
+    public List<Cause> findCauses() {
         Stream<Cause> retriedFirst = findFailures().stream()
                 .sorted(Comparator.comparing(cause -> cause.events().equals(cause.undecided())));
-        Map<String, List<Cause>> causes = Stream.concat(routes.findCausesWithoutTarget().stream(), retriedFirst)
-                .collect(Collectors.groupingBy(Cause::target));
+        return Stream.concat(routes.findCausesWithoutTarget().stream(), retriedFirst)
+                .toList();
+    }
+
+    /** An outage for each of these targets that has one. */
+    public List<Outage> findOutages(List<TargetStatus> targets) {
+        Map<String, List<Cause>> causes = findCauses().stream().collect(Collectors.groupingBy(Cause::target));
         return targets.stream()
                 .filter(target -> causes.containsKey(target.name()))
                 .map(target -> toOutage(target, causes.getOrDefault(target.name(), List.of())))

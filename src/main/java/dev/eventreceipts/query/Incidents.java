@@ -1,5 +1,6 @@
 package dev.eventreceipts.query;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.contract.ContractRegistry;
@@ -9,6 +10,8 @@ import dev.eventreceipts.ledger.Resolution;
 import dev.eventreceipts.ledger.UnwantedTypes;
 import dev.eventreceipts.security.ProducerAuthentication;
 import dev.eventreceipts.security.SecurityProperties;
+import dev.eventreceipts.traffic.Silence;
+import dev.eventreceipts.traffic.Silences;
 import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemType;
@@ -35,22 +38,25 @@ public class Incidents {
     private final ContractRegistry contracts;
     private final UnwantedTypes unwanted;
     private final ProducerAuthentication producers;
+    private final Silences silences;
 
     Incidents(
             RejectionQueries rejections,
             SecurityProperties security,
             ContractRegistry contracts,
             UnwantedTypes unwanted,
-            ProducerAuthentication producers) {
+            ProducerAuthentication producers,
+            Silences silences) {
         this.rejections = rejections;
         this.security = security;
         this.contracts = contracts;
         this.unwanted = unwanted;
         this.producers = producers;
+        this.silences = silences;
     }
 
     /**
-     * Open rejections with the same cause, or failed authentications.
+     * Open rejections with the same cause, a silent producer, or failed authentications.
      *
      * @param title the cause in a few words, such as {@code payments@1 does not accept schema version 3 from payfast}
      * @param fixedBy who can fix it: a {@code contract}, the {@code configuration} or the {@code producer}
@@ -58,8 +64,9 @@ public class Incidents {
      * @param schemaVersion what the data name as their schema version; null where they name none
      * @param producer null where no producers are configured
      * @param count the number of different inputs
-     * @param trend how many inputs came first in each five minutes of the last two hours, the oldest first; empty for
-     *     failed authentications
+     * @param trend how many inputs came first in each five minutes of the last two hours, the oldest first; empty if no
+     *     inputs are kept
+     * @param silence null unless the reason is {@code producer-silent}
      */
     public record Incident(
             String title,
@@ -72,7 +79,10 @@ public class Incidents {
             long count,
             Instant firstSeenAt,
             Instant lastSeenAt,
-            List<Long> trend) {
+            List<Long> trend,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Silence silence) {
 
         private static String title(
                 @Nullable String consumer, String reason, @Nullable String type, @Nullable String schemaVersion) {
@@ -102,7 +112,24 @@ public class Incidents {
             Instant first = failures.firstSeenAt();
             Instant last = failures.lastSeenAt();
             return new Incident(
-                    title, "producer", null, reason, null, null, null, failures.count(), first, last, List.of());
+                    title, "producer", null, reason, null, null, null, failures.count(), first, last, List.of(), null);
+        }
+
+        private static Incident fromSilence(Silence silence) {
+            Instant first = silence.since().plus(silence.expectEvery());
+            return new Incident(
+                    silence.title(),
+                    "configuration",
+                    null,
+                    "producer-silent",
+                    null,
+                    null,
+                    silence.producer(),
+                    0,
+                    first,
+                    Instant.now(),
+                    List.of(),
+                    silence);
         }
     }
 
@@ -120,13 +147,21 @@ public class Incidents {
     /** The kept events of a provider whose types nobody takes. */
     public record Unwanted(String producer, long types, long events) {}
 
-    /** The open incidents: those of consumers, then other refusals, then failed authentications. */
+    /** The open incidents: those of consumers, then silent producers, other refusals and failed authentications. */
     public OpenIncidents findOpen(Paging paging) {
         Map<RejectionCause, Long> all = rejections.countOpenByCause();
         List<RejectionCause> causes =
                 all.keySet().stream().filter(cause -> !unwanted.contains(cause)).toList();
         List<Line> lines = new ArrayList<>();
-        causes.forEach(cause -> lines.add(toLine(cause)));
+        causes.stream()
+                .filter(cause -> cause.consumer() != null)
+                .map(this::toLine)
+                .forEach(lines::add);
+        silences.findAll().forEach(silence -> lines.add(() -> Optional.of(Incident.fromSilence(silence))));
+        causes.stream()
+                .filter(cause -> cause.consumer() == null)
+                .map(this::toLine)
+                .forEach(lines::add);
         producers.failures().forEach(failures -> lines.add(() -> Optional.of(Incident.fromFailures(failures))));
 
         Map<String, Long> byConsumer = causes.stream()
@@ -182,7 +217,8 @@ public class Incidents {
                         found.count(),
                         found.firstSeenAt(),
                         found.lastSeenAt(),
-                        found.trend()));
+                        found.trend(),
+                        null));
     }
 
     /** The cause in a few words. */

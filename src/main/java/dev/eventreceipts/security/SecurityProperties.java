@@ -7,6 +7,7 @@ import dev.eventreceipts.host.InvalidSetupException;
 import dev.eventreceipts.webhook.Secrets;
 import dev.eventreceipts.webhook.StandardWebhooks;
 import dev.eventreceipts.webhook.Webhook;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -122,6 +123,7 @@ public record SecurityProperties(
      * @param signingKeys its valid keys for Standard Webhooks signatures: {@code whsec_} or {@code whpk_}
      * @param rate how many events a minute each receiver accepts from it, a tenth of them at once; by default any
      *     number
+     * @param expectEvery how long it may send nothing before that is an incident; by default for ever
      * @param origins the names under which it asks for permission to deliver ({@code WebHook-Request-Origin})
      * @param jwt the identity tokens that count as its tokens
      * @param webhook the name of a known provider or a description, if it sends no CloudEvents. With {@code secrets},
@@ -138,6 +140,7 @@ public record SecurityProperties(
             @DefaultValue List<String> tokens,
             @DefaultValue List<String> signingKeys,
             @Nullable Integer rate,
+            @Nullable Duration expectEvery,
             @DefaultValue List<String> origins,
             @Nullable Jwt jwt,
             @Nullable Webhook webhook,
@@ -195,6 +198,9 @@ public record SecurityProperties(
                             + " To make one: printf %s \"$token\" | sha256sum");
             signingKeys.forEach(key -> StandardWebhooks.requireKey("signing-keys", key));
             Assert.isTrue(rate == null || rate > 0, "rate must be positive");
+            Assert.isTrue(
+                    expectEvery == null || expectEvery.toSeconds() > 0,
+                    "expect-every must be at least 1s. Write its unit, as in 2h");
         }
 
         private static Webhook findProvider(String name) {
@@ -214,6 +220,7 @@ public record SecurityProperties(
                     tokens,
                     signingKeys,
                     rate,
+                    expectEvery,
                     origins,
                     jwt,
                     webhook,
@@ -230,6 +237,7 @@ public record SecurityProperties(
                     other.tokens,
                     other.signingKeys,
                     rate,
+                    expectEvery,
                     origins,
                     jwt,
                     webhook,
