@@ -31,7 +31,7 @@ public final class Ids {
      * and HTTP mode do not count.
      */
     public static UUID eventId(ValidEvent event) {
-        return id(event.source(), event.id(), parts -> addContent(event, parts));
+        return id(event.source(), event.id(), parts -> addContent(event, event.json(), parts));
     }
 
     /** Stands for an event with any content. */
@@ -54,7 +54,7 @@ public final class Ids {
     public static UUID rejectionId(
             @Nullable String producer, ValidEvent event, @Nullable String consumer, List<Violation> violations) {
         return id(event.source(), event.id(), parts -> {
-            addContent(event, parts.text(producer).text(consumer).text(event.dataschema()));
+            addContent(event, event.json(), parts.text(producer).text(consumer).text(event.dataschema()));
             violations.forEach(violation -> parts.text(violation.reason()));
         });
     }
@@ -115,12 +115,17 @@ public final class Ids {
         return eventIdOrKey.getLeastSignificantBits();
     }
 
+    /** The {@link #contentHash(UUID)} that the event would have with these data. */
+    public static long contentHash(ValidEvent event, JsonNode data) {
+        return contentHash(id(event.source(), event.id(), parts -> addContent(event, data, parts)));
+    }
+
     /**
      * The key of an event's row. Unlike the ids above, its first half is the time in microseconds, so that new rows are
      * written side by side and old ones are removed side by side. Unlike a sequence, it is known before the
      * transaction.
      *
-     * @param contentHash see {@link #contentHash}
+     * @param contentHash see {@link #contentHash(UUID)}
      */
     public static UUID eventKey(Instant receivedAt, long contentHash) {
         long microseconds = receivedAt.getEpochSecond() * 1_000_000 + receivedAt.getNano() / 1_000;
@@ -141,7 +146,7 @@ public final class Ids {
         return id(source, key, rest -> rest.text(consumer).text(measure));
     }
 
-    private static void addContent(ValidEvent event, Fingerprint parts) {
+    private static void addContent(ValidEvent event, JsonNode data, Fingerprint parts) {
         parts.text(event.type()).text(event.subject());
         if (event.schemaVersion() == null) {
             // without a named version, the dataschema tells it
@@ -149,7 +154,7 @@ public final class Ids {
         } else {
             parts.json(event.schemaVersion());
         }
-        addJson(event.json().isMissingNode() ? null : event.json(), event.data(), parts);
+        addJson(data.isMissingNode() ? null : data, event.data(), parts);
     }
 
     private static void addJson(@Nullable JsonNode json, byte @Nullable [] bytes, Fingerprint parts) {

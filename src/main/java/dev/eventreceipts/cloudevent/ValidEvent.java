@@ -96,6 +96,23 @@ public record ValidEvent(
                 defaultVersion);
     }
 
+    /** This event with another id, type and subject. */
+    public ValidEvent withAttributes(String id, String type, @Nullable String subject) {
+        return new ValidEvent(
+                id,
+                source,
+                type,
+                subject,
+                time,
+                dataschema,
+                datacontenttype,
+                extensions,
+                data,
+                json,
+                schemaVersion,
+                defaultVersion);
+    }
+
     public EventSummary summary() {
         return new EventSummary(source, id, type, subject);
     }

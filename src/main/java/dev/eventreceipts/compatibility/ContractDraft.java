@@ -61,9 +61,7 @@ public class ContractDraft {
     /** Stripe's monthly versions are compatible as long as they have the same name, as in 2025-03-31.basil. */
     private static final Pattern DATE_BEFORE_NAME = Pattern.compile("^\\d{4}-\\d\\d-\\d\\d(?=\\.[a-z]+$)");
 
-    /**
-     * Names of fields in which providers count their deliveries. A contract that reads one makes each retry a conflict.
-     */
+    /** Names of fields in which providers count their deliveries. They say nothing about the event. */
     static final Pattern DELIVERY_COUNTER =
             Pattern.compile("(?i)pending_webhooks|attempt_?number|delivery_?attempt|retry_?count|redelivery");
 

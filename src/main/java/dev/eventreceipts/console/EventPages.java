@@ -3,6 +3,7 @@ package dev.eventreceipts.console;
 import dev.eventreceipts.audit.AuditedItems;
 import dev.eventreceipts.cloudevent.CloudEventWriter;
 import dev.eventreceipts.cloudevent.EventSummary;
+import dev.eventreceipts.ledger.Outcome;
 import dev.eventreceipts.ledger.Receipts;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.Rejection;
@@ -62,6 +63,7 @@ class EventPages {
             "replay", REPLAYED,
             "replay-start", REPLAYED,
             "dismiss", "dismissed the refusal",
+            "record-as-new", "recorded the refused webhook as a new event",
             "outbox-retry", "sent it to %s again",
             "outbox-resend", "sent it to %s again, after it had been delivered",
             "outbox-confirm", "confirmed that it has arrived at %s",
@@ -325,6 +327,17 @@ class EventPages {
     String replay(@PathVariable UUID id, @RequestParam(required = false) @Nullable String reason) {
         replayer.replay(id, Operators.actingAs(null), reason);
         return "redirect:/console/rejections/" + id;
+    }
+
+    @PostMapping("/console/rejections/{id}/record-as-new")
+    String recordAsNew(@PathVariable UUID id, @RequestParam String reason) {
+        Outcome outcome = replayer.recordAsNew(id, Operators.actingAs(null), reason)
+                .outcomes()
+                .get(0);
+        return outcome.receipts().isEmpty()
+                ? "redirect:/console/rejections/" + id
+                : "redirect:/console/receipts/"
+                        + outcome.receipts().get(0).receipt().id();
     }
 
     @PostMapping("/console/rejections/{id}/dismissal")

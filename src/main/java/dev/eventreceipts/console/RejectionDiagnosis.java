@@ -1,6 +1,7 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.cloudevent.Delivery;
+import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.cloudevent.ReadResult;
 import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.cloudevent.StrictJson;
@@ -11,8 +12,11 @@ import dev.eventreceipts.delivery.DeliveryService;
 import dev.eventreceipts.delivery.ValidationService;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.Rejections;
+import dev.eventreceipts.ledger.WebhookRetries;
+import dev.eventreceipts.query.EventHistories;
 import dev.eventreceipts.replay.DryRun;
 import dev.eventreceipts.replay.DryRuns;
+import dev.eventreceipts.webhook.Webhook;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -33,17 +37,28 @@ import tools.jackson.databind.JsonNode;
 @Component
 class RejectionDiagnosis {
 
+    private static final int MAX_DIFFERENCES = 10;
+
     private final ValidationService validation;
     private final ContractRegistry contracts;
     private final Rejections rejections;
     private final DryRuns dryRuns;
+    private final EventHistories histories;
+    private final WebhookRetries webhooks;
 
     RejectionDiagnosis(
-            ValidationService validation, ContractRegistry contracts, Rejections rejections, DryRuns dryRuns) {
+            ValidationService validation,
+            ContractRegistry contracts,
+            Rejections rejections,
+            DryRuns dryRuns,
+            EventHistories histories,
+            WebhookRetries webhooks) {
         this.validation = validation;
         this.contracts = contracts;
         this.rejections = rejections;
         this.dryRuns = dryRuns;
+        this.histories = histories;
+        this.webhooks = webhooks;
     }
 
     /**
@@ -89,6 +104,9 @@ class RejectionDiagnosis {
     /** Such as "time was 2026-12-24 18:36"; null if no single value is at fault. Violations quote no values. */
     public @Nullable String value(Rejection rejection, Violation why) {
         Rejection loaded = withInput(rejection);
+        if (why.kind() == Reason.IDENTITY_CONFLICT) {
+            return describeConflict(loaded);
+        }
         Delivery input = loaded.delivery();
         String location = Objects.toString(why.location(), "");
         Reason reason = why.kind();
@@ -118,6 +136,35 @@ class RejectionDiagnosis {
             value = attribute.isString() ? attribute.stringValue() : attribute.toString();
         }
         return name.isEmpty() || value.isEmpty() ? null : name + " was " + StringUtils.truncate(value);
+    }
+
+    /** Names the first places in which a webhook's data differ from the recorded ones; null if none is known. */
+    private @Nullable String describeConflict(Rejection rejection) {
+        Webhook description = webhooks.findDescription(rejection.producer());
+        JsonNode refused = StrictJson.parse(rejection.delivery().body());
+        EventSummary event = rejection.event();
+        if (description == null || refused == null || event.source() == null || event.id() == null) {
+            return null;
+        }
+        List<String> places = histories.find(event.source(), event.id()).events().stream()
+                .filter(recorded -> !recorded.dataRemoved())
+                .limit(1)
+                .map(recorded ->
+                        description.withoutChanges(recorded.toCloudEvent().json()))
+                .flatMap(
+                        recorded -> findDifferences(JsonPointer.empty(), recorded, description.withoutChanges(refused)))
+                .limit(MAX_DIFFERENCES)
+                .toList();
+        return places.isEmpty() ? null : "the body differs from the recorded event at " + String.join(", ", places);
+    }
+
+    private static Stream<String> findDifferences(JsonPointer place, JsonNode one, JsonNode other) {
+        if (!one.isObject() || !other.isObject()) {
+            return one.equals(other) ? Stream.empty() : Stream.of(StringUtils.truncate(place.toString()));
+        }
+        return Stream.concat(one.propertyNames().stream(), other.propertyNames().stream())
+                .distinct()
+                .flatMap(name -> findDifferences(place.appendProperty(name), one.path(name), other.path(name)));
     }
 
     /** The extensions of a refused event; empty if the input is not one valid event. */

@@ -58,6 +58,13 @@ public sealed interface Candidate {
             return new Valid(event, delivery, verdicts, contracts, eventId, receiptIds, firstDelivered);
         }
 
+        /** This event with another id, and so with other receipts. */
+        Valid withId(String id) {
+            ValidEvent other = event.withAttributes(id, event.type(), event.subject());
+            return new Valid(
+                    other, delivery, verdicts, contracts, Ids.eventId(other), receiptIds(other, verdicts), arrivedAt);
+        }
+
         private static List<UUID> receiptIds(ValidEvent event, List<Verdict> verdicts) {
             return verdicts.stream()
                     .map(verdict -> Ids.receiptId(event.source(), event.id(), verdict.consumer()))

@@ -63,8 +63,9 @@ final class Decisions {
         }
         Candidate.Valid event = (Candidate.Valid) candidate;
         if (known.isErased(event)) {
-            List<Entry> entries =
-                    known.about(event).map(receipt -> duplicate(event, receipt)).toList();
+            List<Entry> entries = known.repeatedBy(event)
+                    .map(receipt -> duplicate(event, receipt))
+                    .toList();
             return new Outcome(event.event().summary(), entries, List.of(), true);
         }
         return event.verdicts().isEmpty() ? decideWithoutConsumers(event) : decideForEachConsumer(event);
@@ -105,7 +106,7 @@ final class Decisions {
 
     /** A recorded event stays a duplicate, even if no consumer takes its type any more. */
     private Outcome decideWithoutConsumers(Candidate.Valid event) {
-        List<Entry> entries = known.withContentOf(event).stream()
+        List<Entry> entries = known.repeatedBy(event)
                 .map(receipt -> duplicate(event, receipt))
                 .toList();
         List<Refusal> refusals = entries.isEmpty()

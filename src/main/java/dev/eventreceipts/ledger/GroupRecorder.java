@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +58,7 @@ final class GroupRecorder {
     private final RejectionKeeper rejections;
     private final MessageTable messages;
     private final TrafficCounter traffic;
+    private final WebhookRetries webhooks;
 
     /**
      * The candidate that has won each new receipt. This outlives a failed call of {@link #record}, whose claims may be
@@ -74,7 +76,8 @@ final class GroupRecorder {
             ReceiptTable receipts,
             RejectionKeeper rejections,
             MessageTable messages,
-            TrafficCounter traffic) {
+            TrafficCounter traffic,
+            WebhookRetries webhooks) {
         this.mode = mode;
         this.writer = writer;
         this.now = now;
@@ -82,15 +85,17 @@ final class GroupRecorder {
         this.rejections = rejections;
         this.messages = messages;
         this.traffic = traffic;
+        this.webhooks = webhooks;
     }
 
     /** Returns the outcome of each candidate, in their order. */
-    List<Outcome> record(List<? extends Candidate> candidates) {
-        List<Candidate.Valid> events = candidates.stream()
-                .filter(Candidate.Valid.class::isInstance)
-                .map(Candidate.Valid.class::cast)
+    List<Outcome> record(List<? extends Candidate> group) {
+        Map<Candidate, Candidate.Valid> former = findUnderFormerIds(mode == Mode.DELIVERY ? group : List.of());
+        List<Candidate> candidates = group.stream()
+                .map(each -> former.containsKey(each) ? former.get(each) : each)
                 .toList();
-        KnownReceipts known = new KnownReceipts(events, key -> receipts.findEvent(writer, key));
+        List<Candidate.Valid> events = validAmong(candidates);
+        KnownReceipts known = newKnownReceipts(events);
         if (mode != Mode.DELIVERY) {
             List<Candidate.Valid> wanted = withConsumers(events);
             receipts.lockEventsAbout(
@@ -114,9 +119,46 @@ final class GroupRecorder {
         return rejections.keepFromDeliveries(writer, candidates, outcomes, now);
     }
 
+    /** Gives webhooks their former ids, if they were recorded or erased under those. Call it before a replay. */
+    List<Candidate.Valid> withRecordedIds(List<Candidate.Valid> events) {
+        Map<Candidate, Candidate.Valid> former = findUnderFormerIds(events);
+        return events.stream().map(event -> former.getOrDefault(event, event)).toList();
+    }
+
+    /**
+     * Finds the webhooks that were recorded or erased under the id that an earlier description gave them. Another event
+     * that only shares that id is not among them.
+     *
+     * @return for each of them, the same webhook with that id
+     */
+    private Map<Candidate, Candidate.Valid> findUnderFormerIds(List<? extends Candidate> candidates) {
+        Map<Candidate, Candidate.Valid> former = new IdentityHashMap<>();
+        validAmong(candidates).forEach(event -> former.computeIfAbsent(event, any -> webhooks.withFormerId(event)));
+        List<Candidate.Valid> events = List.copyOf(former.values());
+        KnownReceipts known = newKnownReceipts(events);
+        findErased(events, known);
+        List<UUID> ids = events.stream().map(Candidate.Valid::eventId).toList();
+        receipts.forEach(writer, receipts.findIdsAbout(writer, ids), known::addStored);
+        former.values()
+                .removeIf(event -> !known.isErased(event)
+                        && known.repeatedBy(event).findAny().isEmpty());
+        return former;
+    }
+
+    private KnownReceipts newKnownReceipts(List<Candidate.Valid> events) {
+        return new KnownReceipts(events, key -> receipts.findEvent(writer, key), webhooks);
+    }
+
+    private static List<Candidate.Valid> validAmong(List<? extends Candidate> candidates) {
+        return candidates.stream()
+                .filter(Candidate.Valid.class::isInstance)
+                .map(Candidate.Valid.class::cast)
+                .toList();
+    }
+
     /** Tells what {@link #record} would return, and writes nothing. Only a stored receipt makes a duplicate. */
     List<Outcome> dryRun(List<Candidate.Valid> events) {
-        KnownReceipts known = new KnownReceipts(events, key -> receipts.findEvent(writer, key));
+        KnownReceipts known = newKnownReceipts(events);
         findEarlier(withConsumers(events), events, known);
         Map<UUID, NewReceipt> missing = proposeReceipts(events, known);
         missing.putAll(proposeReplacements(events, known));
@@ -163,15 +205,19 @@ final class GroupRecorder {
 
     /** Finds out which candidates were erased, and reads those receipts of the events that no claim would meet. */
     private void findEarlier(List<? extends Candidate> candidates, List<Candidate.Valid> events, KnownReceipts known) {
-        Set<UUID> erased = candidates.isEmpty() ? Set.of() : receipts.findErased(writer, marksOf(candidates));
-        candidates.stream()
-                .filter(each -> !erased.isEmpty() && !Collections.disjoint(erased, marksOf(List.of(each))))
-                .forEach(known::addErased);
+        findErased(candidates, known);
         List<UUID> toSearch = events.stream()
                 .filter(event -> mode != Mode.DELIVERY || !isAcceptedByOnlyConsumer(event) || known.isErased(event))
                 .map(Candidate.Valid::eventId)
                 .toList();
         receipts.forEach(writer, receipts.findIdsAbout(writer, toSearch), known::addStored);
+    }
+
+    private void findErased(List<? extends Candidate> candidates, KnownReceipts known) {
+        Set<UUID> erased = candidates.isEmpty() ? Set.of() : receipts.findErased(writer, marksOf(candidates));
+        candidates.stream()
+                .filter(each -> !erased.isEmpty() && !Collections.disjoint(erased, marksOf(List.of(each))))
+                .forEach(known::addErased);
     }
 
     /** A stored input that an erasure has left is somebody else's, so its replay goes on even if its id was erased. */

@@ -8,6 +8,7 @@ import dev.eventreceipts.contract.JsonValues;
 import dev.eventreceipts.contract.Verdict;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -15,13 +16,16 @@ import org.jspecify.annotations.Nullable;
  * A receipt that exists, with as much of its event as it takes to recognise a duplicate.
  *
  * @param eventKey the key of the event's row, which contains a hash of its content
+ * @param extensions the event's, as JSON; null if it has none
  * @param dataRemoved whether retention or an erasure has removed the event's data
- * @param projectionHash null unless the projection was removed; see {@link #hash}
+ * @param projectionHash null unless the projection was removed; see {@link #hashForRetention} and
+ *     {@link WebhookRetries#hashForRetention}
  */
 record KnownReceipt(
         ReceiptView view,
         UUID eventKey,
         @Nullable String datacontenttype,
+        @Nullable String extensions,
         boolean dataRemoved,
         @Nullable Long projectionHash) {
 
@@ -60,7 +64,11 @@ record KnownReceipt(
     }
 
     /** What retention leaves of a subject and a projection, to recognise a retry that differs in unread fields. */
-    long hash(@Nullable String subject, String projection) {
+    Optional<Long> hashForRetention() {
+        return isFiltered() ? Optional.empty() : Optional.of(hash(view.event().subject(), view.projection()));
+    }
+
+    private long hash(@Nullable String subject, String projection) {
         Fingerprint parts =
                 new Fingerprint().text(id().toString()).text(subject).json(JsonValues.parse(projection));
         return ByteBuffer.wrap(parts.digest()).getLong();

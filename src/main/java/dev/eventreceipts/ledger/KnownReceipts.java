@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * The receipts that the events of one group are known to have. A small batch can name thousands of large receipts. So a
@@ -40,9 +41,12 @@ final class KnownReceipts {
     private final Set<Candidate> erased = Collections.newSetFromMap(new IdentityHashMap<>(1));
 
     private final Function<UUID, Optional<ValidEvent>> findEvent;
+    private final WebhookRetries webhooks;
 
     /** @param findEvent loads a recorded event by its key; empty if its data are gone */
-    KnownReceipts(List<Candidate.Valid> events, Function<UUID, Optional<ValidEvent>> findEvent) {
+    KnownReceipts(
+            List<Candidate.Valid> events, Function<UUID, Optional<ValidEvent>> findEvent, WebhookRetries webhooks) {
+        this.webhooks = webhooks;
         this.events = events.stream().collect(Collectors.groupingBy(event -> Ids.lowest(event.eventId())));
         this.findEvent = findEvent;
     }
@@ -63,7 +67,7 @@ final class KnownReceipts {
 
     /** Adds a receipt that was read from the database. */
     void addStored(KnownReceipt receipt) {
-        add(receipt, () -> findEvent.apply(receipt.eventKey()));
+        add(receipt, SingletonSupplier.of(() -> findEvent.apply(receipt.eventKey())));
     }
 
     private void add(KnownReceipt receipt, Supplier<Optional<ValidEvent>> recorded) {
@@ -77,13 +81,17 @@ final class KnownReceipts {
 
     /**
      * An event repeats a receipt if it has the same content or the same projection. Only if neither tells, the recorded
-     * event is loaded, and the present contract reads both.
+     * event is loaded, and the present contract reads both. Providers' webhooks have a stricter rule.
      */
     private Set<Candidate.Valid> findRepeats(KnownReceipt receipt, Supplier<Optional<ValidEvent>> recorded) {
         Set<Candidate.Valid> repeating = Collections.newSetFromMap(new IdentityHashMap<>(1));
         var doubtful = new IdentityHashMap<ConsumerContract, List<Candidate.Valid>>(1);
         for (Candidate.Valid event : events.getOrDefault(Ids.lowest(receipt.id()), List.of())) {
-            if (isErased(event)
+            if (!isErased(event) && webhooks.findDescription(event.delivery().producer()) != null) {
+                if (webhooks.isRetry(event, receipt, recorded)) {
+                    repeating.add(event);
+                }
+            } else if (isErased(event)
                     || receipt.hasContentOf(event)
                     || (receipt.resembles(event) && receipt.hasProjectionOf(event))) {
                 repeating.add(event);
@@ -118,11 +126,12 @@ final class KnownReceipts {
 
     /** The receipts that any consumer has for this very content, in the order of their ids. */
     List<KnownReceipt> withContentOf(Candidate.Valid event) {
-        return about(event).filter(receipt -> receipt.hasContentOf(event)).toList();
+        return repeatedBy(event).filter(receipt -> receipt.hasContentOf(event)).toList();
     }
 
-    /** The receipts with the event's source and id that an event of the group repeats. */
-    Stream<KnownReceipt> about(Candidate.Valid event) {
-        return receipts.subMap(Ids.lowest(event.eventId()), true, Ids.highest(event.eventId()), true).values().stream();
+    /** The receipts of any consumer that the event repeats, in the order of their ids. */
+    Stream<KnownReceipt> repeatedBy(Candidate.Valid event) {
+        return receipts.subMap(Ids.lowest(event.eventId()), true, Ids.highest(event.eventId()), true).values().stream()
+                .filter(receipt -> isRepeatedBy(receipt, event));
     }
 }

@@ -36,6 +36,7 @@ public class Ledger implements AutoCloseable {
     private final RejectionKeeper rejections;
     private final MessageTable messages;
     private final TrafficCounter traffic;
+    private final WebhookRetries webhooks;
     private final GroupCommit groupCommit;
 
     /** Published after the commit when new outbox messages wait for their targets. */
@@ -51,6 +52,7 @@ public class Ledger implements AutoCloseable {
             RejectionKeeper rejections,
             MessageTable messages,
             TrafficCounter traffic,
+            WebhookRetries webhooks,
             ApplicationEventPublisher publisher,
             VitalThreads threads) {
         this.database = database;
@@ -59,6 +61,7 @@ public class Ledger implements AutoCloseable {
         this.rejections = rejections;
         this.messages = messages;
         this.traffic = traffic;
+        this.webhooks = webhooks;
         SqlWriter deliveries = database.deliveries();
         GroupWriter writer = new GroupWriter(
                 deliveries,
@@ -86,8 +89,9 @@ public class Ledger implements AutoCloseable {
      *     then are filtered events judged anew: they get their projection, or are refused
      * @return the outcome of each event, in their order. It holds once the caller's transaction is committed
      */
-    public List<Outcome> replay(List<Candidate.Valid> events, boolean deliver) {
+    public List<Outcome> replay(List<Candidate.Valid> stored, boolean deliver) {
         GroupRecorder recorder = newRecorder(deliver ? Mode.REPLAY : Mode.REPLAY_WITHOUT_DELIVERY, database.shared());
+        List<Candidate.Valid> events = recorder.withRecordedIds(stored);
         List<Outcome> outcomes = recorder.record(events);
         if (deliver) {
             List<NewMessage> wanted = new ArrayList<>();
@@ -110,7 +114,8 @@ public class Ledger implements AutoCloseable {
 
     /** Tells what {@link #replay} would return, and writes nothing. Only stored receipts make duplicates. */
     public List<Outcome> dryRun(List<Candidate.Valid> events) {
-        return newRecorder(Mode.REPLAY, database.shared()).dryRun(events);
+        GroupRecorder recorder = newRecorder(Mode.REPLAY, database.shared());
+        return recorder.dryRun(recorder.withRecordedIds(events));
     }
 
     /** Does {@link MessageTable#resend} for the messages of these events. Call it before {@link #replay}. */
@@ -140,7 +145,7 @@ public class Ledger implements AutoCloseable {
     }
 
     private GroupRecorder newRecorder(Mode mode, SqlWriter writer) {
-        return new GroupRecorder(mode, writer, clock.instant(), receipts, rejections, messages, traffic);
+        return new GroupRecorder(mode, writer, clock.instant(), receipts, rejections, messages, traffic, webhooks);
     }
 
     private List<NewMessage> messagesOf(Candidate.Valid event) {

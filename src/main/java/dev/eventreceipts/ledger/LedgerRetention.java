@@ -34,15 +34,17 @@ public class LedgerRetention {
     private final JdbcClient jdbc;
     private final ReceiptTable receipts;
     private final MessageTable messages;
+    private final WebhookRetries webhooks;
 
     /** @param event the key of its event's row */
     public record OldReceipt(UUID id, Instant recordedAt, UUID event) {}
 
-    LedgerRetention(Database database, ReceiptTable receipts, MessageTable messages) {
+    LedgerRetention(Database database, ReceiptTable receipts, MessageTable messages, WebhookRetries webhooks) {
         this.writer = database.shared();
         this.jdbc = JdbcClient.create(writer.jdbc());
         this.receipts = receipts;
         this.messages = messages;
+        this.webhooks = webhooks;
     }
 
     /** Events that were recorded up to this time have lost their data, unless an outbox message still needs them. */
@@ -98,7 +100,7 @@ public class LedgerRetention {
     /**
      * Removes the data, subject and extensions of these receipts' events, and all consumers' projections of them.
      *
-     * @param keepHashes whether each receipt keeps a hash of its subject and projection
+     * @param keepHashes whether each receipt keeps a hash by which it recognises a retry
      * @return the ids of all receipts of these events
      */
     public List<UUID> removeData(List<OldReceipt> some, boolean keepHashes) {
@@ -110,8 +112,12 @@ public class LedgerRetention {
             ReceiptView view = receipt.view();
             if (events.contains(receipt.eventKey())) {
                 all.add(view.id());
-                if (!receipt.isFiltered() && (!keepHashes || receipt.projectionHash() == null)) {
-                    hashes.put(view.id(), keepHashes ? receipt.hash(view.event().subject(), view.projection()) : 0);
+                if (!keepHashes) {
+                    hashes.put(view.id(), 0L);
+                } else if (receipt.projectionHash() == null) {
+                    webhooks.hashForRetention(receipt, () -> receipts.findEvent(writer, receipt.eventKey()))
+                            .or(receipt::hashForRetention)
+                            .ifPresent(hash -> hashes.put(view.id(), hash));
                 }
             }
         });

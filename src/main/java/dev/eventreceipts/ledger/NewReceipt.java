@@ -55,6 +55,7 @@ record NewReceipt(UUID id, NewEvent eventRow, Verdict.Accepted verdict, Candidat
                 0,
                 null,
                 false);
-        return new KnownReceipt(view, eventRow.key(), event.datacontenttype(), false, null);
+        return new KnownReceipt(
+                view, eventRow.key(), event.datacontenttype(), eventRow.extensionsAsJson(), false, null);
     }
 }

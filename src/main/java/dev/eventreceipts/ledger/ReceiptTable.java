@@ -52,7 +52,7 @@ class ReceiptTable {
                     r.adaptations, r.filtered_by, r.recorded_at, r.repeats, r.last_repeated_at, r.input_differed,
                     e.source, e.event_id, e.type, e.subject, e.datacontenttype, e.producer, e.data_removed,
                     coalesce(e.arrived_at, e.received_at) as arrived_at,
-                    e.schema_version as named_version, %s as message_state
+                    e.extensions, e.schema_version as named_version, %s as message_state
                 from event_receipts_receipt r join %s e on e.id = r.event
                 where r.id = any(?)""".formatted(messages.stateSql("r.id"), dialect.tableForJoin(EVENTS, "r.event"));
     }
@@ -130,7 +130,8 @@ class ReceiptTable {
     void replaceFiltered(SqlWriter writer, Collection<NewReceipt> receipts, ToLongFunction<NewReceipt> kind) {
         writer.update(
                 withVerdicts(receipts, kind),
-                "kind = %s, schema_version = %s, result_version = %s, projection = %s, adaptations = %s, filtered_by = %s");
+                "kind = %s, schema_version = %s, result_version = %s, projection = %s, adaptations = %s, filtered_by = %s,"
+                        + " projection_hash = null");
     }
 
     /** Stores data again that retention has removed. The receipt gets a new time, so that retention meets it again. */
@@ -275,6 +276,7 @@ class ReceiptTable {
                 view,
                 row.getObject("event", UUID.class),
                 row.getString("datacontenttype"),
+                row.getString("extensions"),
                 row.getBoolean("data_removed"),
                 row.getObject("projection_hash", Long.class));
     }

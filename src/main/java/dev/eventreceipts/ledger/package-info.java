@@ -14,7 +14,8 @@
  *       it is one statement, and a group of first deliveries for one consumer needs no other. Events that were erased
  *       get no receipt.
  *   <li>Where the claim has lost, the receipt that exists is read. {@code Decisions} then tells, without the database,
- *       what each event is: a first delivery, a duplicate, an identity conflict, or refused by a contract.
+ *       what each event is: a first delivery, a duplicate, an identity conflict, or refused by a contract. For
+ *       providers' webhooks, {@link dev.eventreceipts.ledger.WebhookRetries} says what a duplicate is.
  *   <li>Duplicates are counted in their receipts. {@link dev.eventreceipts.ledger.RejectionKeeper} keeps refused
  *       inputs, as far as the {@link dev.eventreceipts.ledger.RejectionQuota} has space.
  *   <li>Only now does each request get its {@link dev.eventreceipts.ledger.Outcome}. The
@@ -43,7 +44,8 @@
  * {@link dev.eventreceipts.ledger.LedgerErasure}.
  */
 @NullMarked
-@ApplicationModule(allowedDependencies = {"cloudevent", "contract", "database", "host", "security", "traffic", "web"})
+@ApplicationModule(
+        allowedDependencies = {"cloudevent", "contract", "database", "host", "security", "traffic", "web", "webhook"})
 package dev.eventreceipts.ledger;
 
 import org.jspecify.annotations.NullMarked;

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>The consumer has recorded the event.
  *   <li>The event is refused, but the consumer has recorded one with the same source and id since: a correction.
+ *       Providers send none, so this does not hold for their valid events.
  *   <li>The consumer refuses the event, and has another rejection for it, which is open or was dismissed.
  * </ul>
  */
@@ -55,18 +56,20 @@ public final class DryRun {
     /**
      * @param ledgerOutcomes what the ledger says about each valid event
      * @param recordings of the input's events, by {@link Ids#lowest(UUID)}
+     * @param isFromProvider whether the input is a provider's webhook
      * @param findKept tells which refused inputs an open or a dismissed rejection keeps
      */
     DryRun(
             StoredInput input,
             List<Outcome> ledgerOutcomes,
             Map<UUID, List<Recording>> recordings,
+            boolean isFromProvider,
             Function<List<NewRejection>, Set<UUID>> findKept) {
         this.input = input;
         this.rejection = input.rejection();
         this.ledgerOutcomes = ledgerOutcomes;
         this.recordings = recordings;
-        ledgerOutcomes.forEach(outcome -> outcomes.add(withoutCorrectedRefusals(outcome)));
+        ledgerOutcomes.forEach(outcome -> outcomes.add(isFromProvider ? outcome : withoutCorrectedRefusals(outcome)));
         this.areInvalidEventsCorrected =
                 input.invalidEvents().stream().allMatch(event -> addCorrections(event, rejection.consumer()));
         this.otherRejections = findKept.apply(refusedByOthers());
@@ -106,6 +109,11 @@ public final class DryRun {
             answers.add(new Outcome(outcome.event(), outcome.receipts(), refusals));
         }
         return new Result(answers, ((ReadResult.Valid) input.read()).batch());
+    }
+
+    /** Whether a replay would be refused as an identity conflict. */
+    boolean isConflict() {
+        return refusals().anyMatch(refusal -> refusal.violations().get(0).kind() == Reason.IDENTITY_CONFLICT);
     }
 
     /** The consumers that would record an event. */

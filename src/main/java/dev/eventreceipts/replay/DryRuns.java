@@ -20,6 +20,7 @@ import dev.eventreceipts.ledger.Ledger.Recording;
 import dev.eventreceipts.ledger.Outcome;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.RejectionKeeper;
+import dev.eventreceipts.ledger.WebhookRetries;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -43,18 +44,21 @@ public class DryRuns {
     private final ContractRegistry contracts;
     private final Ledger ledger;
     private final RejectionKeeper keeper;
+    private final WebhookRetries webhooks;
 
     DryRuns(
             ValidationService validation,
             CloudEventReader reader,
             ContractRegistry contracts,
             Ledger ledger,
-            RejectionKeeper keeper) {
+            RejectionKeeper keeper,
+            WebhookRetries webhooks) {
         this.validation = validation;
         this.reader = reader;
         this.contracts = contracts;
         this.ledger = ledger;
         this.keeper = keeper;
+        this.webhooks = webhooks;
     }
 
     /**
@@ -126,7 +130,8 @@ public class DryRuns {
         for (StoredInput input : inputs) {
             List<Outcome> own =
                     input.validEvents().stream().map(event -> outcomes.next()).toList();
-            runs.add(new DryRun(input, own, recordings, keeper::findUnresolved));
+            boolean isFromProvider = webhooks.findDescription(input.rejection().producer()) != null;
+            runs.add(new DryRun(input, own, recordings, isFromProvider, keeper::findUnresolved));
         }
         return runs;
     }

@@ -66,10 +66,23 @@ class ReplayController {
     @Operation(summary = "Closes a rejection without an effect; needs a reason")
     @PostMapping("/rejections/{id}/dismiss")
     Rejection dismiss(@PathVariable UUID id, @RequestBody ActionRequest request) {
+        return dismissals.dismiss(id, operator(request), requireReason(request));
+    }
+
+    @Operation(
+            summary =
+                    "Records a provider's webhook that is an identity conflict under an id of its own; needs a reason")
+    @PostMapping("/rejections/{id}/record-as-new")
+    ResponseEntity<Object> recordAsNew(@PathVariable UUID id, @RequestBody ActionRequest request) {
+        return DeliveryResponses.respond(replayer.recordAsNew(id, operator(request), requireReason(request)))
+                .toEntity();
+    }
+
+    private static String requireReason(ActionRequest request) {
         if (request.reason == null || request.reason.isBlank()) {
             throw new ProblemException(ProblemType.INVALID_PARAMETER, "reason is required.");
         }
-        return dismissals.dismiss(id, operator(request), request.reason);
+        return request.reason;
     }
 
     /**

@@ -11,6 +11,7 @@ import dev.eventreceipts.ledger.Outcome;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.RejectionKeeper;
 import dev.eventreceipts.ledger.Rejections;
+import dev.eventreceipts.ledger.WebhookRetries;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
 import java.util.ArrayList;
@@ -40,6 +41,7 @@ public class Replayer {
     private final Ledger ledger;
     private final Database database;
     private final AuditLog audit;
+    private final WebhookRetries webhooks;
 
     Replayer(
             Rejections rejections,
@@ -48,7 +50,8 @@ public class Replayer {
             DryRuns dryRuns,
             Ledger ledger,
             Database database,
-            AuditLog audit) {
+            AuditLog audit,
+            WebhookRetries webhooks) {
         this.rejections = rejections;
         this.openRejections = openRejections;
         this.keeper = keeper;
@@ -56,6 +59,7 @@ public class Replayer {
         this.ledger = ledger;
         this.database = database;
         this.audit = audit;
+        this.webhooks = webhooks;
     }
 
     /**
@@ -67,6 +71,43 @@ public class Replayer {
             Result result =
                     replay(List.of(find(rejection))).stream().findFirst().orElseThrow(Replayer::rejectionIsClosed);
             audit.add(operator, "replay", path(rejection), reason, result.summary());
+            return result;
+        });
+    }
+
+    /**
+     * Records a provider's webhook that is an identity conflict under an id of its own, for the consumer that has
+     * refused it, and resolves the rejection.
+     *
+     * @throws ProblemException with 400 if a replay of the rejection would not be such a conflict
+     */
+    public Result recordAsNew(UUID rejection, String operator, String reason) {
+        return database.inWriteTransaction(() -> {
+            DryRun run =
+                    dryRuns.run(dryRuns.readForOwnConsumer(openRejections.lockOpen(List.of(find(rejection))))).stream()
+                            .findFirst()
+                            .orElseThrow(Replayer::rejectionIsClosed);
+            Rejection conflict = run.input().rejection();
+            ProblemType.INVALID_PARAMETER.throwIf(
+                    conflict.consumer() == null
+                            || !run.isConflict()
+                            || webhooks.findDescription(conflict.producer()) == null,
+                    "Only a provider's webhook that is still an identity conflict can get a new id. Replay or dismiss this one.");
+            Outcome outcome = ledger.replay(
+                            run.input()
+                                    .eventsToRecord()
+                                    .map(webhooks::withOwnId)
+                                    .toList(),
+                            true)
+                    .get(0);
+            Result result = new Result(List.of(outcome), false);
+            if (result.isAccepted()) {
+                List<UUID> receipts = outcome.receipts().stream()
+                        .map(entry -> entry.receipt().id())
+                        .toList();
+                openRejections.resolve(Map.of(conflict, receipts));
+            }
+            audit.add(operator, "record-as-new", path(rejection), reason, result.summary());
             return result;
         });
     }

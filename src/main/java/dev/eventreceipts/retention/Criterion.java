@@ -5,8 +5,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.eventreceipts.Erasure;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.EventSummary;
+import dev.eventreceipts.cloudevent.Ids;
 import dev.eventreceipts.ledger.LedgerErasure.StoredEvent;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,11 @@ record Criterion(
             return names(event);
         }
         return subject != null ? isQuoted(subject, input) : isQuoted(id, input) && isQuoted(source, input);
+    }
+
+    /** Whether this names the event of a receipt. The rejection that the receipt has resolved may have another id. */
+    boolean namesEventOf(UUID receipt) {
+        return source != null && id != null && Ids.lowest(source, id).equals(Ids.lowest(receipt));
     }
 
     boolean isIn(String freeText) {

@@ -250,7 +250,7 @@ class Eraser {
                     matches = true;
                 }
             }
-            if (matches) {
+            if (matches || rejection.receipts().stream().anyMatch(found.criterion::namesEventOf)) {
                 found.rejections.put(rejection.id(), rejection.resolution());
                 found.marks.add(rejection.id());
             }

@@ -47,6 +47,8 @@ import tools.jackson.databind.node.StringNode;
  * @param lists JSON Pointers to lists within an event, each item of which becomes an event; see {@link NestedLists}
  * @param time RFC 3339, or seconds or milliseconds since 1970
  * @param extensions templates by the names of the extensions, for what the data of an event do not say
+ * @param changesInRetries JSON Pointers to the members, and names of the extensions, in which a retry may differ
+ * @param former the attributes with which events were recorded before this description changed
  * @param payload how listeners find the fields of their records
  * @param verification how the provider checks the address
  * @param ping a template that has a value only in unsigned requests that expect an empty answer
@@ -64,6 +66,8 @@ public record Webhook(
         @Nullable String subject,
         @Nullable String schemaVersion,
         @DefaultValue Map<String, String> extensions,
+        @DefaultValue List<String> changesInRetries,
+        @DefaultValue Former former,
         @DefaultValue PayloadStyle payload,
         @Nullable Verification verification,
         @Nullable String ping,
@@ -97,11 +101,20 @@ public record Webhook(
                     AttributeSyntax.isExtension(name) && !name.equals(ValidEvent.SCHEMA_VERSION),
                     "extensions." + name + " needs another name: lower-case letters and digits, and no attribute's");
         }
+        Assert.isTrue(
+                changesInRetries.stream().allMatch(name -> name.startsWith("/") || extensions.containsKey(name)),
+                "changes-in-retries must list JSON Pointers, such as /attempt, or names of extensions");
         Assert.isTrue(id.contains("{"), "id must have a placeholder, such as \"{/id}\" or \"{X-Delivery}\"");
         Assert.isTrue(
                 events == null || id.matches(".*[{|](/|hash).*"),
                 "id must differ between the events of one request: use \"{/id}\" or \"{hash}\"");
     }
+
+    /** The templates that an earlier description had. Each is null if it has not changed. */
+    public record Former(
+            @Nullable String id,
+            @Nullable String type,
+            @Nullable String subject) {}
 
     private static MapConfigurationPropertySource readProviders() {
         YamlPropertiesFactoryBean yaml = new YamlPropertiesFactoryBean();
@@ -297,8 +310,15 @@ public record Webhook(
      * header. Then the likely headers are kept too, so that a replay works after the description is corrected.
      */
     public List<Delivery> toDeliveries(String producer, WebhookRequest request, Collection<String> headerNames) {
-        List<String> named = WebhookRequest.keptNames(
-                        id + type + time + subject + schemaVersion + String.join("", extensions.values()))
+        List<String> named = WebhookRequest.keptNames(id
+                        + type
+                        + time
+                        + subject
+                        + schemaVersion
+                        + String.join("", extensions.values())
+                        + former.id
+                        + former.type
+                        + former.subject)
                 .toList();
         Collection<String> others = countEvents(request) > MAX_COPIES_OF_HEADERS ? List.of() : headerNames;
         String credentials = schemes()
@@ -307,7 +327,7 @@ public record Webhook(
                 .collect(Collectors.joining());
         boolean signsFields = schemes().anyMatch(scheme -> scheme.content().contains("{fields}"));
         return split((signsFields ? request.withSignedFields() : request).withOuterValues())
-                .map(event -> event.withoutMembers(credentials))
+                .map(event -> event.withoutMembers(WebhookRequest.names(credentials)))
                 .map(event -> event.toDelivery(
                         producer,
                         event.text(id + type) == null
@@ -338,14 +358,50 @@ public record Webhook(
     /** The attributes that a request has; those without a value are left out. */
     public Map<String, Object> attributes(String source, WebhookRequest request) {
         Map<String, Object> attributes = new HashMap<>(Map.of("specversion", "1.0", "source", source));
-        attributes.computeIfAbsent("id", name -> request.text(id));
+        attributes.computeIfAbsent(
+                "id", name -> (hashesChanges() ? request.withoutMembers(changesInRetries.stream()) : request).text(id));
         attributes.computeIfAbsent("type", name -> request.text(type));
-        attributes.computeIfAbsent("time", name -> request.time(time));
+        attributes.computeIfAbsent("time", name -> request.eventTime(time));
         attributes.computeIfAbsent(ValidEvent.SCHEMA_VERSION, name -> request.text(schemaVersion));
         attributes.computeIfAbsent("subject", name -> readableText(request, subject));
         extensions.forEach(
                 (name, template) -> attributes.computeIfAbsent(name, any -> readableText(request, template)));
         return attributes;
+    }
+
+    /** Whether the id has a hash of the body, which must then leave out what changes in retries. */
+    private boolean hashesChanges() {
+        return !changesInRetries.isEmpty() && WebhookRequest.names(id).anyMatch("hash"::equals);
+    }
+
+    /** A copy of an event's data without the members that change in retries. */
+    public JsonNode withoutChanges(JsonNode data) {
+        return WebhookRequest.withoutMembers(data, changesInRetries.stream());
+    }
+
+    /** The names of the extensions that are the same in a retry, sorted. */
+    public Stream<String> stableExtensions() {
+        return extensions.keySet().stream()
+                .filter(name -> !changesInRetries.contains(name))
+                .sorted();
+    }
+
+    /**
+     * The id that a delivery had before the description changed, or before its hash left out what changes in retries.
+     * Null if neither has happened.
+     */
+    public @Nullable String formerId(Delivery delivery) {
+        return readableText(
+                WebhookRequest.fromDelivery(delivery), former.id == null && hashesChanges() ? id : former.id);
+    }
+
+    /** A delivery's event with the type and the subject that it had before the description changed. */
+    public ValidEvent withFormerTypeAndSubject(ValidEvent event, Delivery delivery) {
+        WebhookRequest request = WebhookRequest.fromDelivery(delivery);
+        return event.withAttributes(
+                event.id(),
+                Objects.requireNonNullElse(request.text(former.type), event.type()),
+                former.subject == null ? event.subject() : readableText(request, former.subject));
     }
 
     private static @Nullable String readableText(WebhookRequest request, @Nullable String template) {

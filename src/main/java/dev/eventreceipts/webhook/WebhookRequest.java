@@ -8,6 +8,7 @@ import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.Fingerprint;
 import dev.eventreceipts.cloudevent.Header;
 import dev.eventreceipts.cloudevent.StrictJson;
+import java.math.BigDecimal;
 import java.net.URLDecoder;
 import java.time.Instant;
 import java.util.List;
@@ -55,6 +56,7 @@ public final class WebhookRequest {
 
     private static final Pattern NO_HEADER = Pattern.compile("(\\.\\./|[/?']).*|body|hash|url|fields");
     private static final Pattern EPOCH_TIME = Pattern.compile("\\d{1,13}");
+    private static final Pattern SECONDS_WITH_FRACTION = Pattern.compile("\\d{1,10}\\.\\d{1,12}");
     private static final Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");
 
     /** Stands for bytes that are not UTF-8. No attribute may contain it, so two such ids never become one. */
@@ -167,22 +169,23 @@ public final class WebhookRequest {
         return new WebhookRequest(headers, query, url, toJson(fields));
     }
 
-    /** The same request without the members of the body that a template reads. */
-    WebhookRequest withoutMembers(String template) {
-        List<JsonPointer> members = names(template)
-                .filter(name -> name.startsWith("/") && !json().at(name).isMissingNode())
-                .map(JsonPointer::compile)
+    /** The same request without the members of the body at these pointers. */
+    WebhookRequest withoutMembers(Stream<String> names) {
+        List<String> pointers = names.filter(
+                        name -> name.startsWith("/") && !json().at(name).isMissingNode())
                 .toList();
-        if (members.isEmpty()) {
-            return this;
-        }
-        JsonNode rest = json().deepCopy();
-        for (JsonPointer member : members) {
+        return pointers.isEmpty() ? this : withBody(withoutMembers(json(), pointers.stream()));
+    }
+
+    /** A copy of the JSON without some members. Names that are no pointers are ignored. */
+    static JsonNode withoutMembers(JsonNode json, Stream<String> names) {
+        JsonNode rest = json.deepCopy();
+        names.filter(name -> name.startsWith("/")).map(JsonPointer::compile).forEach(member -> {
             if (rest.at(member.head()) instanceof ObjectNode parent) {
                 parent.remove(member.last().getMatchingProperty());
             }
-        }
-        return withBody(rest);
+        });
+        return rest;
     }
 
     /**
@@ -265,6 +268,18 @@ public final class WebhookRequest {
                     .toString();
         }
         return text != null && AttributeSyntax.isTimestamp(text) ? text : null;
+    }
+
+    /**
+     * Like {@link #time}, but seconds may have a fraction. In a signed time, the dot could be taken for a separator.
+     */
+    @Nullable
+    String eventTime(@Nullable String template) {
+        String text = text(template);
+        return text != null && SECONDS_WITH_FRACTION.matcher(text).matches()
+                ? Instant.ofEpochMilli(new BigDecimal(text).movePointRight(3).longValue())
+                        .toString()
+                : time(template);
     }
 
     /**

@@ -1,6 +1,7 @@
 # The known providers, in the form that users write below "webhook:". src/docs/webhooks.md explains it.
 # To add one, describe it here, add a request to src/test/resources/webhooks.jsonl, and a row to src/docs/webhooks.md.
 # A payload has an object only if all events of the provider have it there, and times only if all have the same unit.
+# If you change an id, a type or a subject, keep the old template in "former", so that retries stay duplicates.
 # A tolerance covers the provider's retries, unless we know that it signs each of them anew.
 
 standard:
@@ -29,11 +30,15 @@ adyen:
     free-text: "{/NotificationRequestItem/merchantReference}"
   other-signature: { header: HmacSignature, value: "{base64}", key: "{hex}" } # the other webhooks
   events: /notificationItems
-  id: "{/NotificationRequestItem/pspReference|hash}[:{/NotificationRequestItem/eventCode}:{/NotificationRequestItem/success}]"
+  id: "{/NotificationRequestItem/pspReference|hash}[:{/NotificationRequestItem/eventCode}:{/NotificationRequestItem/success}]\
+    [{/NotificationRequestItem/eventCode=ISSUER_COMMENTS}:{hash}]" # a dispute can have several
   type: "{/NotificationRequestItem/eventCode|/type|/eventType}"
   time: "{/NotificationRequestItem/eventDate|/timestamp|/createdAt}"
   subject: "{/NotificationRequestItem/originalReference|/NotificationRequestItem/pspReference|/data/id}"
   extensions: { live: "{../live}" }
+  changes-in-retries: [/NotificationRequestItem/eventDate, /NotificationRequestItem/additionalData/hmacSignature]
+  former:
+    id: "{/NotificationRequestItem/pspReference|hash}:{/NotificationRequestItem/eventCode}:{/NotificationRequestItem/success}"
   payload: { object: /NotificationRequestItem }
 
 anthropic:
@@ -80,13 +85,17 @@ bigcommerce:
   signature: { <<: *standard, key: "{text}" }
   type: "{/scope}"
   time: "{/created_at}"
-  subject: "{/data/id}"
+  subject: "{/data/id|/data/metafield_id|/data/order_id|/data/cart_id|/data/product_id|/data/customer_id|/data/category_id|\
+    /data/price_list_id|/data/location_id|/data/page_id|/data/site_id|/data/tree_id|/data/theme_id|/data/uuid}"
+  former:
+    subject: "{/data/id}"
   payload: { object: /data, names: snake_case, times: seconds }
 
 bitbucket:
   signature: { header: X-Hub-Signature, value: "sha256={hex}" }
   id: "{X-Request-UUID|hash}"
   type: "{X-Event-Key}"
+  time: "{/comment/updated_on|/approval/date|/pullrequest/updated_on}"
   subject: "{/repository/full_name}"
   payload: { names: snake_case }
 
@@ -132,6 +141,7 @@ chargebee:
   type: "{/event_type}"
   time: "{/occurred_at}"
   schema-version: "{/api_version}"
+  changes-in-retries: [/webhook_status, /webhook_failure_reason, /webhooks]
   payload: { object: /content, names: snake_case, times: seconds }
 
 checkout-com:
@@ -139,7 +149,9 @@ checkout-com:
   id: "{/id}"
   type: "{/type}"
   time: "{/created_on}"
-  subject: "{/data/id}"
+  subject: "{/data/id|/data/session_id}"
+  former:
+    subject: "{/data/id}"
   payload: { object: /data, names: snake_case }
 
 circleci:
@@ -178,6 +190,7 @@ coinbase-commerce:
   time: "{/event/created_at}"
   subject: "{/event/data/id}"
   schema-version: "{/event/api_version}"
+  changes-in-retries: [/id, /attempt_number, /scheduled_for]
   payload: { object: /event/data, names: snake_case }
 
 commercelayer:
@@ -228,6 +241,7 @@ docusign:
   time: "{/generatedDateTime}"
   subject: "{/data/envelopeId}"
   schema-version: "{/apiVersion}"
+  changes-in-retries: [/retryCount]
   payload: { object: /data }
 
 dodo:
@@ -235,6 +249,7 @@ dodo:
   id: "{webhook-id|svix-id}"
   type: "{/type}"
   time: "{/timestamp}"
+  changes-in-retries: [/timestamp, /data] # a retry has the latest state
   payload: { object: /data, names: snake_case }
 
 easypost:
@@ -243,6 +258,7 @@ easypost:
   type: "{/description}"
   time: "{/created_at}"
   subject: "{/result/id}"
+  changes-in-retries: [/status, /pending_urls, /completed_urls, /updated_at]
   payload: { object: /result, names: snake_case }
 
 elevenlabs:
@@ -270,18 +286,28 @@ github:
   type: "com.github.{X-GitHub-Event}[{X-GitHub-Event=membership}.{/scope}]\
     [{X-GitHub-Event!=deployment}{X-GitHub-Event!=github_app_authorization}.{/deployment_status/state|/action|/ref_type}]"
   time: "{/comment/updated_at|/review/submitted_at|/pull_request/updated_at|/issue/updated_at|/workflow_run/updated_at}"
-  subject: "{/comment/id|/review/id|/number|/issue/number|/alert/number|/ref|/sha|/release/id|/check_run/id|/check_suite/id|\
-    /deployment/id|/discussion/id|/workflow_job/name|/workflow/name}"
+  subject: "{/repository/full_name|/organization/login|/installation/account/login|/marketplace_purchase/account/login|\
+    /sponsorship/sponsorable/login|/security_advisory/ghsa_id|/enterprise/slug|/sender/login}\
+    [#{/comment/id|/review/id|/number|/issue/number|/pull_request/number|/alert/number|/ref|/sha|/release/id|/check_run/id|\
+    /workflow_job/id|/check_suite/id|/deployment/id|/workflow_run/id|/discussion/number|/milestone/number|/label/id|/rule/id|/key/id|\
+    /forkee/id|/package/id|/registry_package/id|/project/id|/project_card/id|/project_column/id|/projects_v2_item/id|\
+    /merge_group/head_sha|/alert/id|/member/login|/membership/user/login|/blocked_user/login|/team/slug|/sponsorship/sponsor/login}]"
   extensions: { repository: "{/repository/full_name}" }
+  former:
+    subject: "{/comment/id|/review/id|/number|/issue/number|/alert/number|/ref|/sha|/release/id|/check_run/id|/check_suite/id|\
+      /deployment/id|/discussion/id|/workflow_job/name|/workflow/name}"
   payload: { names: snake_case, times: seconds }
 
 gitlab:
+  # Before 17.4 there is no Idempotency-Key. Several webhooks can share an X-Gitlab-Event-UUID, so the hash is added.
   signature: *standard
   other-signature: { header: X-Gitlab-Token, value: "{secret}" }
-  id: "{webhook-id|svix-id|Idempotency-Key|hash}"
+  id: "[{webhook-id|svix-id|Idempotency-Key=}{X-Gitlab-Event-UUID}:]{webhook-id|svix-id|Idempotency-Key|hash}"
   type: "{X-Gitlab-Event}"
   subject: "{/project/path_with_namespace}"
   extensions: { instance: "{X-Gitlab-Instance}" }
+  former:
+    id: "{webhook-id|svix-id|Idempotency-Key|hash}"
   payload: { names: snake_case }
 
 gocardless:
@@ -316,12 +342,14 @@ hookdeck:
   extensions: { sourcename: "{X-Hookdeck-Source-Name}" }
 
 hubspot:
+  # A workflow's webhook has neither id nor type: the same object in the same state is a duplicate.
   signature: { header: X-HubSpot-Signature-v3, value: "{base64}", content: "POST{url}{body}{X-HubSpot-Request-Timestamp}", timestamp: "{X-HubSpot-Request-Timestamp}", timestamp-format: milliseconds }
-  id: "[{/portalId}-][{/subscriptionId}-]{/eventId}-{/occurredAt}[-{/objectId}][-{/fromObjectId}-{/toObjectId}]" # eventId alone is not unique
+  id: "[{/portalId}-][{/subscriptionId}-]{/eventId|hash}[-{/occurredAt}][-{/objectId}][-{/fromObjectId}-{/toObjectId}]" # eventId alone is not unique
   events: /
-  type: "{/subscriptionType|/eventType}"
+  type: "{/subscriptionType|/eventType|'workflow'}"
   time: "{/occurredAt}"
-  subject: "{/objectId|/fromObjectId}"
+  subject: "{/objectId|/fromObjectId|/vid}"
+  changes-in-retries: [/attemptNumber]
   payload: { times: milliseconds }
 
 imagekit:
@@ -353,6 +381,7 @@ intercom:
   type: "{/topic}"
   time: "{/created_at}"
   subject: "{/data/item/id}"
+  changes-in-retries: [/delivery_attempts, /delivery_status, /first_sent_at, /delivered_at]
   payload: { object: /data/item, names: snake_case, times: seconds }
 
 jira:
@@ -412,6 +441,7 @@ line:
   time: "{/timestamp}"
   subject: "{/source/groupId|/source/roomId|/source/userId}"
   extensions: { destination: "{../destination}" }
+  changes-in-retries: [/deliveryContext]
   payload: { times: milliseconds }
 
 linear:
@@ -420,6 +450,7 @@ linear:
   type: "{/type|Linear-Event}[.{/action}]"
   time: "{/createdAt}"
   subject: "{/data/id}"
+  changes-in-retries: [/webhookTimestamp]
   payload: { times: milliseconds }
 
 linq:
@@ -464,9 +495,12 @@ mailgun:
   # Mailgun signs a token, not the event: whoever reads the signature in one request can send others. The receiver does not store it.
   signature: { from: "{/signature/signature}", content: "{/signature/timestamp}{/signature/token}", outside-events: true, timestamp: "{/signature/timestamp}", tolerance: 9h }
   events: /event-data
-  id: "{/id}"
+  id: "{/id}[:{/timestamp}]" # the id alone is unique for one day
   type: "{/event}"
+  time: "{/timestamp}"
   subject: "{/message/headers/message-id}"
+  former:
+    id: "{/id}"
   payload: { names: kebab-case, times: seconds }
 
 mailtrap:
@@ -520,6 +554,7 @@ mux:
   type: "{/type}"
   time: "{/created_at}"
   subject: "{/object/id}"
+  changes-in-retries: [/attempts]
   payload: { object: /data, names: snake_case }
 
 notion:
@@ -531,6 +566,7 @@ notion:
   subject: "{/entity/id}"
   schema-version: "{/api_version}"
   verification: { when: "{/verification_token}", signed: false, answer: ok }
+  changes-in-retries: [/attempt_number]
   payload: { names: snake_case }
 
 okta:
@@ -572,6 +608,7 @@ paddle:
   type: "{/event_type}"
   time: "{/occurred_at}"
   subject: "{/data/id}"
+  changes-in-retries: [/notification_id] # in a replay
   payload: { object: /data, names: snake_case }
 
 pagerduty:
@@ -589,13 +626,14 @@ paystack:
   payload: { names: snake_case }
 
 pipedrive:
-  # For webhooks of version 2.
+  # The second value in each placeholder is for webhooks of version 1.
   signature: { header: Authorization, value: "Basic {basic}" }
-  id: "{/meta/id}-{/meta/entity_id}"
-  type: "{/meta/action}.{/meta/entity}"
+  id: "{/meta/id}-{/meta/entity_id|/meta/timestamp_micro}[{/meta/v=1}-{/meta/action}.{/meta/object}]"
+  type: "{/meta/action}.{/meta/entity|/meta/object}"
   time: "{/meta/timestamp}"
-  subject: "{/meta/entity_id}"
+  subject: "{/meta/entity_id|/meta/id}"
   schema-version: "{/meta/version}"
+  changes-in-retries: [/meta/attempt, /retry]
   payload: { names: snake_case }
 
 plain:
@@ -605,6 +643,7 @@ plain:
   time: "{/timestamp}"
   subject: "{/payload/thread/id|/payload/customer/id}"
   schema-version: "{/webhookMetadata/webhookTargetVersion}"
+  changes-in-retries: [/webhookMetadata/webhookDeliveryAttemptId, /webhookMetadata/webhookDeliveryAttemptNumber, /webhookMetadata/webhookDeliveryAttemptTimestamp]
   payload: { object: /payload }
 
 planetscale:
@@ -732,9 +771,13 @@ shopify:
   id: "{X-Shopify-Webhook-Id|Shopify-Webhook-Id|Shopify-Event-Id}"
   type: "{X-Shopify-Topic|Shopify-Topic}[{X-Shopify-Topic=}.{Shopify-Action}]"
   time: "{X-Shopify-Triggered-At|Shopify-Triggered-At}"
-  subject: "{/id|Shopify-Resource-Id}"
+  subject: "{/id|Shopify-Resource-Id|/admin_graphql_api_id|/fulfillment_order/id|/original_fulfillment_order/id|\
+    /order_id|/order_edit/order_id|/subscription_contract_id|/inventory_item_id|/customer_id|/product_id|/collection_id|/product_listing/product_id|\
+    /collection_listing/collection_id|/app_subscription/admin_graphql_api_id}"
   schema-version: "{X-Shopify-API-Version|Shopify-API-Version}"
   extensions: { shop: "{X-Shopify-Shop-Domain|Shopify-Shop-Domain}", test: "{X-Shopify-Test}" }
+  former:
+    subject: "{/id}"
   payload: { names: snake_case }
 
 slack:
@@ -774,6 +817,7 @@ stripe:
   time: "{/created}"
   subject: "{/data/object/id|/related_object/id}"
   schema-version: "{/api_version}"
+  changes-in-retries: [/pending_webhooks]
   payload: { object: /data/object, names: snake_case, times: seconds }
 
 supabase:
@@ -819,6 +863,7 @@ telnyx:
   type: "{/data/event_type}"
   time: "{/data/occurred_at}"
   subject: "{/data/payload/id|/data/payload/call_session_id}"
+  changes-in-retries: [/meta/attempt, /meta/delivered_to]
   payload: { object: /data/payload, names: snake_case }
 
 twilio:
@@ -828,6 +873,8 @@ twilio:
   type: "[{/EventType|/MessageStatus|/SmsStatus=}{/CallStatus!=}call.]{/EventType|/MessageStatus|/SmsStatus|/CallStatus|'callback'}"
   subject: "{/MessageSid|/CallSid}"
   extensions: { query: "{signed query}" }
+  former:
+    type: "{/EventType|/MessageStatus|/SmsStatus|/CallStatus|'callback'}"
   answer: { when: "{/SmsStatus=received}", body: "<Response/>", content-type: text/xml }
   payload: { names: pascal-case }
 
@@ -911,6 +958,7 @@ wise:
   time: "{/data/occurred_at}"
   subject: "{/data/resource/id}"
   schema-version: "{/schema_version}"
+  changes-in-retries: [/sent_at]
   payload: { object: /data, names: snake_case }
 
 woocommerce:
@@ -919,6 +967,7 @@ woocommerce:
   verification: { when: "{/webhook_id}{X-WC-Webhook-Signature=}", signed: false, answer: ok }
   id: "{X-WC-Webhook-Delivery-ID}:{hash}"
   type: "{X-WC-Webhook-Topic}"
+  time: "{/date_modified_gmt}Z"
   subject: "{/id}"
   extensions: { shop: "{X-WC-Webhook-Source}" }
   payload: { names: snake_case }

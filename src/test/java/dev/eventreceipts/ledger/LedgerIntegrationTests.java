@@ -86,6 +86,9 @@ class LedgerIntegrationTests {
         private TrafficCounter traffic;
 
         @Autowired
+        private WebhookRetries webhooks;
+
+        @Autowired
         private DatabaseClock clock;
 
         private final AtomicInteger statements = new AtomicInteger();
@@ -164,7 +167,7 @@ class LedgerIntegrationTests {
         }
 
         private GroupRecorder recorder(Mode mode, SqlWriter writer, Instant now) {
-            return new GroupRecorder(mode, writer, now, table, keeper, messages, traffic);
+            return new GroupRecorder(mode, writer, now, table, keeper, messages, traffic, webhooks);
         }
 
         /** Outside a transaction, each statement takes a connection. */

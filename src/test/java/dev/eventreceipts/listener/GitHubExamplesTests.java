@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.test.WebhookTester;
+import dev.eventreceipts.webhook.Webhook;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -175,5 +178,12 @@ class GitHubExamplesTests {
         var result = webhooks.send("github", event, body);
 
         assertThat(result).isHandledBy("any", WITH_OWN_RECORD.contains(event) ? event : "any");
+        Delivery delivery = new Delivery("github", List.of(), body.getBytes(StandardCharsets.UTF_8));
+        assertThat((String)
+                        Webhook.valueOf("github").attributes("urn:a", delivery).get("subject"))
+                .startsWith(JsonMapper.shared()
+                        .readTree(body)
+                        .at("/repository/full_name")
+                        .asString(""));
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.Header;
+import dev.eventreceipts.cloudevent.ValidEvent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -231,6 +233,69 @@ class KnownProvidersTests {
 
         assertThat(Webhook.valueOf("github").attributes("urn:test:a", delivery))
                 .containsEntry("type", "com.github." + type);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            github       | {"issue":{"number":7},"repository":{"full_name":"a/shop"}}    | a/shop#7
+            github       | {"ref":"refs/heads/main","repository":{"full_name":"a/shop"}} | a/shop#refs/heads/main
+            github       | {"starred_at":null,"repository":{"full_name":"a/shop"}}       | a/shop
+            github       | {"team":{"slug":"ops"},"organization":{"login":"a"}}          | a#ops
+            github       | {"action":"revoked","sender":{"login":"ada"}}                 | ada
+            bigcommerce  | {"data":{"cart_id":"c1"}}                                     | c1
+            checkout-com | {"data":{"session_id":"s1"}}                                  | s1
+            shopify      | {"fulfillment_order":{"id":"f1"}}                             | f1
+            """)
+    void subjectIsWhatTheEventIsAbout(String provider, String body, String subject) {
+        assertThat(attributes(provider, body)).containsEntry("subject", subject);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            hubspot   | workflow   | {"portalId":1,"objectType":"DEAL","objectId":%d}
+            pipedrive | added.deal | {"meta":{"v":1,"action":"added","object":"deal","id":7,"timestamp_micro":%d}}
+            """)
+    void formsWithoutAnIdOfTheirOwnGetOne(String provider, String type, String body) {
+        Map<String, Object> first = attributes(provider, body.formatted(1));
+
+        assertThat(first).containsEntry("type", type).containsKey("subject");
+        assertThat(first.get("id"))
+                .isNotNull()
+                .isNotEqualTo(attributes(provider, body.formatted(2)).get("id"));
+    }
+
+    @Test
+    void twiliosCallsHadNoPrefixBefore() {
+        Webhook twilio = Webhook.valueOf("twilio");
+        String body = "{\"CallStatus\":\"failed\"}";
+        ValidEvent call = new ValidEvent(
+                "1", "urn:a", "call.failed", null, null, null, null, Map.of(), null, JSON.readTree(body), null, null);
+
+        assertThat(twilio.withFormerTypeAndSubject(call, new Delivery("twilio", List.of(), body.getBytes(UTF_8)))
+                        .type())
+                .isEqualTo("failed");
+    }
+
+    private static Map<String, Object> attributes(String provider, String body) {
+        return Webhook.valueOf(provider)
+                .attributes("urn:test:a", new Delivery(provider, List.of(), body.getBytes(UTF_8)));
+    }
+
+    /** A provider may sign each attempt anew, so a time or a signature in an event's data changes. */
+    @ParameterizedTest
+    @MethodSource("events")
+    void descriptionKnowsThatCountersAndSignaturesChangeInRetries(Sample sample) {
+        Webhook webhook = Webhook.valueOf(sample.provider);
+        boolean hasNoId = sample.provider.equals("infisical"); // Only the time of sending tells its events apart.
+        String signing =
+                hasNoId ? "" : webhook.signature().from() + webhook.signature().timestamp();
+
+        for (Delivery event : webhook.toDeliveries("producer", sample.request(sample.body), List.of())) {
+            JsonNode stable = webhook.withoutChanges(JSON.readTree(event.body()));
+            assertThat(stable.toString()).doesNotContainPattern("(?i)attempt|retry|redeliver|pending_|sent_at");
+            assertThat(WebhookRequest.names(signing))
+                    .noneMatch(name -> name.startsWith("/") && !stable.at(name).isMissingNode());
+        }
     }
 
     @Test
