@@ -10,6 +10,7 @@ import dev.eventreceipts.host.HostDatabase;
 import dev.eventreceipts.security.ApplicationLogin;
 import dev.eventreceipts.security.LocalAccess;
 import dev.eventreceipts.security.SecurityProperties;
+import dev.eventreceipts.webhook.Webhook;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -78,6 +79,7 @@ final class StartupLog {
         warnAboutAccess();
         warnAboutContracts();
         warnAboutSources();
+        security.producers().values().forEach(StartupLog::describeForwarding);
         if (!isOpen && database.isForTrials()) {
             LOG.warn(HostDatabase.TRIAL_WARNING);
         }
@@ -158,6 +160,17 @@ final class StartupLog {
                 LOG.warn("The target {} gets no events. Add \"deliver-to: {}\" to a contract", name, name);
             }
         }
+    }
+
+    private static void describeForwarding(SecurityProperties.Producer producer) {
+        Webhook webhook = producer.webhook();
+        if (webhook == null || producer.forwardTo() == null) {
+            return;
+        }
+        String url = producer.forwardTo().replaceFirst("\\?.*", "?…"); // A query may hold a secret.
+        LOG.info("Webhooks of {} are forwarded to {}", producer, url);
+        webhook.findLimitOfForwarding(producer.secrets())
+                .ifPresent(limit -> LOG.warn("forward-to of {}: {}", producer, limit));
     }
 
     private void warnAboutSources() {

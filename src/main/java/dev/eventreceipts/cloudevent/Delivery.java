@@ -21,6 +21,9 @@ public record Delivery(
         byte[] body,
         @Nullable JsonNode json) {
 
+    /** Holds the {@link #request}. No request can have a header with this name. */
+    private static final String REQUEST = "Request to forward";
+
     private static final List<Header> STRUCTURED = List.of(new Header("Content-Type", "application/cloudevents+json"));
 
     /** Marks a delivery without its body. No request can have a header with this name. */
@@ -96,6 +99,21 @@ public record Delivery(
 
     boolean isTooLarge() {
         return !headers(TOO_LARGE).isEmpty();
+    }
+
+    /** What {@code forward-to} needs beside the body to send a provider's request on; null if that is not kept. */
+    public @Nullable String request() {
+        return headers(REQUEST).stream().findFirst().orElse(null);
+    }
+
+    /** This delivery with another {@link #request}, or without one. */
+    public Delivery withRequest(@Nullable String request) {
+        List<Header> all = new ArrayList<>(headers);
+        all.removeIf(header -> header.name().equals(REQUEST));
+        if (request != null) {
+            all.add(new Header(REQUEST, request));
+        }
+        return new Delivery(producer, all, body, json);
     }
 
     /** The values of all header lines with this name, without white space around them. */

@@ -72,7 +72,7 @@ public final class Ids {
             parts.text(delivery.producer());
             reasons.forEach(parts::text);
             boolean binary = true;
-            for (Header header : delivery.headers()) {
+            for (Header header : delivery.withRequest(null).headers()) {
                 String name = header.name().toLowerCase(Locale.ROOT);
                 if (!(name.startsWith("ce-") ? renewed.test(name.substring(3)) : TraceContext.isHeader(name))) {
                     parts.text(name).text(header.value());

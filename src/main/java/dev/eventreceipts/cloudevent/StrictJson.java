@@ -5,6 +5,8 @@ import java.util.Arrays;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.TokenStreamFactory;
@@ -91,6 +93,29 @@ public final class StrictJson {
             // not only a JacksonException: an exponent beyond BigDecimal is a NumberFormatException
             return null;
         }
+    }
+
+    /**
+     * Replaces one text, number or boolean by other JSON, and leaves all other bytes as they are.
+     *
+     * @return null if the bytes are not JSON, or have no such value at the pointer
+     */
+    public static byte @Nullable [] replace(byte[] bytes, JsonPointer pointer, String json) {
+        return parse(MAPPER, bytes, (parser, text) -> {
+            String replaced = null;
+            for (JsonToken token = parser.currentToken(); token != null; token = parser.nextToken()) {
+                if (token.isScalarValue()
+                        && parser.streamReadContext().pathAsPointer().equals(pointer)) {
+                    int start = (int) parser.currentTokenLocation().getCharOffset();
+                    int length = parser.getString().length();
+                    int end = token == JsonToken.VALUE_STRING
+                            ? (int) parser.currentLocation().getCharOffset()
+                            : start + length;
+                    replaced = text.substring(0, start) + json + text.substring(end);
+                }
+            }
+            return replaced == null ? null : replaced.getBytes(StandardCharsets.UTF_8);
+        });
     }
 
     /** The value that begins at the parser's current token. */

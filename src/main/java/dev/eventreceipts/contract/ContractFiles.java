@@ -28,8 +28,8 @@ public class ContractFiles implements ContractSource {
     private final Path directory;
 
     /**
-     * What is declared until the first file appears: the sample contract in the program, and nothing in an application.
-     * Null if there must be files.
+     * What is declared until the first file appears: the sample contract in the program, and nothing in an application
+     * or beside {@code forward-to}. Null if there must be files.
      */
     private volatile @Nullable List<Declaration> withoutFiles;
 
@@ -48,7 +48,10 @@ public class ContractFiles implements ContractSource {
                 .normalize();
         this.lastSeen = DirectoryContent.read(directory);
         this.content = lastSeen;
-        if (configured == null && host.isProgram() && !Files.exists(directory)) {
+        boolean isForwarding = !producers.forwarded().isEmpty();
+        if (isForwarding && content.texts().isEmpty() && (configured == null || Files.exists(directory))) {
+            this.withoutFiles = List.of();
+        } else if (configured == null && host.isProgram() && !Files.exists(directory)) {
             String sample =
                     new ClassPathResource(SAMPLE_FILE, ContractFiles.class).getContentAsString(StandardCharsets.UTF_8);
             ConsumerContract contract = content.parse(new ContractYaml("", sample), producers);

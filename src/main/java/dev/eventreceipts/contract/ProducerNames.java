@@ -7,4 +7,9 @@ import java.util.Set;
 public interface ProducerNames {
 
     Set<String> names();
+
+    /** Those of them that have {@code forward-to}. */
+    default Set<String> forwarded() {
+        return Set.of();
+    }
 }

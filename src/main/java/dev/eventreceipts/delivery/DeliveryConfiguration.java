@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -26,7 +27,17 @@ class DeliveryConfiguration {
 
     @Bean
     ProducerNames producerNames(SecurityProperties security) {
-        return () -> security.producers().keySet();
+        return new ProducerNames() {
+            @Override
+            public Set<String> names() {
+                return security.producers().keySet();
+            }
+
+            @Override
+            public Set<String> forwarded() {
+                return security.forwards().keySet();
+            }
+        };
     }
 
     /**

@@ -44,6 +44,7 @@ class WebhookController {
 
     private final ProducerAuthentication authentication;
     private final DeliveryService deliveries;
+    private final Webhooks webhooks;
     private final BodyReader bodies;
     private final OversizedWebhooks oversized;
     private final Silences silences;
@@ -52,12 +53,14 @@ class WebhookController {
     WebhookController(
             ProducerAuthentication authentication,
             DeliveryService deliveries,
+            Webhooks webhooks,
             BodyReader bodies,
             OversizedWebhooks oversized,
             Silences silences,
             Clock clock) {
         this.authentication = authentication;
         this.deliveries = deliveries;
+        this.webhooks = webhooks;
         this.bodies = bodies;
         this.oversized = oversized;
         this.silences = silences;
@@ -124,8 +127,10 @@ class WebhookController {
         bodies.checkNumberOfEvents(webhook.countEvents(received));
         TraceContext trace = TraceContext.read(request::getHeader);
         List<Delivery> events =
-                webhook.toDeliveries(producer.name(), received, Collections.list(request.getHeaderNames())).stream()
-                        .map(event -> event.withTenant(tenant).withTrace(trace))
+                webhooks
+                        .toDeliveries(producer, tenant, secrets, received, Collections.list(request.getHeaderNames()))
+                        .stream()
+                        .map(event -> event.withTrace(trace))
                         .toList();
         authentication.countEvents(producer.name(), events.size());
         List<Outcome> outcomes = keepAll(events);

@@ -22,7 +22,7 @@ import org.springframework.stereotype.Component;
 public class LedgerErasure {
 
     private static final String SELECT_EVENTS =
-            "select id, source, event_id, type, subject, extensions, %s as data from event_receipts_event where ";
+            "select id, source, event_id, type, subject, extensions, request, %s as data from event_receipts_event where ";
 
     private final SqlWriter writer;
     private final JdbcClient jdbc;
@@ -35,6 +35,7 @@ public class LedgerErasure {
             String type,
             @Nullable String subject,
             @Nullable String extensions,
+            @Nullable String request,
             byte @Nullable [] data) {
 
         public EventSummary summary() {

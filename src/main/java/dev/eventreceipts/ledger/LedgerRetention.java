@@ -98,7 +98,8 @@ public class LedgerRetention {
     }
 
     /**
-     * Removes the data, subject and extensions of these receipts' events, and all consumers' projections of them.
+     * Removes the data, subject, extensions and request of these receipts' events, and all consumers' projections of
+     * them.
      *
      * @param keepHashes whether each receipt keeps a hash by which it recognises a retry
      * @return the ids of all receipts of these events
@@ -123,7 +124,8 @@ public class LedgerRetention {
         });
         jdbc.sql("""
                 update event_receipts_event
-                set data = null, subject = null, extensions = null, traceparent = null, tracestate = null, data_removed = true
+                set data = null, subject = null, extensions = null, request = null, traceparent = null, tracestate = null,
+                    data_removed = true
                 where id = any(?)""").param(SqlValues.ids(events)).update();
         writer.update(
                 new Rows<>("event_receipts_receipt", hashes.keySet(), "id", id -> id)

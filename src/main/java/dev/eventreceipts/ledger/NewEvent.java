@@ -16,13 +16,15 @@ import tools.jackson.databind.json.JsonMapper;
  * @param producer who delivered the event first; null where no producers are configured
  * @param trace where the attempts to send it continue its trace; null if it has none
  * @param arrivedAt when it was first delivered; null unless a replay records it
+ * @param request see {@link dev.eventreceipts.cloudevent.Delivery#request}
  */
 record NewEvent(
         UUID key,
         ValidEvent event,
         @Nullable String producer,
         @Nullable TraceContext trace,
-        @Nullable Instant arrivedAt) {
+        @Nullable Instant arrivedAt,
+        @Nullable String request) {
 
     NewEvent(UUID key, Candidate.Valid candidate, @Nullable String producer) {
         this(
@@ -30,7 +32,8 @@ record NewEvent(
                 candidate.event(),
                 producer,
                 TraceContext.find(candidate.event(), candidate.delivery()),
-                candidate.arrivedAt());
+                candidate.arrivedAt(),
+                candidate.delivery().request());
     }
 
     @Nullable

@@ -92,6 +92,7 @@ class ReceiptTable {
                 .column("producer", String.class, NewEvent::producer)
                 .column("traceparent", String.class, NewEvent::traceparent)
                 .column("tracestate", String.class, NewEvent::tracestate)
+                .column("request", String.class, NewEvent::request)
                 .column("data", byte[].class, row -> row.event().data());
         if (events.stream().anyMatch(row -> row.arrivedAt() != null)) {
             eventRows.column(
@@ -143,10 +144,11 @@ class ReceiptTable {
                 SqlValues.timestamp(now),
                 receipt.id());
         jdbc.update(
-                "update event_receipts_event set data = ?, subject = ?, extensions = ?, data_removed = false where id = ?",
+                "update event_receipts_event set data = ?, subject = ?, extensions = ?, request = ?, data_removed = false where id = ?",
                 row.event().data(),
                 row.event().subject(),
                 row.extensionsAsJson(),
+                row.request(),
                 row.key());
     }
 

@@ -88,12 +88,18 @@ public class RecordedEvent implements Sized {
         private UUID id;
 
         private byte @Nullable [] data;
+        private @Nullable String request;
 
         @SuppressWarnings("NullAway.Init")
         protected Data() {}
 
         byte @Nullable [] bytes() {
             return data;
+        }
+
+        @Nullable
+        String request() {
+            return request;
         }
     }
 
@@ -185,6 +191,11 @@ public class RecordedEvent implements Sized {
     /** The data as received; null where the event has none or they were removed. */
     public byte @Nullable [] data() {
         return content.bytes();
+    }
+
+    /** See {@link dev.eventreceipts.cloudevent.Delivery#request}. */
+    public @Nullable String request() {
+        return content.request();
     }
 
     @JsonProperty("data")

@@ -264,7 +264,7 @@ public class Rejection implements Sized {
         if (!Hibernate.isInitialized(input)) {
             return null;
         }
-        Delivery delivery = delivery();
+        Delivery delivery = delivery().withRequest(null);
         String text = StrictJson.decodeUtf8(delivery.body());
         return new InputView(delivery.headers(), text, text == null ? delivery.body() : null);
     }

@@ -18,6 +18,7 @@ enum AttemptResult {
     ANSWER_TIMED_OUT("No answer within %s", Outcome.UNKNOWN, Availability.UNAVAILABLE),
 
     // for URLs
+    NOT_FORWARDED("not sent: the provider's request cannot be made", Outcome.REFUSED, Availability.AVAILABLE),
     UNKNOWN_HOST("not sent: unknown host", Outcome.NOT_PROCESSED, Availability.UNAVAILABLE),
     NO_CONNECTION("not sent: no connection", Outcome.NOT_PROCESSED, Availability.UNAVAILABLE),
     CONNECTION_TIMED_OUT("No connection within %s", Outcome.NOT_PROCESSED, Availability.UNAVAILABLE),

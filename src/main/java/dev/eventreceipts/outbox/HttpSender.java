@@ -11,6 +11,7 @@ import dev.eventreceipts.ledger.ReceiptView;
 import dev.eventreceipts.outbox.TargetProperties.Body;
 import dev.eventreceipts.outbox.TargetProperties.Target;
 import dev.eventreceipts.trace.EventSpan;
+import dev.eventreceipts.webhook.OutgoingWebhook;
 import dev.eventreceipts.webhook.StandardWebhooks;
 import io.micrometer.observation.transport.Kind;
 import java.io.IOException;
@@ -57,6 +58,8 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class HttpSender implements Sender {
 
+    private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+
     /** Only a new connection looks up the target's name. The JVM remembers an address for another 30 seconds. */
     private static final TimeValue CONNECTION_LIFETIME = TimeValue.ofSeconds(10);
 
@@ -64,6 +67,7 @@ final class HttpSender implements Sender {
     private static final ThreadLocal<HttpResponse> RESPONSE = new ThreadLocal<>();
 
     private final Target target;
+    private final @Nullable Forwarder forwarder;
     private final ContractRegistry contracts;
     private final JsonMapper json;
     private final Clock clock;
@@ -85,8 +89,16 @@ final class HttpSender implements Sender {
         }
     }
 
-    HttpSender(Target target, ContractRegistry contracts, SslBundles sslBundles, JsonMapper json, Clock clock) {
+    /** @param forwarder null unless the target gets a provider's requests */
+    HttpSender(
+            Target target,
+            @Nullable Forwarder forwarder,
+            ContractRegistry contracts,
+            SslBundles sslBundles,
+            JsonMapper json,
+            Clock clock) {
         this.target = target;
+        this.forwarder = forwarder;
         this.contracts = contracts;
         this.json = json.rebuild().addMixIn(ReceiptView.class, Unchanging.class).build();
         this.clock = clock;
@@ -143,18 +155,35 @@ final class HttpSender implements Sender {
 
     @Override
     public Attempt send(OutboxMessage message, EventSpan span) {
-        Delivery delivery = toDelivery(message);
-        HttpPost request = toRequest(delivery, message.idempotencyKey());
+        if (forwarder == null) {
+            Delivery delivery = toDelivery(message);
+            return send(toRequest(delivery, message.idempotencyKey()), delivery.body(), message, span);
+        }
+        OutgoingWebhook webhook;
+        try {
+            webhook = forwarder.toRequest(message);
+        } catch (IllegalArgumentException e) {
+            return AttemptResult.NOT_FORWARDED.toAttempt().causedBy(e);
+        }
+        HttpPost request = new HttpPost(webhook.address());
+        webhook.headers().forEach(request::addHeader);
+        return send(request, webhook.body(), message, span);
+    }
+
+    private Attempt send(HttpPost request, byte[] body, OutboxMessage message, EventSpan span) {
+        if (!request.containsHeader(IDEMPOTENCY_KEY)) { // A handler may read the provider's own, as with GitLab.
+            request.addHeader(IDEMPOTENCY_KEY, "\"" + message.idempotencyKey() + "\"");
+        }
         span.handOver("send", Kind.CLIENT).forEach(request::addHeader);
         if (message.overtaken()) {
             request.addHeader(OVERTAKEN, "true");
         }
         // Until the client writes the body, the target cannot have processed the message.
         AtomicBoolean isSent = new AtomicBoolean();
-        request.setEntity(new EntityTemplate(delivery.body().length, null, null, stream -> {
+        request.setEntity(new EntityTemplate(body.length, null, null, stream -> {
             isSent.set(true);
             RESPONSE.remove(); // An earlier 200 came from a proxy that opened a tunnel, and confirms nothing.
-            stream.write(delivery.body());
+            stream.write(body);
         }));
         // The client's own timeouts are for one read each. This one is for the whole request.
         CompletableFuture<?> timer = new CompletableFuture<>()
@@ -178,7 +207,6 @@ final class HttpSender implements Sender {
     private HttpPost toRequest(Delivery delivery, UUID message) {
         HttpPost request = new HttpPost(target.url());
         delivery.headers().forEach(header -> request.addHeader(header.name(), header.value()));
-        request.addHeader("Idempotency-Key", "\"" + message + "\"");
         String key = signingKey;
         if (key != null) { // Standard Webhooks 1.0.0, "Signature scheme"
             long timestamp = clock.instant().getEpochSecond();

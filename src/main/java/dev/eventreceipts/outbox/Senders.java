@@ -1,12 +1,16 @@
 package dev.eventreceipts.outbox;
 
 import dev.eventreceipts.contract.ContractRegistry;
+import dev.eventreceipts.contract.ForwardContracts;
 import dev.eventreceipts.host.Host;
 import dev.eventreceipts.host.InvalidSetupException;
 import dev.eventreceipts.outbox.TargetProperties.Target;
+import dev.eventreceipts.security.ProducerAuthentication;
+import dev.eventreceipts.security.SecurityProperties;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,11 +35,14 @@ class Senders implements AutoCloseable {
     private final Map<Target, Sender> byTarget = new LinkedHashMap<>();
     private final ExecutorService threads = newThreads();
 
-    /** Each handler of the application is a target, also without settings. */
+    /** Each handler of the application is a target, also without settings, and so is each {@code forward-to}. */
     @Bean
     @Primary
-    static TargetProperties allTargets(TargetProperties configured, List<Handler.Source> sources) {
-        return configured.withHandlers(findHandlers(sources).keySet());
+    static TargetProperties allTargets(
+            TargetProperties configured, SecurityProperties security, List<Handler.Source> sources) {
+        return configured
+                .withForwards(security.forwards())
+                .withHandlers(findHandlers(sources).keySet());
     }
 
     private static Map<String, Handler> findHandlers(List<Handler.Source> sources) {
@@ -56,16 +63,23 @@ class Senders implements AutoCloseable {
             TargetProperties properties,
             List<Handler.Source> sources,
             ContractRegistry contracts,
+            SecurityProperties security,
+            ProducerAuthentication producers,
             Host host,
             DataSource dataSource,
             OutboxStore store,
             JsonMapper json,
             Clock clock) {
+        Map<String, Forwarder> forwarders = new HashMap<>();
+        for (String producer : security.forwards().keySet()) {
+            forwarders.put(ForwardContracts.idOf(producer), new Forwarder(producer, producers, clock));
+        }
         List<Target> handlers = new ArrayList<>();
         for (Target target : properties.targets().values()) {
             if (target.url() != null) {
                 SslBundles bundles = host.find(SslBundles.class).orElseGet(DefaultSslBundleRegistry::new);
-                byTarget.put(target, new HttpSender(target, contracts, bundles, json, clock));
+                byTarget.put(
+                        target, new HttpSender(target, forwarders.get(target.name()), contracts, bundles, json, clock));
             } else if (target.topic() != null) {
                 byTarget.put(target, new TopicSender(target, contracts, host));
             } else {

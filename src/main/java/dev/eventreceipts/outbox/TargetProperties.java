@@ -1,6 +1,7 @@
 package dev.eventreceipts.outbox;
 
 import dev.eventreceipts.EventHandler;
+import dev.eventreceipts.contract.ForwardContracts;
 import dev.eventreceipts.contract.TargetNames;
 import dev.eventreceipts.host.Dependency;
 import dev.eventreceipts.host.InvalidSetupException;
@@ -29,6 +30,8 @@ import org.springframework.util.Assert;
 @ConfigurationProperties("event-receipts")
 public record TargetProperties(@DefaultValue Map<String, Target> targets) implements TargetNames {
 
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+
     @Override
     public Set<String> names() {
         return new TreeSet<>(targets.keySet());
@@ -51,6 +54,33 @@ public record TargetProperties(@DefaultValue Map<String, Target> targets) implem
                 .map(Target::timeout);
     }
 
+    /**
+     * Adds a target for each {@code forward-to}. Providers repeat deliveries themselves, so it counts as idempotent. An
+     * entry of its name may set the timeout and the concurrency.
+     *
+     * @param urls by the name of the producer
+     */
+    TargetProperties withForwards(Map<String, String> urls) {
+        Map<String, Target> all = new LinkedHashMap<>(targets);
+        urls.forEach((producer, url) -> {
+            String key = "event-receipts.producers." + producer + ".forward-to";
+            String name = ForwardContracts.idOf(producer);
+            Target entry = targets.get(name);
+            if (entry != null && !name.equals(entry.handler)) {
+                throw new InvalidSetupException(
+                        key + " declares the target " + name + ", which exists already.", "Rename that target.");
+            }
+            Duration timeout = entry == null ? DEFAULT_TIMEOUT : entry.timeout;
+            int concurrency = entry == null ? 0 : entry.concurrency;
+            try {
+                all.put(name, new Target(name, url, null, null, true, null, null, timeout, concurrency, Body.EVENT));
+            } catch (IllegalArgumentException e) {
+                throw new InvalidSetupException(Objects.toString(e.getMessage()).replaceFirst("^url", key));
+            }
+        });
+        return new TargetProperties(all);
+    }
+
     /** Adds a target for each handler that has none configured. */
     TargetProperties withHandlers(Set<String> handlers) {
         for (Target target : targets.values()) {
@@ -69,9 +99,7 @@ public record TargetProperties(@DefaultValue Map<String, Target> targets) implem
                             "The target " + name + " has the name of a listener or an EventHandler bean.",
                             "Rename one of them.");
                 }
-                all.put(
-                        name,
-                        new Target(name, null, null, name, null, null, null, Duration.ofSeconds(10), 0, Body.EVENT));
+                all.put(name, new Target(name, null, null, name, null, null, null, DEFAULT_TIMEOUT, 0, Body.EVENT));
             }
         }
         return new TargetProperties(all);

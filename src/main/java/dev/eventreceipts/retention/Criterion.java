@@ -30,7 +30,10 @@ record Criterion(
     boolean matches(StoredEvent event) {
         return text == null
                 ? names(event.summary())
-                : text.isIn(event.subject()) || text.isIn(event.extensions()) || text.isIn(event.data());
+                : text.isIn(event.subject())
+                        || text.isIn(event.extensions())
+                        || text.isIn(event.data())
+                        || isInHeader(text, event.request());
     }
 
     /**
@@ -40,9 +43,7 @@ record Criterion(
     boolean matches(Delivery input, EventSummary event) {
         if (text != null) {
             return text.isIn(input.body())
-                    || input.headers().stream()
-                            .anyMatch(header -> text.isIn(header.value())
-                                    || text.isIn(header.value().getBytes(ISO_8859_1)));
+                    || input.headers().stream().anyMatch(header -> isInHeader(text, header.value()));
         }
         if (event.source() != null || event.id() != null || event.subject() != null) {
             return names(event);
@@ -53,6 +54,11 @@ record Criterion(
     /** Whether this names the event of a receipt. The rejection that the receipt has resolved may have another id. */
     boolean namesEventOf(UUID receipt) {
         return source != null && id != null && Ids.lowest(source, id).equals(Ids.lowest(receipt));
+    }
+
+    /** The server reads a header as one character for each byte, also if it is UTF-8. */
+    private static boolean isInHeader(SearchText text, @Nullable String value) {
+        return value != null && (text.isIn(value) || text.isIn(value.getBytes(ISO_8859_1)));
     }
 
     boolean isIn(String freeText) {

@@ -12,7 +12,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -103,6 +105,13 @@ public record SecurityProperties(
         return sender != null && sender.webhook() != null;
     }
 
+    /** The {@code forward-to} of each producer that has one, by its name. */
+    public Map<String, String> forwards() {
+        Map<String, String> urls = new TreeMap<>();
+        producers.forEach((name, producer) -> urls.computeIfAbsent(name, key -> producer.forwardUrlOf(null)));
+        return urls;
+    }
+
     /** Whether a producer or an operator is configured. Then every request needs credentials. */
     public boolean hasCredentials() {
         return !producers.isEmpty() || hasOperators();
@@ -129,6 +138,7 @@ public record SecurityProperties(
      * @param webhook the name of a known provider or a description, if it sends no CloudEvents. With {@code secrets},
      *     the default is the provider of the producer's name
      * @param secrets the valid secrets or public keys of its webhooks; a comma is a part of a secret
+     * @param forwardTo the URL of a service that gets its webhooks as the provider sent them, signed anew
      * @param url the address that the provider was given, if it signs that
      * @param verifyToken what Meta sends in its verification request
      * @param tenants whether its customers have addresses of their own, whose secrets a {@code TenantSecrets} bean
@@ -145,6 +155,7 @@ public record SecurityProperties(
             @Nullable Jwt jwt,
             @Nullable Webhook webhook,
             @DefaultValue @Delimiter(Delimiter.NONE) List<String> secrets,
+            @Nullable String forwardTo,
             @Nullable String url,
             @Nullable String verifyToken,
             boolean tenants) {
@@ -171,6 +182,10 @@ public record SecurityProperties(
                 webhook = findProvider(name);
             }
             if (webhook == null) {
+                Assert.isTrue(
+                        forwardTo == null,
+                        "forward-to is for providers' webhooks, so secrets is missing. For CloudEvents, write a"
+                                + " contract with deliver-to");
                 Assert.isTrue(url == null, "secrets is missing: url belongs to a provider's webhook");
                 Assert.isTrue(
                         !sources.isEmpty(),
@@ -184,6 +199,11 @@ public record SecurityProperties(
                         webhook.signature() != null || (!tenants && secrets.isEmpty()),
                         "webhook.signature is missing: say how the secrets are used");
                 webhook.checkSettings(secrets, url);
+                Assert.isTrue(
+                        forwardTo == null || webhook.canForward(secrets),
+                        "forward-to cannot send this provider's requests on: each event is sent by itself, and only the"
+                                + " provider can sign a list for its public key. Write a contract with deliver-to, and"
+                                + " your service gets CloudEvents");
                 if (webhook.source() != null) {
                     sources = List.of(webhook.source());
                 } else if (sources.isEmpty()) {
@@ -225,6 +245,7 @@ public record SecurityProperties(
                     jwt,
                     webhook,
                     secrets,
+                    forwardTo,
                     url,
                     verifyToken,
                     tenants);
@@ -242,6 +263,7 @@ public record SecurityProperties(
                     jwt,
                     webhook,
                     other.secrets,
+                    forwardTo,
                     url,
                     other.verifyToken,
                     tenants);
@@ -264,6 +286,11 @@ public record SecurityProperties(
             return url == null || tenant == null
                     ? url
                     : url.replaceFirst("/?(?=\\?|$)", Matcher.quoteReplacement("/" + tenant));
+        }
+
+        /** Where a tenant's webhooks go or, for null, the producer's own; null without {@code forward-to}. */
+        public @Nullable String forwardUrlOf(@Nullable String tenant) {
+            return forwardTo == null ? null : forwardTo.replace("{tenant}", Objects.toString(tenant, ""));
         }
 
         /** Whether it may send deliveries over HTTP. */

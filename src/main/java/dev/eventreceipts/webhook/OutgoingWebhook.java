@@ -5,23 +5,27 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.eventreceipts.cloudevent.StrictJson;
 import java.net.URLEncoder;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.LongNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * The request that a provider would send for a body. It is the counterpart of {@link WebhookRequest}: where that reads
  * a placeholder of a description, this writes it. Used by one thread.
  */
 public final class OutgoingWebhook {
+
+    private static final JsonPointer WHOLE_BODY = JsonPointer.empty();
 
     private final Webhook description;
     private final @Nullable String url;
@@ -37,13 +41,18 @@ public final class OutgoingWebhook {
      * @param body JSON or a form
      */
     public OutgoingWebhook(Webhook description, @Nullable String url, Map<String, String> headers, byte[] body) {
+        this(description, headers, body, url);
+        makeUpHeaders(description.id());
+    }
+
+    /** A request with exactly these headers, and a {@code Content-Type}. */
+    OutgoingWebhook(Webhook description, Map<String, String> headers, byte[] body, @Nullable String url) {
         this.description = description;
         this.url = url;
         this.body = body;
         this.headers.putAll(headers);
         this.headers.putIfAbsent(
                 "Content-Type", WebhookRequest.isForm(body) ? "application/x-www-form-urlencoded" : "application/json");
-        makeUpHeaders(description.id());
     }
 
     /**
@@ -55,40 +64,38 @@ public final class OutgoingWebhook {
     public void sign(SigningKey anyKey, Instant now) {
         SigningKey key = description.adaptKey(anyKey, read());
         SignatureScheme scheme = key.scheme();
-        WebhookRequest.headerNames(scheme.from() + scheme.timestamp()).forEach(headers::remove);
-        JsonNode json = scheme.signsEachEvent() ? parseBody() : null;
-        List<JsonNode> events = json == null ? List.of() : description.findEvents(json);
-        if (json == null || events.isEmpty()) {
-            signBody(key, now);
-            return;
-        }
-        for (JsonNode event : events) {
-            if (event instanceof ObjectNode object) {
-                body = event.toString().getBytes(UTF_8);
-                signBody(key, now);
-                object.setAll((ObjectNode) parseBody());
-            }
-        }
-        body = json.toString().getBytes(UTF_8);
+        sign(scheme, scheme.timestampFormat().format(now), signed -> scheme.sign(key.key(), signed));
     }
 
-    private void signBody(SigningKey key, Instant now) {
-        SignatureScheme scheme = key.scheme();
-        if (scheme.timestamp() != null) {
-            write(scheme.timestamp(), scheme.timestampFormat().format(now), scheme.separator());
+    /** @param signer makes the proof for the signed text, in the scheme's form */
+    void sign(SignatureScheme scheme, String time, Function<byte[], String> signer) {
+        WebhookRequest.headerNames(scheme.from() + scheme.timestamp()).forEach(name -> headers.replace(name, ""));
+        List<JsonPointer> places =
+                scheme.signsEachEvent() ? description.findPlacesOfEvents(parseBody()) : List.of(WHOLE_BODY);
+        for (JsonPointer place : places) {
+            if (scheme.timestamp() != null) {
+                write(place, scheme.timestamp(), time, scheme.separator());
+            }
+            makeUpHeaders(scheme.content());
+            if (scheme.outsideEvents()) { // Mailgun signs a random token that stands beside the event.
+                makeUpMembers(place, scheme.content(), UUID.randomUUID().toString());
+            }
+            WebhookRequest event = read(place);
+            byte[] signed = scheme.sendsSecret() ? body : event.bytes(scheme.content(), UnaryOperator.identity());
+            if (signed == null) {
+                throw new IllegalArgumentException(
+                        "The provider signs the %s, which is missing.".formatted(event.findMissing(scheme.content())));
+            }
+            write(place, scheme.from(), signer.apply(signed), scheme.separator());
         }
-        makeUpHeaders(scheme.content());
-        if (scheme.outsideEvents()) { // Mailgun signs a random token that stands beside the event.
-            WebhookRequest.names(scheme.content())
-                    .filter(name -> name.startsWith("/") && read().text("{" + name + "}") == null)
-                    .forEach(pointer -> writeMember(pointer, UUID.randomUUID().toString()));
-        }
-        byte[] signed = scheme.sendsSecret() ? body : read().bytes(scheme.content(), UnaryOperator.identity());
-        if (signed == null) {
-            throw new IllegalArgumentException(
-                    "The provider signs the %s, which is missing.".formatted(read().findMissing(scheme.content())));
-        }
-        write(scheme.from(), scheme.sign(key.key(), signed), scheme.separator());
+    }
+
+    /** Writes a value wherever a template needs a member that is missing. */
+    private void makeUpMembers(JsonPointer place, String template, String value) {
+        WebhookRequest.requiredPlaceholders(template)
+                .filter(placeholder ->
+                        placeholder.startsWith("{/") && read(place).text(placeholder) == null)
+                .forEach(placeholder -> write(place, placeholder, value, ""));
     }
 
     /** Gives each missing header of a template a random value. The event's type is never made up. */
@@ -103,39 +110,51 @@ public final class OutgoingWebhook {
     }
 
     /**
-     * Puts a value where the first placeholder of a template reads it.
+     * Puts a value where a placeholder reads it: at its first name, or in those of its headers that the request has.
      *
+     * @param place what the placeholder's pointers start from
      * @param separator precedes the value if its header has another one already
      */
-    private void write(String template, String value, String separator) {
-        String name = WebhookRequest.names(template).findFirst().orElseThrow();
-        if (name.startsWith("/")) {
-            writeMember(name, value);
-        } else if (name.startsWith("?")) {
-            parameters.put(name.substring(1), value);
-        } else {
-            String[] headerAndPart = name.split(":", 2);
-            boolean hasKey = headerAndPart.length == 2 && !headerAndPart[1].equals("0");
-            String part = hasKey ? headerAndPart[1] + "=" + value : value;
-            headers.merge(headerAndPart[0], part, (before, added) -> before + separator + added);
+    private void write(JsonPointer place, String placeholder, String value, String separator) {
+        List<String> names = WebhookRequest.names(placeholder).toList();
+        List<String> present = names.stream()
+                .filter(name -> headers.containsKey(name.split(":")[0]))
+                .toList();
+        String first = names.get(0);
+        if (first.startsWith("/")) {
+            writeMember(place.append(JsonPointer.compile(first)), value);
+        } else if (first.startsWith("?")) {
+            parameters.put(first.substring(1), value);
+        } else if (present.isEmpty()) {
+            writeHeader(first, value, separator);
         }
+        present.forEach(name -> writeHeader(name, value, separator));
     }
 
-    /** Digits become a number, unless the body has a text there. */
-    private void writeMember(String path, String value) {
+    private void writeHeader(String name, String value, String separator) {
+        String[] headerAndPart = name.split(":", 2);
+        boolean hasKey = headerAndPart.length == 2 && !headerAndPart[1].equals("0");
+        String part = hasKey ? headerAndPart[1] + "=" + value : value;
+        headers.merge(headerAndPart[0], part, (before, added) -> before.isEmpty() ? added : before + separator + added);
+    }
+
+    /** Digits become a number, unless the body has a text there. A member that exists is replaced in its place. */
+    private void writeMember(JsonPointer pointer, String value) {
         JsonNode json = parseBody();
-        if (!json.isObject()) {
-            throw new IllegalArgumentException("The body must be a JSON object: the provider writes " + path + ".");
+        JsonNode member = value.matches("\\d{1,18}") && !json.at(pointer).isString()
+                ? LongNode.valueOf(Long.parseLong(value))
+                : StringNode.valueOf(value);
+        if (member.equals(json.at(pointer))) {
+            return;
         }
-        JsonPointer pointer = JsonPointer.compile(path);
-        ObjectNode parent = json.withObject(pointer.head());
-        String member = pointer.last().getMatchingProperty();
-        if (value.matches("\\d{1,18}") && !parent.path(member).isString()) {
-            parent.put(member, Long.parseLong(value));
-        } else {
-            parent.put(member, value);
+        byte[] replaced = StrictJson.replace(body, pointer, member.toString());
+        if (replaced == null && !json.isContainer()) {
+            throw new IllegalArgumentException("The body must be a JSON object: the provider writes " + pointer + ".");
         }
-        body = json.toString().getBytes(UTF_8);
+        if (replaced == null) {
+            json.withObject(pointer.head()).set(pointer.last().getMatchingProperty(), member);
+        }
+        body = replaced == null ? json.toString().getBytes(UTF_8) : replaced;
     }
 
     private JsonNode parseBody() {
@@ -151,9 +170,21 @@ public final class OutgoingWebhook {
         return new WebhookRequest(headers::get, query(), url, body);
     }
 
-    /** By their names, in any case. */
+    private WebhookRequest read(JsonPointer place) {
+        return place.matches() ? read() : read().withBody(parseBody().at(place));
+    }
+
+    /** By their names, in any case. Those without a value are left out. */
     public Map<String, String> headers() {
-        return Collections.unmodifiableMap(headers);
+        Map<String, String> withValues = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        withValues.putAll(headers);
+        withValues.values().removeIf(String::isEmpty);
+        return withValues;
+    }
+
+    /** The URL with the {@link #query}. */
+    public String address() {
+        return ProviderRequest.withQuery(Objects.requireNonNull(url), query());
     }
 
     /** Percent-encoded; null if there is none. */

@@ -78,7 +78,7 @@ public record SignatureScheme(
     /** How far the sender's clock may be ahead. */
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
 
-    private static final Failure EXPIRED =
+    static final Failure EXPIRED =
             new Failure("expired-signature", "The signature is too old, or from the future: check the sender's clock.");
 
     /** Limits the signatures that are tried for one request, because each may cost a pass over the whole body. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.eventreceipts.cloudevent.AttributeSyntax;
 import dev.eventreceipts.cloudevent.Delivery;
+import dev.eventreceipts.cloudevent.StrictJson;
 import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.webhook.SignatureScheme.Failure;
 import java.security.Key;
@@ -18,9 +19,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +35,8 @@ import org.springframework.core.io.ClassPathResource;
 import org.springframework.util.Assert;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.IntNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.StringNode;
 
@@ -143,8 +148,37 @@ public record Webhook(
                 .toList();
     }
 
-    private Stream<SignatureScheme> schemes() {
+    Stream<SignatureScheme> schemes() {
         return Stream.concat(Stream.ofNullable(signature), Stream.ofNullable(otherSignature));
+    }
+
+    /** One template with a part of each scheme. */
+    String joinSchemes(Function<SignatureScheme, String> part) {
+        return schemes().map(part).collect(Collectors.joining());
+    }
+
+    /** A template with the places where a request has the secret, or a signature that fits every event. */
+    String credentials() {
+        return joinSchemes(scheme -> scheme.sendsSecret() || scheme.outsideEvents() ? scheme.from() : "");
+    }
+
+    /** Whether the provider signs the address to which it sends. */
+    public boolean signsAddress() {
+        return joinSchemes(SignatureScheme::content).contains("{url}");
+    }
+
+    boolean signsFields() {
+        return joinSchemes(SignatureScheme::content).contains("{fields}");
+    }
+
+    /** The templates of the attributes, by their names. */
+    Map<String, String> attributeTemplates() {
+        Map<String, String> templates = new HashMap<>(extensions);
+        templates.putAll(Map.of("id", id, "type", type));
+        templates.computeIfAbsent("time", name -> time);
+        templates.computeIfAbsent("subject", name -> subject);
+        templates.computeIfAbsent(ValidEvent.SCHEMA_VERSION, name -> schemaVersion);
+        return templates;
     }
 
     /**
@@ -165,7 +199,7 @@ public record Webhook(
         Assert.isTrue(
                 secrets.stream().allMatch(this::isKey), "secrets must have the form " + String.join(" or ", forms));
         Assert.isTrue(
-                url != null || schemes().noneMatch(scheme -> scheme.content().contains("{url}")),
+                url != null || !signsAddress(),
                 "url is missing: this provider signs the address, so write it exactly as the provider has it");
         boolean hasUser = schemes().anyMatch(scheme -> scheme.value().contains("{basic}"));
         for (String secret : secrets) {
@@ -197,9 +231,7 @@ public record Webhook(
     public @Nullable Failure check(WebhookRequest request, List<String> secrets, Instant now) {
         List<Failure> failures = new ArrayList<>();
         for (SignatureScheme scheme : schemes().toList()) {
-            List<Key> keys = secrets.stream()
-                    .flatMap(secret -> Stream.ofNullable(parseKey(scheme, secret)))
-                    .toList();
+            List<Key> keys = parseKeys(scheme, secrets);
             if (!keys.isEmpty() || secrets.stream().noneMatch(this::isKey)) {
                 // The events are split as for recording, so exactly what is recorded is verified.
                 // An empty list has no signature. It is checked as a whole, and fails.
@@ -235,10 +267,16 @@ public record Webhook(
 
     /** The key that signs what this secret verifies; empty if the secret is a public key, or fits no scheme. */
     public Optional<SigningKey> findSigningKey(String secret) {
-        return schemes()
+        return findSigningKey(List.of(secret), 0);
+    }
+
+    /** The key of the first secret that can sign, by the scheme at this place in {@link #schemes} if one fits it. */
+    Optional<SigningKey> findSigningKey(List<String> secrets, int preferredScheme) {
+        return Stream.concat(schemes().skip(preferredScheme), schemes())
                 .filter(scheme -> !scheme.usesPublicKey())
-                .flatMap(scheme ->
-                        Stream.ofNullable(parseKey(scheme, secret)).map(key -> new SigningKey(scheme, key, secret)))
+                .flatMap(scheme -> secrets.stream()
+                        .flatMap(secret -> Stream.ofNullable(parseKey(scheme, secret))
+                                .map(key -> new SigningKey(scheme, key, secret))))
                 .findFirst();
     }
 
@@ -250,6 +288,55 @@ public record Webhook(
                         && parseKey(otherSignature, key.secret()) instanceof SecretKey other
                 ? new SigningKey(otherSignature, other, key.secret())
                 : key;
+    }
+
+    /** The place in {@link #schemes} of the first scheme by which a request is signed, at whatever time. */
+    int findSchemeOf(WebhookRequest request, List<String> secrets) {
+        List<SignatureScheme> all = schemes().toList();
+        for (int i = 0; i < all.size() - 1; i++) {
+            SignatureScheme scheme = all.get(i);
+            WebhookRequest signed =
+                    scheme.signsEachEvent() ? split(request).findFirst().orElse(request) : request;
+            Failure failure = scheme.check(signed, parseKeys(scheme, secrets), Instant.EPOCH);
+            if (failure == null || failure.equals(SignatureScheme.EXPIRED)) {
+                return i;
+            }
+        }
+        return Math.max(0, all.size() - 1);
+    }
+
+    private List<Key> parseKeys(SignatureScheme scheme, List<String> secrets) {
+        return secrets.stream()
+                .flatMap(secret -> Stream.ofNullable(parseKey(scheme, secret)))
+                .toList();
+    }
+
+    /** Whether the receiver cannot sign, because it has only public keys. Without secrets, the first scheme decides. */
+    public boolean hasOnlyPublicKeys(List<String> secrets) {
+        return secrets.isEmpty()
+                ? signature != null && signature.usesPublicKey()
+                : findSigningKey(secrets, 0).isEmpty();
+    }
+
+    /** Whether a single event can be sent on with a signature that fits it. */
+    public boolean canForward(List<String> secrets) {
+        return events == null || !hasOnlyPublicKeys(secrets);
+    }
+
+    /** What may make the provider's own check refuse a forwarded request, with the cure; empty if nothing does. */
+    public Optional<String> findLimitOfForwarding(List<String> secrets) {
+        if (signature == null) {
+            return Optional.of("the provider's token is not kept, so your service gets none. Switch its check off, and"
+                    + " let only the receiver reach it");
+        }
+        if (hasOnlyPublicKeys(secrets)) {
+            return Optional.of("only the provider can sign for its public key, so your service gets the first signature"
+                    + " with its time. If it refuses old signatures, raise its tolerance, or retries will fail");
+        }
+        return signsAddress()
+                ? Optional.of("this provider signs the address, and the receiver signs forward-to. If your service is"
+                        + " configured with an address, make it that one")
+                : Optional.empty();
     }
 
     /** A random secret or pair of keys, as the provider would make it; empty if the provider does not sign. */
@@ -267,17 +354,37 @@ public record Webhook(
         return WebhookRequest.headerNames(Objects.toString(schemaVersion, "")).findFirst();
     }
 
-    /** The events within a body; empty if the body is not split. */
-    List<JsonNode> findEvents(JsonNode body) {
+    /** Where the events of a body stand; the body itself if it is not split. */
+    List<JsonPointer> findPlacesOfEvents(JsonNode body) {
         JsonNode found = eventsIn(body);
-        return found.isObject() ? List.of(found) : found.valueStream().toList();
+        JsonPointer place = found.isMissingNode() ? JsonPointer.empty() : placeOfEvents();
+        return found.isArray()
+                ? IntStream.range(0, found.size()).mapToObj(place::appendIndex).toList()
+                : List.of(place);
+    }
+
+    /** A body whose events are replaced by a single 0, which {@link #wrap} replaces by one event. */
+    byte[] toWrapper(JsonNode body, boolean isList) {
+        JsonNode gap = isList ? JsonNodeFactory.instance.arrayNode().add(0) : IntNode.valueOf(0);
+        JsonPointer place = placeOfEvents();
+        JsonNode wrapper = place.matches() ? gap : body.deepCopy();
+        if (!place.matches()) {
+            wrapper.withObject(place.head()).set(place.last().getMatchingProperty(), gap);
+        }
+        return wrapper.toString().getBytes(UTF_8);
+    }
+
+    byte[] wrap(byte[] wrapper, byte[] event) {
+        JsonPointer gap = findPlacesOfEvents(Objects.requireNonNull(StrictJson.parse(wrapper)))
+                .get(0);
+        return Objects.requireNonNull(StrictJson.replace(wrapper, gap, new String(event, UTF_8)));
     }
 
     private static boolean isEmptyList(JsonNode node) {
         return node.isArray() && node.isEmpty();
     }
 
-    private JsonNode eventsIn(WebhookRequest request) {
+    JsonNode eventsIn(WebhookRequest request) {
         return events == null ? MissingNode.getInstance() : eventsIn(request.jsonWithList(placeOfEvents()));
     }
 
@@ -310,24 +417,12 @@ public record Webhook(
      * header. Then the likely headers are kept too, so that a replay works after the description is corrected.
      */
     public List<Delivery> toDeliveries(String producer, WebhookRequest request, Collection<String> headerNames) {
-        List<String> named = WebhookRequest.keptNames(id
-                        + type
-                        + time
-                        + subject
-                        + schemaVersion
-                        + String.join("", extensions.values())
-                        + former.id
-                        + former.type
-                        + former.subject)
+        List<String> named = WebhookRequest.keptNames(
+                        String.join("", attributeTemplates().values()) + former.id + former.type + former.subject)
                 .toList();
         Collection<String> others = countEvents(request) > MAX_COPIES_OF_HEADERS ? List.of() : headerNames;
-        String credentials = schemes()
-                .filter(scheme -> scheme.sendsSecret() || scheme.outsideEvents())
-                .map(SignatureScheme::from)
-                .collect(Collectors.joining());
-        boolean signsFields = schemes().anyMatch(scheme -> scheme.content().contains("{fields}"));
-        return split((signsFields ? request.withSignedFields() : request).withOuterValues())
-                .map(event -> event.withoutMembers(WebhookRequest.names(credentials)))
+        return split((signsFields() ? request.withSignedFields() : request).withOuterValues())
+                .map(event -> event.withoutMembers(WebhookRequest.names(credentials())))
                 .map(event -> event.toDelivery(
                         producer,
                         event.text(id + type) == null

@@ -10,9 +10,11 @@ import dev.eventreceipts.cloudevent.Header;
 import dev.eventreceipts.cloudevent.StrictJson;
 import java.math.BigDecimal;
 import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -46,13 +48,13 @@ public final class WebhookRequest {
     private static final Pattern FORM = Pattern.compile("[\\w.%+*~&\\[\\]-]++=");
 
     /** Begins a pointer into the whole body, where other pointers refer to one event of a list. */
-    private static final String OUTER = "../";
+    static final String OUTER = "../";
 
     /** Each event of a list gets a copy of such a value, so a longer one counts as missing. */
     private static final int MAX_OUTER_LENGTH = 256;
 
     /** The placeholder for the query of the signed address. No request can have a header with this name. */
-    private static final String SIGNED_QUERY = "signed query";
+    static final String SIGNED_QUERY = "signed query";
 
     private static final Pattern NO_HEADER = Pattern.compile("(\\.\\./|[/?']).*|body|hash|url|fields");
     private static final Pattern EPOCH_TIME = Pattern.compile("\\d{1,13}");
@@ -147,6 +149,20 @@ public final class WebhookRequest {
                 .collect(Collectors.joining("&"));
     }
 
+    byte[] body() {
+        return body;
+    }
+
+    @Nullable
+    String query() {
+        return query;
+    }
+
+    @Nullable
+    String header(String name) {
+        return headers.apply(name);
+    }
+
     /** The same request with one of its events as the body. */
     WebhookRequest withBody(JsonNode event) {
         if (event.isBinary()) { // It is one of the OddItems.
@@ -235,6 +251,15 @@ public final class WebhookRequest {
             }
         });
         return form.toString().getBytes(ISO_8859_1);
+    }
+
+    /** The form that a JSON object was made of, apart from the order of its fields. */
+    static byte[] toForm(JsonNode json) {
+        StringJoiner form = new StringJoiner("&");
+        json.forEachEntry((name, values) -> (values.isArray() ? values.valueStream() : Stream.of(values))
+                .forEach(value ->
+                        form.add(URLEncoder.encode(name, UTF_8) + "=" + URLEncoder.encode(value.asString(""), UTF_8))));
+        return form.toString().getBytes(UTF_8);
     }
 
     /** The fields of a form or a query, sorted by name. A percent sign that encodes nothing stands for itself. */
@@ -408,6 +433,11 @@ public final class WebhookRequest {
     /** The names in all placeholders of a template, including each alternative. */
     static Stream<String> names(String template) {
         return placeholders(template).flatMap(names -> Stream.of(names.split("\\|")));
+    }
+
+    /** The placeholders outside brackets, with their braces. */
+    static Stream<String> requiredPlaceholders(String template) {
+        return placeholders(template.replaceAll("\\[.*?]", "")).map(names -> "{" + names + "}");
     }
 
     private static Stream<String> placeholders(String template) {

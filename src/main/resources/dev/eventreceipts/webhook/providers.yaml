@@ -369,7 +369,7 @@ increase:
 
 infisical:
   # Project webhooks of the type General. They have no id, and their timestamp is that of sending: a retry may be a new event.
-  signature: { header: x-infisical-signature, timestamp: "{/timestamp}", timestamp-format: milliseconds }
+  signature: { header: x-infisical-signature, timestamp: "{/timestamp|x-infisical-signature:t}", timestamp-format: milliseconds, separator: ";" }
   type: "{/event}"
   time: "{/timestamp}"
   subject: "{/project/projectId|/project/workspaceId}"

@@ -8,13 +8,17 @@ import dev.eventreceipts.autoconfigure.Settings;
 import dev.eventreceipts.security.SecurityProperties.Operator;
 import dev.eventreceipts.security.SecurityProperties.Producer;
 import dev.eventreceipts.security.SecurityProperties.Topic;
+import dev.eventreceipts.webhook.Webhook;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
@@ -34,6 +38,7 @@ class SecurityPropertiesTests {
                 null,
                 null,
                 List.of(),
+                null,
                 null,
                 null,
                 false);
@@ -94,6 +99,26 @@ class SecurityPropertiesTests {
         assertThat(producers.get("shop").signingKeys()).containsExactly(key);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            webhook | sendgrid | forward-to cannot send this provider's requests on
+            sources | urn:a    | forward-to is for providers' webhooks
+            """)
+    void whatCannotBeForwardedStopsTheStartWithTheCure(String key, String value, String message) {
+        var settings = new MapConfigurationPropertySource(
+                Map.of("p.name", "a", "p.forward-to", "http://a", "p." + key, value));
+        if (key.equals("webhook")) {
+            settings.put(
+                    "p.secrets",
+                    Webhook.valueOf(value).generateSigningKey().orElseThrow().secret());
+        }
+
+        assertThatThrownBy(() -> new Binder(settings).bind("p", Producer.class))
+                .rootCause()
+                .hasMessageStartingWith(message)
+                .hasMessageContaining("a contract with deliver-to");
+    }
+
     @Test
     void producerNeedsSourcesAndCredentials() {
         assertThatThrownBy(() -> new Producer(
@@ -109,6 +134,7 @@ class SecurityPropertiesTests {
                         List.of(),
                         null,
                         null,
+                        null,
                         false))
                 .hasMessageStartingWith("sources is missing");
         Producer withoutTokens = new Producer(
@@ -122,6 +148,7 @@ class SecurityPropertiesTests {
                 null,
                 null,
                 List.of(),
+                null,
                 null,
                 null,
                 false);

@@ -1,0 +1,272 @@
+package dev.eventreceipts.webhook;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.eventreceipts.cloudevent.Delivery;
+import dev.eventreceipts.cloudevent.StrictJson;
+import dev.eventreceipts.cloudevent.ValidEvent;
+import dev.eventreceipts.webhook.KnownProvidersTests.Sample;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+
+/** What {@code forward-to} sends for the request of each known provider. */
+class ProviderRequestTests {
+
+    private static final String URL = "http://localhost:3000/hook";
+    private static final String SECRET = "made-up-secret";
+    private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
+
+    /** Their time of signing stands in the body, so the body cannot stay as it is. */
+    private static final Set<String> WITH_TIME_IN_BODY = Set.of("infisical", "linear", "mailgun", "plain");
+
+    /**
+     * Their samples have a time zone, fractions of a second or a second signature, which the receiver does not write.
+     */
+    private static final Set<String> SIGNED_IN_ANOTHER_WAY = Set.of("box", "pagerduty", "plain", "revolut");
+
+    static Stream<Sample> withSharedSecret() throws IOException {
+        return KnownProvidersTests.events()
+                .filter(sample -> !sample.events().isEmpty())
+                .filter(sample -> !Webhook.valueOf(sample.provider()).hasOnlyPublicKeys(List.of(sample.secret())));
+    }
+
+    static Stream<Sample> withPublicKey() throws IOException {
+        return KnownProvidersTests.events()
+                .filter(sample -> Webhook.valueOf(sample.provider()).hasOnlyPublicKeys(List.of(sample.secret())));
+    }
+
+    private static List<Delivery> receive(Webhook webhook, WebhookRequest request, Set<String> names, String secret) {
+        return ProviderRequest.addTo(
+                webhook.toDeliveries("producer", request, names), webhook, request, names, List.of(secret));
+    }
+
+    private static List<Delivery> receive(Sample sample) {
+        return receive(
+                Webhook.valueOf(sample.provider()),
+                sample.request(sample.body()),
+                sample.headers().keySet(),
+                sample.secret());
+    }
+
+    private static List<Delivery> receive(
+            Webhook webhook, Map<String, String> headers, @Nullable String query, String body) {
+        Map<String, String> byName = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        byName.putAll(headers);
+        return receive(
+                webhook, new WebhookRequest(byName::get, query, URL, body.getBytes(UTF_8)), headers.keySet(), SECRET);
+    }
+
+    private static OutgoingWebhook forward(Webhook webhook, Delivery delivery) {
+        return ProviderRequest.of(webhook, delivery).sign(webhook, URL, List.of(SECRET), NOW);
+    }
+
+    /** The attributes of the only event in a request. The time is left out: it may be that of signing. */
+    private static Map<String, Object> attributes(Webhook webhook, OutgoingWebhook request) {
+        List<Delivery> events = webhook.toDeliveries(
+                "producer", request.read(), request.headers().keySet());
+        assertThat(events).hasSize(1);
+        return attributes(webhook, events.get(0));
+    }
+
+    private static Map<String, Object> attributes(Webhook webhook, Delivery delivery) {
+        Map<String, Object> attributes = new HashMap<>(webhook.attributes("urn:test", delivery));
+        attributes.remove("time");
+        return attributes;
+    }
+
+    @Test
+    void everyKnownProviderIsTried() throws IOException {
+        assertThat(KnownProvidersTests.events().map(Sample::provider)).containsAll(Webhook.knownProviders());
+    }
+
+    @ParameterizedTest
+    @MethodSource("withSharedSecret")
+    void eachEventIsAuthenticTenDaysLater(Sample sample) {
+        Webhook webhook = Webhook.valueOf(sample.provider());
+        List<String> secrets = List.of(sample.secret());
+        Instant later = Instant.ofEpochSecond(sample.now()).plus(Duration.ofDays(10));
+
+        for (Delivery delivery : receive(sample)) {
+            OutgoingWebhook request = ProviderRequest.of(webhook, delivery).sign(webhook, URL, secrets, later);
+
+            assertThat(delivery.request()).isNotNull().doesNotContain(sample.secret());
+            assertThat(webhook.check(request.read(), secrets, later)).isNull();
+            if (!sample.provider().equals("infisical")) { // Its id is the hash of a body with the time.
+                assertThat(attributes(webhook, request)).isEqualTo(attributes(webhook, delivery));
+            }
+            if (sample.events().size() == 1 && !WITH_TIME_IN_BODY.contains(sample.provider())) {
+                assertThat(request.body()).asString(UTF_8).isEqualTo(sample.body());
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("withSharedSecret")
+    void requestThatIsSignedAtTheSameTimeIsTheProvidersOwn(Sample sample) {
+        Webhook webhook = Webhook.valueOf(sample.provider());
+        String url = sample.url() == null ? URL : sample.url();
+
+        OutgoingWebhook request = ProviderRequest.of(webhook, receive(sample).get(0))
+                .sign(webhook, url, List.of(sample.secret()), Instant.ofEpochSecond(sample.now()));
+
+        assertThat(request.headers())
+                .containsKeys(sample.headers().keySet().stream()
+                        .filter(name -> !name.equals("Idempotency-Key"))
+                        .toArray(String[]::new));
+        if (sample.events().size() == 1 && !SIGNED_IN_ANOTHER_WAY.contains(sample.provider())) {
+            assertThat(request.body()).asString(UTF_8).isEqualTo(sample.body());
+            assertThat(request.headers()).containsAllEntriesOf(sample.headers());
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("withSharedSecret")
+    void eventWithoutItsRequestIsRebuiltFromItsAttributes(Sample sample) {
+        Webhook webhook = Webhook.valueOf(sample.provider());
+        List<String> secrets = List.of(sample.secret());
+        Instant now = Instant.ofEpochSecond(sample.now());
+        Delivery delivery = receive(sample).get(0).withRequest(null);
+        Map<String, Object> all = webhook.attributes("urn:test", delivery);
+        var event = new ValidEvent(
+                (String) all.get("id"),
+                "urn:test",
+                (String) all.get("type"),
+                (String) all.get("subject"),
+                (String) all.get("time"),
+                null,
+                null,
+                all,
+                delivery.body(),
+                StrictJson.parse(delivery.body()),
+                null,
+                null);
+
+        for (var rebuilt : List.of(ProviderRequest.of(webhook, event, null), ProviderRequest.of(webhook, delivery))) {
+            OutgoingWebhook request = rebuilt.sign(webhook, URL, secrets, now);
+
+            assertThat(webhook.check(request.read(), secrets, now)).isNull();
+            assertThat(attributes(webhook, request)).isEqualTo(attributes(webhook, delivery));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("withPublicKey")
+    void signatureForAPublicKeyIsSentOnUnlessTheRequestIsAList(Sample sample) {
+        Webhook webhook = Webhook.valueOf(sample.provider());
+        List<String> keys = List.of(sample.secret());
+        Instant now = Instant.ofEpochSecond(sample.now());
+
+        assertThat(webhook.canForward(keys)).isEqualTo(!sample.provider().equals("sendgrid"));
+        if (webhook.canForward(keys)) {
+            OutgoingWebhook request =
+                    ProviderRequest.of(webhook, receive(sample).get(0)).sign(webhook, URL, keys, now);
+            assertThat(webhook.check(request.read(), keys, now)).isNull();
+            assertThat(webhook.findLimitOfForwarding(keys).orElseThrow()).contains("raise its tolerance");
+        }
+    }
+
+    @Test
+    void headersOfTheConnectionOfProxiesAndWithCredentialsAreNotKept() {
+        Webhook github = Webhook.valueOf("github");
+        Map<String, String> headers = new HashMap<>(Map.of(
+                "X-GitHub-Event", "push", "User-Agent", "GitHub-Hookshot/1", "X-Hub-Signature-256", "sha256=private"));
+        Stream.of(
+                        "Authorization",
+                        "Cookie",
+                        "Host",
+                        "Content-Length",
+                        "X-Forwarded-For",
+                        "CF-Connecting-IP",
+                        "X-Real-IP",
+                        "Proxy-Authorization",
+                        "X-Api-Key",
+                        "X-Team-Secret",
+                        "Baggage",
+                        "Transfer-Encoding",
+                        "X-Private")
+                .forEach(name -> headers.put(name, "private"));
+        headers.put("Connection", "close, x-private");
+
+        Delivery delivery =
+                receive(github, headers, "access_token=private", "{}").get(0);
+
+        assertThat(delivery.request()).doesNotContain("private", "body");
+        assertThat(forward(github, delivery).headers())
+                .containsOnlyKeys("Content-Type", "User-Agent", "X-GitHub-Event", "X-Hub-Signature-256");
+    }
+
+    @Test
+    void signedQueryIsSentOnWithoutTheToken() {
+        Webhook twilio = Webhook.valueOf("twilio");
+
+        Delivery delivery = receive(twilio, Map.of(), "order=7&access_token=private", "MessageStatus=sent")
+                .get(0);
+
+        assertThat(forward(twilio, delivery).address()).isEqualTo(URL + "?order=7");
+    }
+
+    @Test
+    void eachEventOfAListHasTheWrapperToItself() {
+        Webhook line = Webhook.valueOf("line");
+        String body = """
+                {"destination": "Käse", "events": [{"n": 12345678901234567890.10}, {"n": 2}], "z": 1}""";
+
+        List<Delivery> events = receive(line, Map.of("Idempotency-Key", "of-both"), null, body);
+
+        assertThat(events.stream().map(event -> new String(forward(line, event).body(), UTF_8)))
+                .containsExactly(
+                        "{\"destination\":\"Käse\",\"events\":[{\"n\":12345678901234567890.10}],\"z\":1}",
+                        "{\"destination\":\"Käse\",\"events\":[{\"n\":2}],\"z\":1}");
+        assertThat(forward(line, events.get(0)).headers()).doesNotContainKey("Idempotency-Key");
+    }
+
+    @Test
+    void largeWrapperIsNotCopiedForEachOfManyEvents() {
+        String body = "{\"large\": \"%s\", \"events\": [%s{}]}".formatted("x".repeat(200_000), "{},".repeat(200));
+
+        assertThat(receive(Webhook.valueOf("line"), Map.of(), null, body))
+                .hasSize(201)
+                .allMatch(event -> event.request() == null);
+    }
+
+    @Test
+    void onlyTheTimeChangesInABodyThatHasIt() {
+        Webhook linear = Webhook.valueOf("linear");
+        String body =
+                "{ \"data\": {\"webhookTimestamp\": 1, \"a\": \"\\u00e4 ä\", \"n\": 1e3},\n \"webhookTimestamp\" : %d }";
+
+        Delivery delivery = receive(linear, Map.of(), null, body.formatted(1)).get(0);
+
+        assertThat(forward(linear, delivery).body()).asString(UTF_8).isEqualTo(body.formatted(NOW.toEpochMilli()));
+    }
+
+    @Test
+    void secretInTheBodyIsNotKeptAndIsWrittenAgain() {
+        var settings = Map.of("acme.signature.from", "{/token}", "acme.signature.value", "{secret}");
+        Webhook acme = new Binder(new MapConfigurationPropertySource(settings))
+                .bind("acme", Webhook.class)
+                .get();
+        String body = "{ \"token\": \"" + SECRET + "\", \"type\": \"a\" }";
+
+        Delivery json = receive(acme, Map.of(), null, body).get(0);
+        Delivery form = receive(acme, Map.of(), null, "type=a&token=" + SECRET).get(0);
+
+        assertThat(ProviderRequest.of(acme, json).body()).asString(UTF_8).doesNotContain(SECRET);
+        assertThat(forward(acme, json).body()).asString(UTF_8).isEqualTo(body);
+        assertThat(form.request()).isNull();
+    }
+}

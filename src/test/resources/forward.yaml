@@ -1,0 +1,14 @@
+# For ForwardIntegrationTests. The password is bob-password.
+event-receipts:
+  producers:
+    github: { forward-to: "${service}/github" }
+    stripe: { secrets: [made-up-secret], forward-to: "${service}/stripe" }
+    slack: { secrets: [made-up-secret], forward-to: "${service}/slack" }
+    adyen: { secrets: ["ABCDEF0123456789"], forward-to: "${service}/adyen" }
+    square: { secrets: [made-up-secret], url: "https://hooks.example/webhooks/square", forward-to: "${service}/square" }
+    accounts: { webhook: stripe, tenants: true, forward-to: "${service}/accounts/{tenant}" }
+    zoom: { secrets: [made-up-secret] }
+  targets:
+    forward-github: { timeout: 30s }
+  operators:
+    bob: { role: look, password: $2a$04$4nXst8Xj/EoaWHN8h2Rdxuzyz53lCNWfSk7AxdhWg01V/RBf3oTpq }
