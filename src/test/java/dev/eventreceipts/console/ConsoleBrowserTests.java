@@ -175,19 +175,19 @@ class ConsoleBrowserTests {
                     .as("log of %s", page)
                     .extracting(LogEntry::getMessage)
                     .isEmpty();
-            findings.addAll(axeFindings());
+            findings.addAll(axeFindings(browser));
         }
         open("/console/nothing");
-        findings.addAll(axeFindings());
+        findings.addAll(axeFindings(browser));
         browser.manage().logs().get(LogType.BROWSER); // forgets its 404
         assertThat(findings).isEmpty();
 
         browser.executeScript("document.querySelector('h1').remove()");
-        assertThat(axeFindings()).containsExactly("/console/nothing,page-has-heading-one,html");
+        assertThat(axeFindings(browser)).containsExactly("/console/nothing,page-has-heading-one,html");
     }
 
     /** What axe-core finds with its default rules, also in parts that are folded away. */
-    private static List<String> axeFindings() throws IOException {
+    static List<String> axeFindings(ChromeDriver browser) throws IOException {
         String axe = new ClassPathResource("axe.min.js").getContentAsString(StandardCharsets.UTF_8);
         browser.executeCdpCommand("Runtime.evaluate", Map.of("expression", axe));
         return String.valueOf(browser.executeScript("""
@@ -241,7 +241,7 @@ class ConsoleBrowserTests {
             awaitText("#check", "0\nof 1 refused");
             tabTo("#apply button", Keys.ENTER);
             awaitText("main", "Apply it anyway", "0\nof 1 refused");
-            assertThat(axeFindings()).isEmpty();
+            assertThat(axeFindings(browser)).isEmpty();
             Files.write(SCREENSHOTS.resolve("incident-asks.png"), wholePage());
 
             browser.manage().deleteCookieNamed("EVENT-RECEIPTS-SESSION");
@@ -255,13 +255,13 @@ class ConsoleBrowserTests {
             awaitText("main", "Your session had expired", "1\nof 1 refused");
             tabTo("#apply button", Keys.ENTER);
             awaitText("main", "will be accepted");
-            assertThat(axeFindings()).isEmpty();
+            assertThat(axeFindings(browser)).isEmpty();
             tabTo("button.primary", Keys.ENTER);
             awaitText("main", "Replay finished: 1 of 1");
-            assertThat(axeFindings()).isEmpty();
+            assertThat(axeFindings(browser)).isEmpty();
             tabTo("[href$=activity]", Keys.ENTER);
             awaitText("main", "ada applied a contract: “payer is new”");
-            assertThat(axeFindings()).isEmpty();
+            assertThat(axeFindings(browser)).isEmpty();
             tabTo("[type=search]", "order-104", Keys.ENTER);
             awaitText("h1", "by-keys");
         }

@@ -3,6 +3,7 @@ package dev.eventreceipts.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpExchange;
 import dev.eventreceipts.OnH2;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
@@ -13,54 +14,97 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.OutputType;
+import org.openqa.selenium.StaleElementReferenceException;
+import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
+import tools.jackson.databind.json.JsonMapper;
 
-/** The night in which a producer renamed a field, another sent malformed times, and a target failed. */
+/**
+ * The night in which a producer renamed a field, a provider sent 200 types that nobody wants, and a target that books
+ * every request anew first failed and then hung. Screenshots are in {@code target/screenshots}.
+ */
 class NightBrowserTests {
 
     private static final String TIME = "2026-12-24T18:36:00Z";
-    private static final String USUAL = "{\"schemaVersion\":1,\"orderId\":\"order-104\"}";
-    private static final String RENAMED = "{\"schemaVersion\":2,\"orderNumber\":\"order-104\"}";
+    private static final String TOKEN = "a-token-that-the-provider-sends";
 
-    private final List<String> delivered = new CopyOnWriteArrayList<>();
-    private volatile boolean repaired;
+    /** With these lines, a payload has 10 KB. */
+    private static final String LINES =
+            IntStream.range(0, 100).mapToObj(i -> """
+                    {"sku":"A-%d","title":"A bag of coffee beans, roasted this week","price":{"cents":950,"currency":"EUR"}}""".formatted(i)).collect(Collectors.joining(",", "[", "]"));
+
+    private final List<String> orders = new ArrayList<>();
+    private final List<String> bookings = new CopyOnWriteArrayList<>();
+    private final CountDownLatch repaired = new CountDownLatch(1);
     private WebServer billing;
     private RunningReceiver running;
     private ChromeDriver browser;
     private int clicks;
-    private int typedFields;
+
+    /** Billing knows only the old name of the field. Until it is repaired, an order's name tells what goes wrong. */
+    private void book(HttpExchange exchange) throws IOException {
+        String order = JsonMapper.shared()
+                .readTree(exchange.getRequestBody())
+                .path("orderId")
+                .asString("");
+        boolean isBroken = repaired.getCount() > 0;
+        if (order.isEmpty()) {
+            exchange.sendResponseHeaders(400, -1);
+        } else if (isBroken && order.startsWith("failed")) {
+            exchange.sendResponseHeaders(500, 0);
+            exchange.getResponseBody().write("The disk is full".getBytes(StandardCharsets.UTF_8));
+        } else if (isBroken && order.startsWith("slow")) {
+            if (!order.equals("slow-1")) {
+                bookings.add(order);
+            }
+            awaitRepair();
+        } else {
+            bookings.add(order);
+            exchange.sendResponseHeaders(204, -1);
+        }
+        exchange.close();
+    }
+
+    private void awaitRepair() throws IOException {
+        try {
+            repaired.await();
+        } catch (InterruptedException e) {
+            throw new IOException(e);
+        }
+    }
 
     @BeforeEach
     void start(@TempDir Path contracts) throws IOException {
-        billing = new WebServer(exchange -> {
-            if (repaired) {
-                delivered.add(exchange.getRequestHeaders().getFirst("ce-id"));
-                exchange.sendResponseHeaders(204, -1);
-            } else {
-                exchange.getResponseHeaders().add("Retry-After", "3600"); // as rare as attempts are by the morning
-                exchange.sendResponseHeaders(500, 0);
-                exchange.getResponseBody().write("The disk is full".getBytes(StandardCharsets.UTF_8));
-            }
-            exchange.close();
-        });
-
+        billing = new WebServer(this::book);
         Files.copy(Path.of("src/test/resources/outbox-contracts/billing.yaml"), contracts.resolve("billing.yaml"));
         running = RunningReceiver.start(
                 OnH2.Database.newDatabase(),
                 "--spring.config.additional-location=classpath:secured.yaml",
                 "--event-receipts.contracts=" + contracts,
+                "--event-receipts.producers.crm.secrets=" + TOKEN,
+                "--event-receipts.producers.crm.webhook.signature.header=X-Token",
+                "--event-receipts.producers.crm.webhook.signature.value={secret}",
+                "--event-receipts.producers.crm.webhook.id={/id}",
+                "--event-receipts.producers.crm.webhook.type={/type}",
                 "--event-receipts.targets.billing.url=" + billing.url(),
-                "--event-receipts.targets.billing.idempotent=true");
+                "--event-receipts.targets.billing.idempotent=false",
+                "--event-receipts.targets.billing.timeout=5s");
         browser = new ChromeDriver(
                 new ChromeDriverService.Builder()
                         .usingDriverExecutable(new File("/usr/bin/chromedriver"))
@@ -76,63 +120,129 @@ class NightBrowserTests {
     }
 
     @Test
-    void nightTakesAtMostTenClicksAndTwoFields() {
-        send(78, "shop", "usual", TIME, USUAL, 201);
-        send(20, "shop", "renamed", TIME, RENAMED, 422);
-        send(3, "till", "time", "2026-12-24 18:36", USUAL, 400);
-        browser.get("http://127.0.0.1:" + running.port() + "/console");
-        browser.findElement(By.name("username")).sendKeys("ada", Keys.TAB, "ada-password", Keys.ENTER);
-        awaitText("3 open incidents", "status 500", "78 events wait");
+    void eachOrderIsBookedOnceAfterAtMostTenClicks() throws IOException {
+        sendOrders(10, "usual", 1, "orderId", 201);
+        await().until(() -> bookings.size() == 10);
+        sendOrders(60, "failed", 1, "orderId", 201);
+        sendOrders(3, "slow", 1, "orderId", 201);
+        sendOrders(150, "renamed", 2, "orderNumber", 422);
+        sendUnwantedTypes(200);
+        logIn();
+        reloadUntil("2 open incidents", "63 events are undecided", "200 types");
 
-        click("billing has been failing since", "The disk is full");
+        click(
+                "billing has been failing",
+                "60 events may have arrived: status 500",
+                "3 events may have arrived: No answer");
         assertThat(browser.findElement(By.cssSelector(".timeline a")).getCssValue("text-decoration-line"))
                 .isEqualTo("underline");
-        repaired = true;
-        type("reason", "billing has space again");
-        click("Send 78 events again", "billing has no failed events");
-
-        click("Overview", "2 open incidents");
-        click("does not accept schema version 2", "would accept 0 of the 20");
-        click("/orderNumber", "would accept 20 of the 20");
-        click("Apply contract", "will be accepted");
-        click("Replay 20 events", "20 of 20 events accepted");
+        inspect("outage");
+        repaired.countDown();
+        giveReason("status 500", "billing has space again");
+        click("Send these 60 again", "billing takes events again, with 3 failed events left");
+        giveReason("No answer", "not in the books");
+        click(By.xpath("//tr[contains(., 'slow-1')]//button[.='Send it again']"), "2 events may have arrived");
+        giveReason("No answer", "found in the books");
+        click("These 2 arrived", "billing has no failed events");
 
         click("Overview", "1 open incident");
-        click("Invalid time", "Tell till");
-        click("Copy", "Copied");
-        send(3, "till", "time", TIME, USUAL, 201); // as the copied note asks
+        click("does not accept schema version 2", "would accept 0 of the 150");
+        click("/orderNumber", "would accept 150 of the 150");
+        click("Apply contract", "will be accepted");
+        click("Replay 150 events", "150 of 150 events accepted");
 
         assertThat(clicks).isLessThanOrEqualTo(10);
-        assertThat(typedFields).isLessThanOrEqualTo(2);
-        await().atMost(Duration.ofMinutes(1))
-                .pollInterval(Duration.ofSeconds(1))
-                .untilAsserted(() -> {
-                    assertThat(delivered).hasSize(78 + 20 + 3).doesNotHaveDuplicates();
-                    browser.get("http://127.0.0.1:" + running.port() + "/console");
-                    assertThat(text()).contains("No open incidents");
-                });
+        await().atMost(Duration.ofMinutes(1)).until(() -> bookings.size() >= orders.size());
+        reloadUntil("No open incidents");
+        assertThat(bookings).containsExactlyInAnyOrderElementsOf(orders);
+        open("/find?id=renamed-7", "ada replayed it");
+        open("/find?id=failed-7", "ada sent it to billing again", "billing has space again");
+        click("Send it to billing again", "will process them once more");
+        inspect("warning");
+
+        producerIsToldWhatOnlyItCanRepair();
     }
 
-    private void send(int count, String producer, String name, String time, String data, int status) {
+    private void producerIsToldWhatOnlyItCanRepair() {
+        send("time", "2026-12-24 18:36", 1, "orderId", 400);
+        reloadUntil("1 open incident");
+        click("Invalid time", "Tell shop");
+        click("Copy", "Copied");
+        send("time", TIME, 1, "orderId", 201); // as the copied note asks
+        reloadUntil("No open incidents");
+    }
+
+    private void sendOrders(int count, String name, int version, String field, int status) {
         for (int i = 0; i < count; i++) {
-            Map<String, String> headers = Receiver.headers(name + "-" + i);
-            headers.putAll(
-                    Map.of("ce-type", "billing", "ce-source", "urn:checkout:" + producer + ":1", "ce-time", time));
-            Receiver receiver = running.client().as("Bearer " + producer + "-token");
-            assertThat(receiver.post("/events", headers, data).status()).isEqualTo(status);
+            orders.add(name + "-" + i);
+            send(name + "-" + i, TIME, version, field, status);
         }
     }
 
-    private void click(String label, String expected) {
+    private void send(String order, String time, int version, String field, int status) {
+        Map<String, String> headers = Receiver.headers("evt-" + order);
+        headers.putAll(
+                Map.of("ce-type", "billing", "ce-source", "urn:checkout:shop:1", "ce-subject", order, "ce-time", time));
+        String data = "{\"schemaVersion\":%d,\"lines\":%s,\"%s\":\"%s\"}".formatted(version, LINES, field, order);
+        assertThat(data).hasSizeGreaterThan(10_000);
+        Receiver shop = running.client().as("Bearer shop-token");
+        assertThat(shop.post("/events", headers, data).status()).isEqualTo(status);
+    }
+
+    private void sendUnwantedTypes(int count) {
+        Map<String, String> headers = Map.of("Content-Type", "application/json", "X-Token", TOKEN);
+        for (int i = 0; i < count; i++) {
+            String body = "{\"id\":\"%1$d\",\"type\":\"unwanted.%1$d\",\"lines\":%2$s}".formatted(i, LINES);
+            assertThat(running.client().post("/webhooks/crm", headers, body).status())
+                    .isEqualTo(200);
+        }
+    }
+
+    private void logIn() {
+        open("", "Sign in");
+        browser.findElement(By.name("username")).sendKeys("ada", Keys.TAB, "ada-password", Keys.ENTER);
+        awaitText("Signed in as ada");
+    }
+
+    private void open(String path, String... expected) {
+        browser.get("http://127.0.0.1:" + running.port() + "/console" + path);
+        assertThat(text()).contains(expected);
+    }
+
+    /** Waits for the overview to say this. */
+    private void reloadUntil(String... expected) {
+        await().atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(() -> open("", expected));
+    }
+
+    private void click(String label, String... expected) {
+        click(By.xpath("(//a | //button | //label)[contains(., '" + label + "')]"), expected);
+    }
+
+    private void click(By control, String... expected) {
         clicks++;
-        browser.findElement(By.xpath("(//a | //button | //label)[contains(., '" + label + "')]"))
-                .click();
+        useFresh(control, WebElement::click);
         awaitText(expected);
     }
 
-    private void type(String field, String text) {
-        typedFields++;
-        browser.findElement(By.name(field)).sendKeys(text);
+    private void giveReason(String cause, String reason) {
+        useFresh(
+                By.xpath("//section[contains(h2, '" + cause + "')]//input[@name='reason']"),
+                field -> field.sendKeys(reason));
+    }
+
+    /** A page that follows a decision replaces its content every few seconds. */
+    private void useFresh(By control, Consumer<WebElement> action) {
+        await().ignoreException(StaleElementReferenceException.class)
+                .untilAsserted(() -> action.accept(browser.findElement(control)));
+    }
+
+    /** Checks the page's accessibility, and keeps a screenshot. */
+    private void inspect(String name) throws IOException {
+        assertThat(ConsoleBrowserTests.axeFindings(browser)).isEmpty();
+        Path folder = Files.createDirectories(Path.of("target", "screenshots"));
+        Files.write(folder.resolve("night-" + name + ".png"), browser.getScreenshotAs(OutputType.BYTES));
     }
 
     private void awaitText(String... parts) {
