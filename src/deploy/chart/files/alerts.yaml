@@ -42,6 +42,7 @@ groups:
           summary: A webhook was too large and is not kept. Increase event-receipts.max-event-size
           console: https://receipts.example/console
 
+      # This gauge leaves out the types of providers that no consumer takes.
       - alert: EventsRefused
         expr: max by (job) (event_receipts_rejections_open{job="event-receipts"}) > 0
         for: 5m

@@ -55,6 +55,7 @@ class SettingsTests {
             `event-receipts:\\n  server:\\n    port: 1`      | 3:11: event-receipts.server is not a setting. Allowed below event-receipts:
             `event-receipts.producers.a:\\n  { webhook: strpe }` | 2:14: event-receipts.producers.a.webhook must be a description, or one of adyen,
             `event-receipts.producers.a:\\n  { webhook: stripe }` | 2:14: event-receipts.producers.a.secrets is missing
+            `event-receipts.producers.a:\\n  { sources: [urn:a], expect-every: 2 }` | 2:37: event-receipts.producers.a.expect-every must be at least 1s
             `event-receipts.producers.a:\\n  { webhook: square, secrets: [a] }` | 2:14: event-receipts.producers.a.url is missing
             `event-receipts.producers.a:\\n  { webhook: adyen, secrets: [xy] }` | 2:31: event-receipts.producers.a.secrets must have the form {hex}
             `event-receipts.producers.a:\\n  { webhook: slack, secrets: ["${UNSET}"] }` | 2:31: event-receipts.producers.a.secrets has a placeholder

@@ -44,11 +44,16 @@ public record Contracts(List<ConsumerContract> all) implements KnownVersions {
         return verdicts;
     }
 
+    /** Whether any consumer takes the type from this producer. */
+    public boolean isTaken(String type, @Nullable String producer) {
+        return all.stream().anyMatch(contract -> contract.takes(type, producer));
+    }
+
     /**
      * A consumer that takes the type from other producers; empty if there is none, or if one takes it from this one.
      */
     public Optional<ConsumerContract> findTakingOnlyFromOthers(String type, @Nullable String producer) {
-        if (all.stream().anyMatch(contract -> contract.takes(type, producer))) {
+        if (isTaken(type, producer)) {
             return Optional.empty();
         }
         return all.stream().filter(contract -> contract.takes(type)).findFirst();

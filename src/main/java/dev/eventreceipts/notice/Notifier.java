@@ -79,7 +79,7 @@ class Notifier {
     }
 
     private boolean isTaken(String type) {
-        return contracts.current().all().stream().anyMatch(contract -> contract.takes(type));
+        return contracts.current().isTaken(type, OwnEvents.PRODUCER);
     }
 
     /** Reads the table before the incidents, so that an older view of them cannot undo another receiver's change. */

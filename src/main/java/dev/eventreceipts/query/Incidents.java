@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.contract.ContractRegistry;
+import dev.eventreceipts.contract.Contracts;
 import dev.eventreceipts.ledger.RejectionCause;
 import dev.eventreceipts.ledger.RejectionQueries;
 import dev.eventreceipts.ledger.Resolution;
@@ -226,13 +227,14 @@ public class Incidents {
         String title = Incident.title(cause.consumer(), cause.reason(), cause.type(), cause.schemaVersion());
         if (cause.consumer() == null
                 && cause.type() != null
-                && cause.producer() != null
                 && cause.reason().equals(Reason.TYPE_NOT_IN_CONTRACT.code())) {
-            title = contracts
-                    .current()
-                    .findTakingOnlyFromOthers(cause.type(), cause.producer())
-                    .map(other -> "%s takes %s, but not".formatted(other.id(), cause.type()))
-                    .orElse(title);
+            Contracts inForce = contracts.current();
+            title = inForce.isTaken(cause.type(), cause.producer())
+                    ? "A consumer can now get the kept events of " + cause.type()
+                    : inForce.findTakingOnlyFromOthers(cause.type(), cause.producer())
+                            .filter(other -> cause.producer() != null)
+                            .map(other -> "%s takes %s, but not".formatted(other.id(), cause.type()))
+                            .orElse(title);
         }
         return cause.producer() == null ? title : title + " from " + cause.producer();
     }

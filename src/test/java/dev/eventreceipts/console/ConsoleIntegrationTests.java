@@ -684,7 +684,7 @@ class ConsoleIntegrationTests {
 
     /** Kept, accepted, repeated and refused events. */
     private static List<Integer> totals() {
-        return Pattern.compile("\\d+(?= events? (is|are) kept|</b>\\s*</li>)")
+        return Pattern.compile("\\d+(?= events? (is|are) refused, and kept|</b>\\s*</li>)")
                 .matcher(receiver.get("/shop/console").text()
                         + receiver.get("/shop/console/chart").text())
                 .results()
@@ -772,7 +772,7 @@ class ConsoleIntegrationTests {
                         .post("/webhooks/acme", Map.of("X-Delivery", "hook-1"), Receiver.data(1, "paid"));
                 String console = "http://127.0.0.1:" + other.port() + "/console";
                 HtmlPage overview = signIn(browser.getPage(console), "ada", "ada-password");
-                assertThat(overview.asNormalizedText()).contains("1 event is kept", "change the configuration");
+                assertThat(overview.asNormalizedText()).contains("1 event is refused", "change the configuration");
                 assertThat(overview.asNormalizedText().contains("without valid credentials are not kept"))
                         .isEqualTo(!isWrong);
                 HtmlPage incident = overview.<HtmlAnchor>querySelector("a.row").click();

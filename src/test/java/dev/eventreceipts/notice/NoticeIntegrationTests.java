@@ -67,6 +67,7 @@ class NoticeIntegrationTests {
         Files.writeString(contracts.resolve("incidents.yaml"), recipe);
         Files.writeString(contracts.resolve("all.yaml"), "{ id: all, types: ['*'], from: [shop] }");
         Files.writeString(contracts.resolve("dev.yaml"), "{ id: dev, types: ['dev.*'] }");
+        Files.writeString(contracts.resolve("mail.yaml"), "{ id: mail, types: [mail], deliver-to: mail }");
         for (String id : List.of("builds", "flood", "flaps")) {
             Files.writeString(
                     contracts.resolve(id + ".yaml"),
@@ -91,6 +92,8 @@ class NoticeIntegrationTests {
                 "--event-receipts.console-url=" + LINK,
                 "--event-receipts.targets.chat.url=http://127.0.0.1:"
                         + chat.getAddress().getPort() + SECRET_PATH,
+                "--event-receipts.targets.mail.url=http://127.0.0.1:1/",
+                "--event-receipts.targets.mail.idempotent=true",
                 "--event-receipts.targets.chat.idempotent=true",
                 "--event-receipts.producers.ci.secrets=" + TOKEN,
                 "--event-receipts.producers.ci.webhook.signature.header=X-Token",
@@ -251,6 +254,10 @@ class NoticeIntegrationTests {
         assertThat(List.of(log.getAll(), ada.get("/outages").text(), first.consolePage("/console/outage?target=chat")))
                 .noneMatch(text -> text.contains("s3cr3t"));
 
+        assertThat(first.consolePage("/console"))
+                .contains("events are undecided")
+                .doesNotContain("events wait");
+
         isChatBroken = false;
 
         eventually(() -> {
@@ -259,6 +266,17 @@ class NoticeIntegrationTests {
                     .path("items")
                     .forEach(message -> decide("/outbox/" + message.path("id").asString() + "/retry"));
             assertThat(messagesAbout(title)).hasSize(2).last().asString().startsWith("Incident closed");
+        });
+    }
+
+    @Test
+    void targetThatIsStillRetriedIsToldOnceAnEventHasWaited() {
+        send("mail");
+
+        eventually(() -> {
+            backdate("outbox", "changed_at", "target = 'mail'");
+            assertThat(messagesAbout("Events do not reach mail. The cause: not sent: no connection"))
+                    .hasSize(1);
         });
     }
 

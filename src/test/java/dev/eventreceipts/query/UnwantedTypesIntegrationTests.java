@@ -125,7 +125,7 @@ class UnwantedTypesIntegrationTests {
             assertThat(titles).hasSize(53).doesNotHaveDuplicates().endsWith("No type in events from ci");
             String overview = running.consolePage("/console");
             assertThat(overview)
-                    .contains("53 open incidents", "55 events are kept")
+                    .contains("53 open incidents", "55 events are refused")
                     .doesNotContain("No type in");
             String next = overview.replaceFirst("(?s).*href=\"([^\"]*)\" rel=\"next\".*", "$1");
             assertThat(running.consolePage("/console" + next)).contains("53 open incidents", "No type in");
@@ -149,6 +149,8 @@ class UnwantedTypesIntegrationTests {
                     .untilAsserted(
                             () -> assertThat(ada.get("/incidents").text()).contains("\"unwanted\":[]"));
             assertThat(ada.get("/incidents").at("/events")).isEqualTo(Integer.toString(55 + 25 + 2));
+            assertThat(readAll("/incidents?limit=200"))
+                    .contains("A consumer can now get the kept events of other.0 from ci");
             assertThat(metric("unkept")).isZero();
         }
 
