@@ -156,7 +156,7 @@ final class BodyReader {
 
     private int take(long bytes, Duration timeout) {
         // What needs more takes so much that no second one runs beside it.
-        int wanted = (int) Math.min(bytes / UNIT, units / 3 * 2);
+        int wanted = (int) Math.min(bytes / UNIT, 2L * units / 3);
         try {
             if (free.tryAcquire(wanted, timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 return wanted;
