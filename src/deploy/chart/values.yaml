@@ -16,7 +16,7 @@ secret: ""
 # The rest of application.yaml, such as producers, operators and targets. A change replaces the pods.
 settings: {}
 
-# The text of each contract and schema, by file name. A change needs no new pods.
+# The text of each contract and schema, by file name. A change needs no new pods. With forward-to in settings, there may be none.
 contracts: {}
 # Instead of contracts: the name of a ConfigMap that you have created.
 contractsConfigMap: ""

@@ -1,4 +1,4 @@
-# For ForwardIntegrationTests. The password is bob-password.
+# For ForwardIntegrationTests, which adds the secrets of github. The password is bob-password.
 event-receipts:
   producers:
     github: { forward-to: "${service}/github" }

@@ -1,7 +1,8 @@
-{{- if eq (empty .Values.contracts) (empty .Values.contractsConfigMap) }}
+{{- $forwardsOnly := and (empty .Values.contracts) (empty .Values.contractsConfigMap) (contains "forward-to" (toYaml .Values.settings)) }}
+{{- if and (eq (empty .Values.contracts) (empty .Values.contractsConfigMap)) (not $forwardsOnly) }}
 {{- fail "Set either contracts or contractsConfigMap" }}
 {{- end }}
-{{- if .Values.contracts }}
+{{- if or .Values.contracts $forwardsOnly }}
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -21,6 +21,9 @@ public record Delivery(
         byte[] body,
         @Nullable JsonNode json) {
 
+    /** Marks an operator's test event, also when it is forwarded. The deliveries of other webhooks do not keep it. */
+    public static final Header TEST = new Header("Event-Receipts-Test", "true");
+
     /** Holds the {@link #request}. No request can have a header with this name. */
     private static final String REQUEST = "Request to forward";
 
@@ -99,6 +102,17 @@ public record Delivery(
 
     boolean isTooLarge() {
         return !headers(TOO_LARGE).isEmpty();
+    }
+
+    public boolean isTest() {
+        return headers.contains(TEST);
+    }
+
+    /** This delivery as an operator's test. */
+    public Delivery asTest() {
+        List<Header> all = new ArrayList<>(headers);
+        all.add(TEST);
+        return new Delivery(producer, all, body, json);
     }
 
     /** What {@code forward-to} needs beside the body to send a provider's request on; null if that is not kept. */

@@ -1,7 +1,6 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.audit.AuditedItems;
-import dev.eventreceipts.cloudevent.CloudEventWriter;
 import dev.eventreceipts.cloudevent.EventSummary;
 import dev.eventreceipts.ledger.Outcome;
 import dev.eventreceipts.ledger.Receipts;
@@ -78,6 +77,7 @@ class EventPages {
     private final Replayer replayer;
     private final Dismissals dismissals;
     private final Texts texts;
+    private final CurlCommands commands;
     private final Receipts receipts;
 
     EventPages(
@@ -90,6 +90,7 @@ class EventPages {
             Replayer replayer,
             Dismissals dismissals,
             Texts texts,
+            CurlCommands commands,
             Receipts receipts) {
         this.search = search;
         this.rejections = rejections;
@@ -100,6 +101,7 @@ class EventPages {
         this.replayer = replayer;
         this.dismissals = dismissals;
         this.texts = texts;
+        this.commands = commands;
         this.receipts = receipts;
     }
 
@@ -210,11 +212,7 @@ class EventPages {
         RecordedEvent event = history.events().get(0);
         model.addAttribute("payload", texts.pretty(event.data()))
                 .addAttribute("extensions", event.toCloudEvent().extensions())
-                .addAttribute(
-                        "curl",
-                        event.dataRemoved()
-                                ? null
-                                : texts.curl(CloudEventWriter.toDelivery(event.toCloudEvent(), event.producer())));
+                .addAttribute("curl", commands.forEvent(event));
         return show(history, model);
     }
 
@@ -225,7 +223,7 @@ class EventPages {
         EventSummary event = rejection.event();
         model.addAttribute("rejection", rejection)
                 .addAttribute("payload", texts.pretty(rejection.delivery().body()))
-                .addAttribute("curl", texts.curl(rejection.delivery()));
+                .addAttribute("curl", commands.forInput(rejection.delivery()));
         if (event.source() == null || event.id() == null) {
             return show(new History(event, List.of(), List.of(), List.of(rejection)), model);
         }

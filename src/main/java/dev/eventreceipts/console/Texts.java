@@ -1,17 +1,13 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.audit.AuditEntry;
-import dev.eventreceipts.cloudevent.Delivery;
-import dev.eventreceipts.cloudevent.Header;
 import dev.eventreceipts.cloudevent.StrictJson;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.host.HostDatabase;
 import dev.eventreceipts.ledger.Rejection;
-import dev.eventreceipts.query.Incidents;
 import dev.eventreceipts.replay.ReplayJob;
 import dev.eventreceipts.replay.ReplayJobs;
 import dev.eventreceipts.security.LocalAccess;
-import dev.eventreceipts.security.Operators;
 import dev.eventreceipts.web.Links;
 import java.nio.charset.StandardCharsets;
 import java.text.NumberFormat;
@@ -40,22 +36,17 @@ class Texts {
     /** A page shows at most this many characters of a payload. */
     private static final int MAX_PAYLOAD = 100_000;
 
-    /** A delivery with more bytes gets no curl command, because Linux takes no argument of more than 128 KB. */
-    private static final int MAX_COMMAND = 32_000;
-
     private static final DefaultPrettyPrinter LINES = new DefaultPrettyPrinter(
                     Separators.createDefaultInstance().withObjectNameValueSpacing(Separators.Spacing.AFTER))
             .withArrayIndenter(DefaultIndenter.SYSTEM_LINEFEED_INSTANCE);
 
     private final JsonMapper json;
-    private final Incidents incidents;
     private final ReplayJobs replays;
     private final HostDatabase database;
     private final LocalAccess local;
 
-    Texts(JsonMapper json, Incidents incidents, ReplayJobs replays, HostDatabase database, LocalAccess local) {
+    Texts(JsonMapper json, ReplayJobs replays, HostDatabase database, LocalAccess local) {
         this.json = json;
-        this.incidents = incidents;
         this.replays = replays;
         this.database = database;
         this.local = local;
@@ -109,29 +100,6 @@ class Texts {
     /** Where producers send events. */
     static String address() {
         return ServletUriComponentsBuilder.fromCurrentContextPath().toUriString() + "/events";
-    }
-
-    /**
-     * The command that sends a delivery again; null for a large one, and for a provider's webhook, which needs its
-     * signature.
-     */
-    @Nullable
-    String curl(Delivery delivery) {
-        if (delivery.size() > MAX_COMMAND || incidents.isProvider(delivery.producer())) {
-            return null;
-        }
-        StringBuilder command = new StringBuilder("curl -i ").append(address());
-        if (Operators.currentName() != null) {
-            command.append(" \\\n  -H \"Authorization: Bearer $TOKEN\"");
-        }
-        for (Header header : delivery.headers()) {
-            command.append(" \\\n  -H ").append(quote(header.name() + ": " + header.value()));
-        }
-        return command + " \\\n  --data-raw " + quote(pretty(delivery.body()));
-    }
-
-    private static String quote(String text) {
-        return "'" + text.replace("'", "'\\''") + "'";
     }
 
     /** JSON with line breaks, and other text as it is. A long payload is not indented, and a very long one is cut. */

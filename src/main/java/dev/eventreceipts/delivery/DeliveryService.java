@@ -111,7 +111,9 @@ public class DeliveryService {
      * @throws DatabaseUnavailableException if nothing is known to be recorded
      */
     public List<Outcome> keepAll(List<Delivery> deliveries, Duration timeout) {
-        deliveries.forEach(delivery -> silences.noteEvent(delivery.producer()));
+        deliveries.stream()
+                .filter(delivery -> !delivery.isTest())
+                .forEach(delivery -> silences.noteEvent(delivery.producer()));
         Contracts snapshot = contracts.confirmed();
         List<Candidate> candidates = new ArrayList<>();
         for (Delivery delivery : deliveries) {

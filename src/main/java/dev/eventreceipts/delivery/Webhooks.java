@@ -1,26 +1,85 @@
 package dev.eventreceipts.delivery;
 
+import dev.eventreceipts.audit.AuditLog;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.ForwardContracts;
+import dev.eventreceipts.ledger.Ledger;
+import dev.eventreceipts.ledger.Outcome;
+import dev.eventreceipts.security.ProducerAuthentication;
 import dev.eventreceipts.security.SecurityProperties.Producer;
+import dev.eventreceipts.web.ProblemException;
+import dev.eventreceipts.web.ProblemType;
+import dev.eventreceipts.webhook.OutgoingWebhook;
 import dev.eventreceipts.webhook.ProviderRequest;
 import dev.eventreceipts.webhook.Webhook;
 import dev.eventreceipts.webhook.WebhookRequest;
+import java.time.Clock;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
+import org.springframework.util.Assert;
 
-/** Turns the verified requests of providers into deliveries. */
+/** Turns the verified requests of providers into deliveries, and sends test events the same way. */
 @Component
 public class Webhooks {
 
     private final ContractRegistry contracts;
+    private final ProducerAuthentication authentication;
+    private final DeliveryService deliveries;
+    private final AuditLog audit;
+    private final Clock clock;
 
-    Webhooks(ContractRegistry contracts) {
+    Webhooks(
+            ContractRegistry contracts,
+            ProducerAuthentication authentication,
+            DeliveryService deliveries,
+            AuditLog audit,
+            Clock clock) {
         this.contracts = contracts;
+        this.authentication = authentication;
+        this.deliveries = deliveries;
+        this.audit = audit;
+        this.clock = clock;
+    }
+
+    /**
+     * Signs an operator's test event, and records it as if the provider had sent it. Without a shared secret, it stays
+     * unsigned.
+     *
+     * @param name that of a producer with a webhook
+     * @see OutgoingWebhook#makeTest
+     * @throws IllegalArgumentException with a message for the operator
+     */
+    public Outcome sendTest(
+            String name,
+            @Nullable String tenant,
+            @Nullable String type,
+            Map<String, String> headers,
+            byte[] body,
+            String operator) {
+        Producer producer = Objects.requireNonNull(authentication.findByName(name));
+        Webhook webhook = Objects.requireNonNull(producer.webhook());
+        List<String> secrets = authentication.findSecrets(name, producer.sourceOf(tenant));
+        Assert.isTrue(
+                !secrets.isEmpty() || (tenant == null && !producer.tenants()), "Name a tenant that has a secret.");
+        OutgoingWebhook request = OutgoingWebhook.makeTest(webhook, type, headers, body)
+                .sign(webhook, Objects.toString(producer.urlOf(tenant), ""), secrets, clock.instant());
+        List<Delivery> events = toDeliveries(
+                producer, tenant, secrets, request.read(), request.headers().keySet());
+        Assert.isTrue(events.size() == 1, "The body must have exactly one event.");
+        Object id = webhook.attributes(producer.sourceOf(tenant), events.get(0)).get("id");
+        audit.add(operator, "test-event", "/test-event", null, "%s from %s".formatted(id, name));
+        try {
+            return deliveries
+                    .keepAll(List.of(events.get(0).asTest()), Ledger.TIMEOUT)
+                    .get(0);
+        } catch (NoSpaceException e) {
+            throw new ProblemException(ProblemType.OVERLOADED, Objects.requireNonNull(e.getMessage()));
+        }
     }
 
     /** Keeps the request with each event if it is forwarded: by this receiver or, in a rollout, by another one. */

@@ -2,6 +2,7 @@ package dev.eventreceipts.webhook;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.StrictJson;
 import java.net.URLEncoder;
 import java.time.Instant;
@@ -56,6 +57,50 @@ public final class OutgoingWebhook {
     }
 
     /**
+     * Makes an operator's request a test event. It gets a new id, so that it cannot suppress a real event, and the
+     * value {@code test} wherever its type or its signature lacks one.
+     *
+     * @param type replaces the request's own; null to keep that
+     * @param body a whole body, or the data of one event
+     * @throws IllegalArgumentException if the body must be JSON, and is not
+     */
+    public static ProviderRequest makeTest(
+            Webhook description, @Nullable String type, Map<String, String> headers, byte[] body) {
+        var request = new OutgoingWebhook(description, headers, body, null);
+        boolean isForm = WebhookRequest.isForm(body);
+        List<String> ofType =
+                WebhookRequest.requiredPlaceholders(description.type()).toList();
+        String ofId = WebhookRequest.requiredPlaceholders(description.id())
+                .filter(placeholder -> !ofType.contains(placeholder) && !placeholder.equals("{hash}"))
+                .findFirst()
+                .orElse("{/test_id}");
+        List<JsonPointer> places = isForm ? List.of(WHOLE_BODY) : description.findPlacesOfEvents(request.parseBody());
+        for (JsonPointer place : places) {
+            if (!isForm || !ofId.startsWith("{/")) {
+                request.replace(place, ofId, "test-" + UUID.randomUUID());
+            }
+            if (type != null && !ofType.isEmpty()) {
+                request.replace(place, ofType.get(0), type);
+            }
+            request.makeUp(place, description.type() + description.id(), "test");
+            description
+                    .schemes()
+                    .filter(SignatureScheme::signsEachEvent)
+                    .forEach(each -> request.makeUp(place, each.content(), "test"));
+        }
+        request.headers.put(Delivery.TEST.name(), Delivery.TEST.value());
+        request.headers.remove("Content-Type"); // It follows from the body that is sent.
+        return isForm || !places.equals(List.of(WHOLE_BODY))
+                ? new ProviderRequest(request.headers, 0, null, request.body, false)
+                : ProviderRequest.rebuild(description, request.headers, request.body);
+    }
+
+    private void replace(JsonPointer place, String placeholder, String value) {
+        WebhookRequest.headerNames(placeholder).forEach(name -> headers.replace(name, ""));
+        write(place, placeholder, value, "");
+    }
+
+    /**
      * Adds the time and the signature, or replaces them. The body changes only if one of them stands in it.
      *
      * @param anyKey one of this request's description
@@ -78,7 +123,7 @@ public final class OutgoingWebhook {
             }
             makeUpHeaders(scheme.content());
             if (scheme.outsideEvents()) { // Mailgun signs a random token that stands beside the event.
-                makeUpMembers(place, scheme.content(), UUID.randomUUID().toString());
+                makeUp(place, scheme.content(), UUID.randomUUID().toString());
             }
             WebhookRequest event = read(place);
             byte[] signed = scheme.sendsSecret() ? body : event.bytes(scheme.content(), UnaryOperator.identity());
@@ -90,11 +135,10 @@ public final class OutgoingWebhook {
         }
     }
 
-    /** Writes a value wherever a template needs a member that is missing. */
-    private void makeUpMembers(JsonPointer place, String template, String value) {
+    /** Writes a value wherever a template needs one that is missing. */
+    private void makeUp(JsonPointer place, String template, String value) {
         WebhookRequest.requiredPlaceholders(template)
-                .filter(placeholder ->
-                        placeholder.startsWith("{/") && read(place).text(placeholder) == null)
+                .filter(placeholder -> read(place).text(placeholder) == null)
                 .forEach(placeholder -> write(place, placeholder, value, ""));
     }
 
@@ -160,7 +204,7 @@ public final class OutgoingWebhook {
     private JsonNode parseBody() {
         JsonNode json = StrictJson.parse(body);
         if (json == null) {
-            throw new IllegalArgumentException("The body must be JSON: the provider's signature or time stands in it.");
+            throw new IllegalArgumentException("The body must be JSON, because a value has to be written into it.");
         }
         return json;
     }

@@ -215,14 +215,9 @@ public record ProviderRequest(
         }
     }
 
-    /** This request for an address, without the receiver's signature. */
-    public OutgoingWebhook toOutgoing(Webhook description, String url) {
-        return new OutgoingWebhook(description, headers, Objects.requireNonNull(body), withQuery(url, query));
-    }
-
     /** This request for an address, signed with the first of the secrets that can sign. */
     public OutgoingWebhook sign(Webhook description, String url, List<String> secrets, Instant now) {
-        OutgoingWebhook request = toOutgoing(description, url);
+        var request = new OutgoingWebhook(description, headers, Objects.requireNonNull(body), withQuery(url, query));
         description.findSigningKey(secrets, scheme).ifPresent(key -> request.sign(key, now));
         return request;
     }

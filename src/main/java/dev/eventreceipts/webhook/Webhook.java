@@ -349,6 +349,20 @@ public record Webhook(
         return WebhookRequest.headerNames(type).findFirst();
     }
 
+    /** The header or the JSON Pointer that the type begins with; empty if the type is fixed. */
+    public Optional<String> placeOfType() {
+        return WebhookRequest.requiredPlaceholders(type)
+                .flatMap(WebhookRequest::names)
+                .findFirst();
+    }
+
+    /** The headers that the schema version and the extensions come from. */
+    public Stream<String> contextHeaders() {
+        return Stream.concat(Stream.ofNullable(schemaVersion), extensions.values().stream())
+                .flatMap(template -> WebhookRequest.headerNames(template).limit(1))
+                .filter(name -> !name.equals(WebhookRequest.SIGNED_QUERY));
+    }
+
     /** The header that the schema version of an event comes from; empty if there is none. */
     public Optional<String> versionHeader() {
         return WebhookRequest.headerNames(Objects.toString(schemaVersion, "")).findFirst();
@@ -446,6 +460,9 @@ public record Webhook(
         Map<String, Object> attributes = attributes(source, WebhookRequest.fromDelivery(delivery));
         if (delivery.tenant() != null) {
             attributes.put(ValidEvent.TENANT, delivery.tenant());
+        }
+        if (delivery.isTest()) {
+            attributes.put("test", "true");
         }
         return attributes;
     }

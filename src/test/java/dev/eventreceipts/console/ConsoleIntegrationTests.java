@@ -756,7 +756,7 @@ class ConsoleIntegrationTests {
     }
 
     @Test
-    void webhookIsReplayedWithACorrectedDescriptionAndHasNoCurlCommand() throws IOException {
+    void webhookIsReplayedWithACorrectedDescriptionAndHasACurlCommand() throws IOException {
         String database = OnH2.Database.newDatabase();
         for (String header : List.of("X-Wrong", "X-Delivery")) {
             try (RunningReceiver other = RunningReceiver.start(
@@ -781,15 +781,12 @@ class ConsoleIntegrationTests {
                 HtmlPage refused = browser.<HtmlPage>getPage(console + "/rejections")
                         .<HtmlAnchor>querySelector("a.row")
                         .click();
-                assertThat(refused.asNormalizedText())
-                        .contains("Replay it once")
-                        .doesNotContain("curl");
+                assertThat(refused.asNormalizedText()).contains("Replay it once", "/webhooks/acme");
                 if (!isWrong) {
                     button(browser.getPage(incident.getUrl()), "Replay 1 event").click();
                     await().untilAsserted(() -> assertThat(browser.<HtmlPage>getPage(console + "/find?id=hook-1")
                                     .asNormalizedText())
-                            .contains("accepted it")
-                            .doesNotContain("curl"));
+                            .contains("accepted it", "X-Delivery: hook-1", "Bearer $TOKEN"));
                 }
             }
         }

@@ -22,6 +22,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.htmlunit.WebClient;
+import org.htmlunit.html.HtmlButton;
+import org.htmlunit.html.HtmlInput;
+import org.htmlunit.html.HtmlPage;
+import org.htmlunit.html.HtmlTextArea;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -273,6 +278,59 @@ class ForwardIntegrationTests {
         ManualRetention.removeAll(running, false);
 
         assertThat(storedRequests()).containsOnlyNulls();
+    }
+
+    @Test
+    void operatorSendsATestEventWhichIsMarkedAndAudited() throws IOException {
+        try (WebClient browser = new WebClient()) {
+            HtmlPage page = signIn(browser, "ada", "/console/events")
+                    .getAnchorByText("Send a test event")
+                    .click();
+            page = page.getAnchorByText("github").click();
+            page.<HtmlInput>getElementByName("type").setValue("star");
+            page.<HtmlTextArea>getElementByName("body").setText("{\"note\": \"" + id + "\"");
+            page = page.<HtmlButton>querySelector("button.primary").click();
+            assertThat(page.asNormalizedText()).contains("The body must be JSON", id);
+
+            page.<HtmlTextArea>getElementByName("body").setText("{\"action\": \"created\", \"note\": \"" + id + "\"}");
+            page = page.<HtmlButton>querySelector("button.primary").click();
+
+            Request request = forwarded(1).get(0);
+            String eventId = request.headers.getFirst("X-GitHub-Delivery");
+            assertThat(eventId).startsWith("test-");
+            assertThat(request.isSigned("github", SECRET)).isTrue();
+            assertThat(request.headers.get("Event-Receipts-Test")).containsExactly("true");
+            assertThat(page.asNormalizedText()).contains(eventId, "com.github.star.created", "test\ttrue");
+            assertThat(browser.<HtmlPage>getPage(page.getFullyQualifiedUrl("/console/activity"))
+                            .asNormalizedText())
+                    .contains("ada sent a test event", eventId);
+        }
+    }
+
+    @Test
+    void viewerGetsACommandWithoutASignatureAndCannotSendTestEvents() throws IOException {
+        String signature = "sha1=0123456789012345678901234567890123456789";
+        var headers = Map.of("X-GitHub-Event", "star", "X-GitHub-Delivery", id, "X-Hub-Signature", signature);
+        send(running, "github", "github", SECRET, headers, "{}");
+        try (WebClient browser = new WebClient()) {
+            HtmlPage page = signIn(browser, "bob", "/console/find?id=" + id);
+
+            assertThat(page.asNormalizedText())
+                    .contains("/webhooks/github", "X-Hub-Signature-256: sha256='\"$signature\"", "$SECRET")
+                    .doesNotContain(SECRET, signature);
+            Receiver bob = running.client()
+                    .as("Basic " + Base64.getEncoder().encodeToString("bob:bob-password".getBytes(UTF_8)));
+            assertThat(bob.post("/console/test-event", Map.of(), "").status()).isEqualTo(403);
+        }
+    }
+
+    private static HtmlPage signIn(WebClient browser, String name, String path) throws IOException {
+        browser.getOptions().setJavaScriptEnabled(false);
+        browser.getOptions().setCssEnabled(false);
+        HtmlPage login = browser.getPage("http://127.0.0.1:" + running.port() + path);
+        login.<HtmlInput>getElementByName("username").setValue(name);
+        login.<HtmlInput>getElementByName("password").setValue(name + "-password");
+        return login.<HtmlButton>querySelector("button").click();
     }
 
     private List<String> storedRequests() {

@@ -11,12 +11,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -177,6 +179,56 @@ class ProviderRequestTests {
             assertThat(webhook.check(request.read(), keys, now)).isNull();
             assertThat(webhook.findLimitOfForwarding(keys).orElseThrow()).contains("raise its tolerance");
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("withSharedSecret")
+    void emptyTestEventIsAuthenticAndHasANewId(Sample sample) {
+        Webhook webhook = Webhook.valueOf(sample.provider());
+        List<String> secrets = List.of(sample.secret());
+        Set<Object> ids = new HashSet<>();
+
+        for (int i = 0; i < 2; i++) {
+            OutgoingWebhook request = OutgoingWebhook.makeTest(webhook, "chosen", Map.of(), "{}".getBytes(UTF_8))
+                    .sign(webhook, URL, secrets, NOW);
+
+            assertThat(webhook.check(request.read(), secrets, NOW)).isNull();
+            Map<String, Object> attributes = attributes(webhook, request);
+            assertThat(ids.add(attributes.get("id"))).isTrue();
+            assertThat((String) attributes.get("type"))
+                    .contains(webhook.placeOfType().isEmpty() ? "" : "chosen");
+        }
+    }
+
+    /** Needs openssl. In place of curl, a function prints its arguments. */
+    @ParameterizedTest
+    @MethodSource("withSharedSecret")
+    @Tag("slow")
+    void curlCommandSignsInTheShellAndShowsNoSecret(Sample sample) throws IOException {
+        Webhook webhook = Webhook.valueOf(sample.provider());
+        List<String> secrets = List.of(sample.secret());
+        String command = CurlCommand.signed(
+                webhook, ProviderRequest.of(webhook, receive(sample).get(0)), URL, secrets, false);
+        var shell = new ProcessBuilder("sh");
+        shell.environment().put("SECRET", sample.secret());
+
+        Process process = shell.start();
+        try (var input = process.getOutputStream()) {
+            input.write(("curl() { printf '%s\\0' \"$@\"; }\n" + command).getBytes(UTF_8));
+        }
+        List<String> arguments = List.of(new String(process.getInputStream().readAllBytes(), UTF_8).split("\0"));
+
+        Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        for (int i = 3; i < arguments.size() - 2; i += 2) {
+            String[] header = arguments.get(i).split(": ", 2);
+            headers.put(header[0], header[1]);
+        }
+        byte[] body = arguments.get(arguments.size() - 1).getBytes(UTF_8);
+        assertThat(webhook.check(
+                        new WebhookRequest(headers::get, null, arguments.get(1), body), secrets, Instant.now()))
+                .as(command)
+                .isNull();
+        assertThat(command).doesNotContain(sample.secret());
     }
 
     @Test

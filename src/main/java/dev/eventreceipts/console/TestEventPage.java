@@ -1,0 +1,102 @@
+package dev.eventreceipts.console;
+
+import dev.eventreceipts.delivery.Webhooks;
+import dev.eventreceipts.ledger.Outcome;
+import dev.eventreceipts.security.Operators;
+import dev.eventreceipts.security.SecurityProperties;
+import dev.eventreceipts.security.SecurityProperties.Producer;
+import dev.eventreceipts.web.ProblemException;
+import dev.eventreceipts.webhook.Webhook;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Controller;
+import org.springframework.ui.Model;
+import org.springframework.util.Assert;
+import org.springframework.util.StringUtils;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PostMapping;
+
+/** Sends a test event in the name of a provider. */
+@Controller
+class TestEventPage {
+
+    private final List<Producer> providers;
+    private final Webhooks webhooks;
+
+    TestEventPage(SecurityProperties security, Webhooks webhooks) {
+        this.providers = security.producers().values().stream()
+                .filter(producer -> producer.webhook() != null)
+                .toList();
+        this.webhooks = webhooks;
+    }
+
+    /** @param headers one on each line */
+    record Form(
+            @Nullable String producer,
+            @Nullable String tenant,
+            @Nullable String type,
+            @Nullable String headers,
+            @Nullable String body) {
+
+        Map<String, String> parseHeaders() {
+            Map<String, String> byName = new LinkedHashMap<>();
+            for (String line : StringUtils.tokenizeToStringArray(headers, "\r\n")) {
+                Assert.isTrue(line.matches("[\\w-]+:[ -~]+"), "Write each header as Name: value, in ASCII.");
+                String[] parts = line.split(":", 2);
+                byName.put(parts[0], parts[1].strip());
+            }
+            return byName;
+        }
+    }
+
+    /** Whether any producer is a provider. Templates call it. */
+    public boolean isAvailable() {
+        return !providers.isEmpty();
+    }
+
+    @GetMapping("/console/test-event")
+    String show(Form form, Model model) {
+        Producer producer = find(form);
+        Webhook webhook = Objects.requireNonNull(producer.webhook());
+        model.addAttribute("providers", providers)
+                .addAttribute("producer", producer)
+                .addAttribute("placeOfType", webhook.placeOfType().orElse(null))
+                .addAttribute(
+                        "headers",
+                        webhook.contextHeaders().map(name -> name + ": test").collect(Collectors.joining("\n")));
+        return "test-event";
+    }
+
+    @PostMapping("/console/test-event")
+    String send(Form form, Model model) {
+        try {
+            Outcome outcome = webhooks.sendTest(
+                    find(form).name(),
+                    form.tenant,
+                    form.type,
+                    form.parseHeaders(),
+                    Objects.toString(form.body, "{}").getBytes(StandardCharsets.UTF_8),
+                    Operators.actingAs(null));
+            if (!outcome.refusals().isEmpty()) {
+                return "redirect:/console/rejections/"
+                        + outcome.refusals().get(0).rejection();
+            }
+            return "redirect:/console/receipts/"
+                    + outcome.receipts().get(0).receipt().id();
+        } catch (IllegalArgumentException e) {
+            return show(form, model.addAttribute("mistake", e.getMessage()));
+        }
+    }
+
+    private Producer find(Form form) {
+        return providers.stream()
+                .filter(each -> form.producer == null || each.name().equals(form.producer))
+                .findFirst()
+                .orElseThrow(() -> ProblemException.notFound("provider"));
+    }
+}
