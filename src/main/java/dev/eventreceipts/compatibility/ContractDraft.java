@@ -1,6 +1,7 @@
 package dev.eventreceipts.compatibility;
 
 import dev.eventreceipts.cloudevent.CloudEventReader;
+import dev.eventreceipts.cloudevent.OwnEvents;
 import dev.eventreceipts.cloudevent.Reason;
 import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.contract.AcceptedVersion;
@@ -8,6 +9,7 @@ import dev.eventreceipts.contract.AcceptedVersion.Adapter;
 import dev.eventreceipts.contract.ConsumerContract;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.contract.Field;
+import dev.eventreceipts.contract.ForwardContracts;
 import dev.eventreceipts.contract.JsonSchema;
 import dev.eventreceipts.contract.Verdict;
 import dev.eventreceipts.ledger.ReceiptQueries;
@@ -27,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -145,25 +148,32 @@ public class ContractDraft {
                 .toList();
     }
 
-    /** The targets that a new consumer can deliver to. A listener takes only the events of its own contract. */
+    /** The targets that a new consumer can deliver to. Listeners and {@code forward-to} have their own consumers. */
     public List<String> targets() {
-        return contracts.targets().stream()
-                .filter(target -> contracts.findListener(target).isEmpty())
-                .toList();
+        Set<String> targets = contracts.targets();
+        targets.removeIf(target -> contracts.findListener(target).isPresent());
+        contracts.current().all().stream()
+                .flatMap(contract -> contract.from().stream())
+                .forEach(producer -> targets.remove(ForwardContracts.idOf(producer)));
+        return List.copyOf(targets);
     }
 
-    /** The only target that there is, or else the only one that gets this producer's events. */
+    /**
+     * The only target that there is, or else the only one that gets this producer's events. The chat that is told about
+     * incidents does not count.
+     */
     public Optional<String> proposeTarget(@Nullable String producer) {
-        List<String> all = targets();
-        List<String> likely = all.stream()
-                .filter(target -> all.size() == 1 || (producer != null && getsEventsOf(target, producer)))
-                .toList();
+        List<String> likely = new ArrayList<>(targets());
+        likely.removeIf(target -> isUsedBy(target, each -> each.types().stream().allMatch(OwnEvents::isOwnType)));
+        if (likely.size() > 1) {
+            likely.removeIf(target ->
+                    producer == null || !isUsedBy(target, each -> each.from().contains(producer)));
+        }
         return likely.size() == 1 ? Optional.of(likely.get(0)) : Optional.empty();
     }
 
-    private boolean getsEventsOf(String target, String producer) {
-        return contracts.current().all().stream()
-                .anyMatch(each -> target.equals(each.deliverTo()) && each.from().contains(producer));
+    private boolean isUsedBy(String target, Predicate<ConsumerContract> consumer) {
+        return contracts.current().all().stream().anyMatch(consumer.and(each -> target.equals(each.deliverTo())));
     }
 
     /**

@@ -96,7 +96,7 @@ class SampleReader {
         if (isCloudEvent || providers.isEmpty()) {
             List<Header> kept = headers.headerNames().stream()
                     .filter(name -> name.regionMatches(true, 0, "ce-", 0, 3) || name.equalsIgnoreCase("Content-Type"))
-                    .map(name -> new Header(name, headers.getFirst(name)))
+                    .map(name -> new Header(name, headers.getOrEmpty(name).get(0)))
                     .toList();
             return List.of(new Delivery(null, kept, body));
         }

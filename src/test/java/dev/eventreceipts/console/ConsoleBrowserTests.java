@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.eventreceipts.OnH2;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.listener.StripeEvents;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -348,6 +349,36 @@ class ConsoleBrowserTests {
         awaitText("#incident", "closed", "Replay finished: 3 of 3 events accepted");
         open("/console");
         assertThat(text("main")).doesNotContain("payments@1 does not accept");
+    }
+
+    @Test
+    void fieldsOfALargePayloadAreFoldedFoundAndPicked() throws IOException {
+        String invoice = "{\"schemaVersion\":1,"
+                + StripeEvents.invoice("in_1", StripeEvents.BASIL, "sub_1").substring(1);
+        Map<String, String> headers = Receiver.headers(Receiver.newId());
+        headers.put("ce-type", "invoice.paid");
+        running.client().post("/events", headers, invoice);
+        open("/console/incident?reason=type-not-in-contract&schemaVersion=1&type=invoice.paid");
+
+        browser.findElement(By.cssSelector(".filter input")).sendKeys("sub_1", Keys.ENTER);
+        assertThat(text(".long")).contains("/subscription_details/subscription").doesNotContain("/amount_paid");
+        tabTo("[type=checkbox]", Keys.SPACE);
+        awaitText("#contract pre", "deliver-to: billing", "pointer: /data/object/parent");
+        tabTo("[name=target]", Keys.ARROW_DOWN);
+        awaitText("#check", "recorded and go nowhere");
+        assertThat(axeFindings(browser)).isEmpty();
+        tabTo("#apply input", "for the books", Keys.ENTER);
+        awaitText("#incident", "will be accepted");
+        click("Replay 1 event");
+        awaitText("#incident", "1 of 1 events accepted", "recorded and go nowhere");
+
+        open("/console/types?type=invoice.paid");
+        assertThat((Long) browser.executeScript("return document.querySelectorAll('.more [data-row]').length"))
+                .isGreaterThan(100);
+        assertThat(text("main")).doesNotContain("method_39/network");
+        browser.findElement(By.cssSelector(".filter input")).sendKeys("method_39");
+        assertThat(text("main")).contains("method_39/network").doesNotContain("/schemaVersion");
+        assertThat(axeFindings(browser)).isEmpty();
     }
 
     private static void pay(String data, int status) {

@@ -7,6 +7,7 @@ import dev.eventreceipts.OnH2;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebServer;
+import dev.eventreceipts.cloudevent.OwnEvents;
 import dev.eventreceipts.contract.ContractRegistry;
 import dev.eventreceipts.listener.StripeEvents;
 import java.io.IOException;
@@ -77,6 +78,8 @@ class ConsoleIntegrationTests {
                 OnH2.Database.newDatabase(),
                 "--event-receipts.targets.parcels.url=" + target.url(),
                 "--event-receipts.targets.parcels.idempotent=true",
+                "--event-receipts.targets.chat.url=" + target.url(),
+                "--event-receipts.targets.chat.idempotent=true",
                 "--event-receipts.contracts=" + contracts,
                 "--server.servlet.context-path=/shop");
         receiver = running.client();
@@ -179,6 +182,9 @@ class ConsoleIntegrationTests {
     @ValueSource(ints = {120, 600})
     void newConsumerIsOfferedTheFieldsOfAllEventsAndTheOnlyTarget(int count) throws IOException {
         String type = "crate.packed" + count;
+        put(
+                "/shop/consumers/chat?reason=test",
+                "{ id: chat, types: ['%s*'], deliver-to: chat }".formatted(OwnEvents.TYPE_PREFIX));
         deliverAll(type, count, n -> "{\"schemaVersion\":1,\"a\":1%s}".formatted(n < 100 ? ",\"early\":1" : ""));
         try (WebClient browser = browser()) {
             HtmlPage page = incident(browser, type, "type-not-in-contract", "", 1);

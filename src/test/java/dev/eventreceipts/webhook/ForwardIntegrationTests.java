@@ -141,6 +141,13 @@ class ForwardIntegrationTests {
     }
 
     @Test
+    void draftOffersNoTargetThatForwards() {
+        Response draft = ada.post("/contracts/draft?producer=github", Map.of("X-GitHub-Event", "push"), "{}");
+
+        assertThat(draft.text()).contains("com.github.push").doesNotContain("forward-");
+    }
+
+    @Test
     void serviceGetsTheSameBytesAndTheProvidersHeadersSignedWithTheFirstSecret() {
         String body =
                 "{ \"action\":\"opened\",\r\n\t\"number\": 12345678901234567890.10, \"title\": \"Käse \\u00e4 🧀\" }\n";
