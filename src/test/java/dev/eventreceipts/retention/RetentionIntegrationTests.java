@@ -7,6 +7,8 @@ import dev.eventreceipts.OnH2;
 import dev.eventreceipts.OnPostgres;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.database.DatabaseClock;
+import dev.eventreceipts.query.RejectionFilter;
+import dev.eventreceipts.replay.Dismissals;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -131,6 +133,19 @@ class RetentionIntegrationTests {
             assertThat(count("event")).isZero();
             assertThat(receiver.get(open).at("/resolution")).isEqualTo("open");
             assertThat(receiver.binary(id, Receiver.data(1, "paid")).line()).isEqualTo("201 effect-recorded");
+        }
+
+        @Test
+        void itemsOfABulkDecisionExpireWithTheAuditLog(@Autowired Dismissals dismissals) {
+            String id = Receiver.newId();
+            receiver.binary(id, Receiver.data(3, "paid"));
+            dismissals.dismissAll(RejectionFilter.byEventId(id), "ada", "a test");
+
+            removeAfter(11);
+            assertThat(count("audit_item")).isPositive();
+
+            removeAfter(29);
+            assertThat(count("audit_item")).isZero();
         }
 
         @Test
