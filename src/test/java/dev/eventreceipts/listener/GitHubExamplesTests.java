@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.eventreceipts.WebhookListener;
-import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.test.WebhookTester;
-import dev.eventreceipts.webhook.Webhook;
+import io.cloudevents.CloudEvent;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -35,7 +33,12 @@ import tools.jackson.databind.json.JsonMapper;
  */
 @SpringBootTest(
         classes = GitHubExamplesTests.Application.class,
-        properties = {"spring.config.name=tested-application", "spring.jpa.open-in-view=false"})
+        properties = {
+            "spring.config.name=tested-application",
+            "spring.jpa.open-in-view=false",
+            "event-receipts.producers.phones.tenants=false",
+            "event-receipts.producers.phones.secrets=made-up-secret"
+        })
 class GitHubExamplesTests {
 
     /** The events that have a listener of their own, whose id is the event's name. */
@@ -128,7 +131,12 @@ class GitHubExamplesTests {
     static class Bot {
 
         @WebhookListener(id = "any", from = "github", type = "*")
-        void any(AnyEvent event) {}
+        void any(AnyEvent event, CloudEvent attributes) {
+            String repository =
+                    event.repository() == null ? null : event.repository().fullName();
+            assertThat(attributes.getSubject()).startsWith(Objects.toString(repository, ""));
+            assertThat(attributes.getExtension("repository")).isEqualTo(repository);
+        }
 
         @WebhookListener(id = "issues", from = "github", type = "com.github.issues.*")
         void issue(IssueEvent event) {}
@@ -178,12 +186,5 @@ class GitHubExamplesTests {
         var result = webhooks.send("github", event, body);
 
         assertThat(result).isHandledBy("any", WITH_OWN_RECORD.contains(event) ? event : "any");
-        Delivery delivery = new Delivery("github", List.of(), body.getBytes(StandardCharsets.UTF_8));
-        assertThat((String)
-                        Webhook.valueOf("github").attributes("urn:a", delivery).get("subject"))
-                .startsWith(JsonMapper.shared()
-                        .readTree(body)
-                        .at("/repository/full_name")
-                        .asString(""));
     }
 }
