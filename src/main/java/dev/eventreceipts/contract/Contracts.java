@@ -56,7 +56,9 @@ public record Contracts(List<ConsumerContract> all) implements KnownVersions {
         if (isTaken(type, producer)) {
             return Optional.empty();
         }
-        return all.stream().filter(contract -> contract.takes(type)).findFirst();
+        return all.stream()
+                .filter(contract -> contract.takes(type) && !ForwardContracts.forwards(contract))
+                .findFirst();
     }
 
     /** For the log: {@code orders@1 changed, billing@1 removed}. */
@@ -96,6 +98,8 @@ public record Contracts(List<ConsumerContract> all) implements KnownVersions {
     }
 
     private boolean anyOf(String type, Predicate<ConsumerContract> condition) {
-        return all.stream().anyMatch(contract -> contract.takes(type) && condition.test(contract));
+        return all.stream()
+                .anyMatch(contract ->
+                        contract.takes(type) && condition.test(contract) && !ForwardContracts.forwards(contract));
     }
 }

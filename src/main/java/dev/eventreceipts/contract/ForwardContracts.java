@@ -32,6 +32,11 @@ public class ForwardContracts implements ContractSource {
         return "forward-" + producer;
     }
 
+    /** Whether a contract forwards its only producer. Its types then say nothing about the events of others. */
+    static boolean forwards(ConsumerContract contract) {
+        return contract.from().size() == 1 && idOf(contract.from().get(0)).equals(contract.deliverTo());
+    }
+
     @Override
     public List<Declaration> declarations() {
         return producers.forwarded().stream()

@@ -258,6 +258,13 @@ class ForwardIntegrationTests {
     }
 
     @Test
+    void refusalOfAnotherProvidersEventDoesNotNameAForwardingConsumer() {
+        Response response = send("zoom", "{\"event\":\"meeting.ended\"}");
+
+        assertThat(response.at("/detail")).isEqualTo("No consumer accepts this event type.");
+    }
+
+    @Test
     void erasureFindsATextThatOnlyTheRequestHas() {
         sendIssue(running, SECRET, "{\"action\":\"opened\"}"); // The second consumer refuses it.
         forwarded(1);
@@ -277,7 +284,8 @@ class ForwardIntegrationTests {
         assertThat(storedRequests()).singleElement().asString().doesNotContain(SECRET, "v1=");
         assertThat(running.bean(JdbcTemplate.class)
                         .queryForList(
-                                "select headers from event_receipts_rejection where producer = 'zoom'", String.class))
+                                "select headers from event_receipts_rejection where type = 'meeting.started'",
+                                String.class))
                 .singleElement()
                 .asString()
                 .doesNotContain("Request to forward");
