@@ -90,7 +90,8 @@ final class GroupRecorder {
 
     /** Returns the outcome of each candidate, in their order. */
     List<Outcome> record(List<? extends Candidate> group) {
-        Map<Candidate, Candidate.Valid> former = findUnderFormerIds(mode == Mode.DELIVERY ? group : List.of());
+        IdentityHashMap<Candidate, Candidate.Valid> former =
+                findUnderFormerIds(mode == Mode.DELIVERY ? group : List.of());
         List<Candidate> candidates = group.stream()
                 .map(each -> former.containsKey(each) ? former.get(each) : each)
                 .toList();
@@ -121,7 +122,7 @@ final class GroupRecorder {
 
     /** Gives webhooks their former ids, if they were recorded or erased under those. Call it before a replay. */
     List<Candidate.Valid> withRecordedIds(List<Candidate.Valid> events) {
-        Map<Candidate, Candidate.Valid> former = findUnderFormerIds(events);
+        IdentityHashMap<Candidate, Candidate.Valid> former = findUnderFormerIds(events);
         return events.stream().map(event -> former.getOrDefault(event, event)).toList();
     }
 
@@ -131,8 +132,8 @@ final class GroupRecorder {
      *
      * @return for each of them, the same webhook with that id
      */
-    private Map<Candidate, Candidate.Valid> findUnderFormerIds(List<? extends Candidate> candidates) {
-        Map<Candidate, Candidate.Valid> former = new IdentityHashMap<>();
+    private IdentityHashMap<Candidate, Candidate.Valid> findUnderFormerIds(List<? extends Candidate> candidates) {
+        IdentityHashMap<Candidate, Candidate.Valid> former = new IdentityHashMap<>();
         validAmong(candidates).forEach(event -> former.computeIfAbsent(event, any -> webhooks.withFormerId(event)));
         List<Candidate.Valid> events = List.copyOf(former.values());
         KnownReceipts known = newKnownReceipts(events);
