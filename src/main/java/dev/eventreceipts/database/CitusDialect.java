@@ -38,13 +38,15 @@ final class CitusDialect extends PostgresDialect {
     /** Several inserts in one statement would involve all nodes, so that the outage of any would stop deliveries. */
     @Override
     public Set<UUID> claim(SqlWriter writer, Rows<?> claims, List<DependentRows> dependents) {
-        String insert = insertMissingSql(claims) + " returning " + claims.keyColumn();
+        String insert = insertSql(claims, ", (select from event_receipts_turn) as one_row") + " returning "
+                + claims.keyColumn();
         return writer.claimTableByTable(insert, claims, dependents);
     }
 
+    /** Row by row: Citus 13 fails on {@code insert … select} if a column's default is {@code current_timestamp}. */
     @Override
-    public String insertMissingSql(Rows<?> rows) {
-        return insertSql(rows, ", (select from event_receipts_turn) as one_row");
+    public void insertMissing(JdbcTemplate jdbc, Rows<?> rows) {
+        insertMissing(jdbc, rows.insertOneSql(), rows.parametersOfEachRow());
     }
 
     /** Citus allows no {@code set_config} in an update. The update gets a transaction, whose commit is durable. */

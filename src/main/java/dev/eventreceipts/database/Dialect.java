@@ -50,8 +50,8 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
     /** See {@link SqlWriter#claim}. */
     Set<UUID> claim(SqlWriter writer, Rows<?> claims, List<DependentRows> dependents);
 
-    /** The statement that inserts those of the rows whose keys are free. */
-    String insertMissingSql(Rows<?> rows);
+    /** See {@link SqlWriter#insertMissing(Rows)}. */
+    void insertMissing(JdbcTemplate jdbc, Rows<?> rows);
 
     /** See {@link SqlWriter#insertMissing(String, List)}. */
     void insertMissing(JdbcTemplate jdbc, String insert, List<@Nullable Object[]> rows);

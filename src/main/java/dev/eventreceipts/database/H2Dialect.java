@@ -91,11 +91,15 @@ final class H2Dialect implements Dialect {
     }
 
     /** H2 has {@code on conflict} only in its PostgreSQL mode. Looking first is safe, because writers take turns. */
-    @Override
-    public String insertMissingSql(Rows<?> rows) {
+    private static String insertMissingSql(Rows<?> rows) {
         return rows.insertSql("unnest(" + String.join(", ", rows.arrayPlaceholders()) + ")")
                 + " where not exists (select 1 from %1$s t where t.%2$s = input.%2$s)"
                         .formatted(rows.table(), rows.keyColumn());
+    }
+
+    @Override
+    public void insertMissing(JdbcTemplate jdbc, Rows<?> rows) {
+        jdbc.update(insertMissingSql(rows), rows.insertParameters().toArray());
     }
 
     @Override

@@ -170,8 +170,8 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     }
 
     @Override
-    public String insertMissingSql(Rows<?> rows) {
-        return insertSql(rows, "");
+    public void insertMissing(JdbcTemplate jdbc, Rows<?> rows) {
+        jdbc.update(insertSql(rows, ""), rows.insertParameters().toArray());
     }
 
     /** Unnests the arrays in {@code select}. In {@code from}, PostgreSQL would copy each first, which costs 11 %. */
@@ -206,7 +206,10 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
             parameters.add(SqlValues.timestamp(time));
         });
         for (Rows.Column<T> column : rows.valueColumns()) {
-            values.add("(%s)[width_bucket(%s, ?::uuid array)]".formatted(column.arrayPlaceholder(), rows.keyColumn()));
+            // Without coalesce, Citus 13 takes "set column = array[index]" for an assignment to an element, and
+            // crashes.
+            values.add("coalesce((%s)[width_bucket(%s, ?::uuid array)])"
+                    .formatted(column.arrayPlaceholder(), rows.keyColumn()));
             parameters.add(SqlValues.array(column.type(), rows.values(column)));
             parameters.add(keys);
         }

@@ -158,6 +158,26 @@ public final class Rows<T> {
         return parameters;
     }
 
+    /** The statement {@code insert into … values (…)} for one row. */
+    String insertOneSql() {
+        List<String> names = new ArrayList<>(times.keySet());
+        columns.forEach(column -> names.add(column.name()));
+        return "insert into %s (%s) values (%s)"
+                .formatted(table, join(names.stream()), join(names.stream().map(name -> "?")));
+    }
+
+    /** The parameters of {@link #insertOneSql}. */
+    List<@Nullable Object[]> parametersOfEachRow() {
+        List<@Nullable Object[]> rows = new ArrayList<>();
+        for (T item : items.values()) {
+            List<@Nullable Object> row = new ArrayList<>();
+            times.values().forEach(time -> row.add(SqlValues.timestamp(time)));
+            columns.forEach(column -> row.add(column.value().apply(item)));
+            rows.add(row.toArray());
+        }
+        return rows;
+    }
+
     private static String join(Stream<String> parts) {
         return parts.collect(Collectors.joining(", "));
     }

@@ -81,7 +81,7 @@ public final class SqlWriter {
     /** Inserts the rows whose keys are free. Call it in a transaction. */
     public void insertMissing(Rows<?> rows) {
         if (!rows.isEmpty()) {
-            jdbc.update(dialect.insertMissingSql(rows), rows.insertParameters().toArray());
+            dialect.insertMissing(jdbc, rows);
         }
     }
 

@@ -15,6 +15,8 @@ import java.sql.Statement;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -248,8 +250,8 @@ class RetentionIntegrationTests {
             UUID replayed = new UUID(first.getMostSignificantBits(), first.getLeastSignificantBits() ^ 1);
             jdbc.update("""
                     insert into event_receipts_receipt (id, kind, event, recorded_at, schema_version, result_version, consumer, projection)
-                    select ?, kind, event, current_timestamp + interval '11' day, 1, 1, 'later', '{}'
-                    from event_receipts_receipt""", replayed);
+                    select ?, kind, event, ?, 1, 1, 'later', '{}'
+                    from event_receipts_receipt""", replayed, OffsetDateTime.now(ZoneOffset.UTC).plusDays(11));
             jdbc.update(addMessage, replayed);
             jdbc.update("update event_receipts_outbox set state = 'confirmed' where receipt = ?", first);
             removeAfter(11);
