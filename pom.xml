@@ -38,7 +38,7 @@
   <properties>
     <java.version>17</java.version>
     <!-- makes the build reproducible; change it with the version -->
-    <project.build.outputTimestamp>2026-12-26T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2026-12-27T00:00:00Z</project.build.outputTimestamp>
     <avro.version>1.12.2</avro.version>
     <cloudevents.version>4.0.1</cloudevents.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
