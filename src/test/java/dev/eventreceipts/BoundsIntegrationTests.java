@@ -194,7 +194,8 @@ class BoundsIntegrationTests {
             String incident = "/console/incident?reason=schema-version-not-accepted&consumer=orders-projection@1"
                     + "&schemaVersion=5&type=" + Receiver.TYPE;
 
-            assertThat(receiver.get("/console" + rejection).text()).hasSizeBetween(data.length(), 2 * data.length());
+            // The page has the input twice: to read, and in the command that sends it again.
+            assertThat(receiver.get("/console" + rejection).text()).hasSizeBetween(data.length(), 4 * data.length());
             assertThat(receiver.get(incident).text()).contains("Newest refused").hasSizeLessThan(30_000);
             assertThat(send("/contracts/draft", event(Receiver.SOURCE, id, "order", data))
                             .text())

@@ -29,7 +29,7 @@ import org.springframework.stereotype.Component;
 class MessagesOfReceipts implements MessageTable {
 
     private static final String DELAY_BY_MICROSECONDS = """
-            update event_receipts_outbox set due_at = due_at + cast(? as integer) * interval '0.000001' second
+            update event_receipts_outbox set due_at = current_timestamp + cast(? as integer) * interval '0.000001' second
             where receipt = ? and due_at = current_timestamp""";
 
     private static final String RESEND = """
