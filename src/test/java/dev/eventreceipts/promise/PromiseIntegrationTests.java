@@ -2,6 +2,7 @@ package dev.eventreceipts.promise;
 
 import dev.eventreceipts.OnH2;
 import dev.eventreceipts.PostgresServer;
+import java.io.IOException;
 import java.util.Random;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -30,11 +31,25 @@ class PromiseIntegrationTests {
         void everyEventIsAccountedFor() {
             run(PostgresServer.newDatabase());
         }
+
+        @Test
+        void everyForwardedWebhookIsAccountedFor() throws IOException {
+            try (var scenario = new WebhookScenario(PostgresServer.newDatabase(), new Random(chooseSeed()))) {
+                for (int step = 1; step <= STEPS / 4; step++) {
+                    scenario.step();
+                }
+            }
+        }
+    }
+
+    private static long chooseSeed() {
+        long seed = Long.getLong("promise.seed", new Random().nextLong());
+        System.out.println("Repeat this run with -Dpromise.seed=" + seed);
+        return seed;
     }
 
     private static void run(String database) {
-        long seed = Long.getLong("promise.seed", new Random().nextLong());
-        System.out.println("Repeat this run with -Dpromise.seed=" + seed);
+        long seed = chooseSeed();
         try (Scenario scenario = new Scenario(database, new Random(seed))) {
             try {
                 for (int step = 1; step <= STEPS; step++) {
