@@ -22,6 +22,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import org.springframework.util.Assert;
+import org.springframework.util.StringUtils;
 
 /** Turns the verified requests of providers into deliveries, and sends test events the same way. */
 @Component
@@ -68,7 +69,7 @@ public class Webhooks {
                 !secrets.isEmpty() || (tenant == null && !producer.tenants()), "Name a tenant that has a secret.");
         OutgoingWebhook request = OutgoingWebhook.makeTest(webhook, type, headers, body)
                 .sign(webhook, Objects.toString(producer.urlOf(tenant), ""), secrets, clock.instant());
-        List<Delivery> events = toDeliveries(
+        List<Delivery> events = split(
                 producer, tenant, secrets, request.read(), request.headers().keySet());
         Assert.isTrue(events.size() == 1, "The body must have exactly one event.");
         Object id = webhook.attributes(producer.sourceOf(tenant), events.get(0)).get("id");
@@ -82,8 +83,23 @@ public class Webhooks {
         }
     }
 
-    /** Keeps the request with each event if it is forwarded: by this receiver or, in a rollout, by another one. */
+    /**
+     * The events of a provider's request. Headers that only the receiver may set, such as that of tests, are left out.
+     */
     List<Delivery> toDeliveries(
+            Producer producer,
+            @Nullable String tenant,
+            List<String> secrets,
+            WebhookRequest request,
+            Collection<String> headerNames) {
+        List<String> providersOwn = headerNames.stream()
+                .filter(name -> !StringUtils.startsWithIgnoreCase(name, "Event-Receipts-"))
+                .toList();
+        return split(producer, tenant, secrets, request, providersOwn);
+    }
+
+    /** Keeps the request with each event if it is forwarded: by this receiver or, in a rollout, by another one. */
+    private List<Delivery> split(
             Producer producer,
             @Nullable String tenant,
             List<String> secrets,

@@ -16,6 +16,8 @@ import dev.eventreceipts.webhook.StandardWebhooks;
 import io.micrometer.observation.transport.Kind;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -165,7 +167,12 @@ final class HttpSender implements Sender {
         } catch (IllegalArgumentException e) {
             return AttemptResult.NOT_FORWARDED.toAttempt().causedBy(e);
         }
-        HttpPost request = new HttpPost(webhook.address());
+        HttpPost request;
+        try {
+            request = new HttpPost(new URI(webhook.address()));
+        } catch (URISyntaxException e) { // Its message quotes the address, which may hold a secret.
+            return AttemptResult.NOT_FORWARDED.toAttempt().withAnswer("The address is no valid URL: " + e.getReason());
+        }
         webhook.headers().forEach(request::addHeader);
         return send(request, webhook.body(), message, span);
     }

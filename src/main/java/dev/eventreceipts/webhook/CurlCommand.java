@@ -2,10 +2,12 @@ package dev.eventreceipts.webhook;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
@@ -14,11 +16,15 @@ import java.util.regex.Pattern;
  */
 public final class CurlCommand {
 
-    /** These stand in a request where the command has a variable. The time may have to be a number. */
-    private static final String TIME = "917171717171717171";
+    /**
+     * These stand in a request where the command has a variable. They are random, so that no event contains them. The
+     * time may have to be a number.
+     */
+    private static final String TIME = Long.toString(new SecureRandom().nextLong((long) 1e17, (long) 1e18));
 
-    private static final String SIGNATURE = "signature-" + TIME.replace('7', '3');
-    private static final String BODY = "body-" + TIME.replace('7', '3');
+    private static final String SIGNATURE = UUID.randomUUID().toString();
+    private static final String TOKEN = UUID.randomUUID().toString();
+    private static final String BODY = UUID.randomUUID().toString();
 
     /** Matches a header line with a signature that the provider has made. */
     private static final Pattern SIGNED = Pattern.compile("(?i)[^:]*(sign|hmac)[^:]*:.{20,}");
@@ -55,23 +61,36 @@ public final class CurlCommand {
         if (description.signature() == null || description.hasOnlyPublicKeys(secrets)) {
             return unsigned(request.address(), request.headers(), new String(request.body(), UTF_8), needsToken);
         }
-        SigningKey anyKey = description
+        SignatureScheme scheme = description
                 .findSigningKey(secrets, original.scheme())
-                .or(description::generateSigningKey)
-                .orElseThrow();
-        SignatureScheme scheme = description.adaptKey(anyKey, request.read()).scheme();
+                .map(SigningKey::scheme)
+                .orElse(description
+                        .schemes()
+                        .skip(original.scheme())
+                        .findFirst()
+                        .orElse(description.signature()));
         StringBuilder signed = new StringBuilder();
         request.sign(scheme, TIME, text -> {
             signed.append(new String(text, UTF_8));
             return scheme.value().replaceFirst("\\{.*}", SIGNATURE);
         });
+        String setToken = request.findMissingToken(secrets, original.scheme())
+                .map(key -> addToken(request, key.scheme()))
+                .orElse("");
         String body = new String(request.body(), UTF_8);
         String setTime = scheme.timestamp() == null ? "" : "time=$(" + date(scheme.timestampFormat()) + ")\n";
         String setBody = "body=" + quote(body) + "\n";
         String setSignature = "signature=$(" + sign(scheme, signed.toString().replace(body, BODY)) + ")\n";
         return setTime
+                + setToken
                 + (body.contains(SIGNATURE) ? setSignature + setBody : setBody + setSignature)
                 + unsigned(request.address(), request.headers(), BODY, needsToken);
+    }
+
+    /** Returns the line that takes the token from the variable {@code SECRET_TOKEN}. */
+    private static String addToken(OutgoingWebhook request, SignatureScheme scheme) {
+        request.sign(scheme, TIME, text -> scheme.value().replaceFirst("\\{.*}", TOKEN));
+        return "token=$(" + sign(scheme, "").replace("$SECRET", "$SECRET_TOKEN") + ")\n";
     }
 
     private static String date(TimestampFormat format) {
@@ -113,6 +132,7 @@ public final class CurlCommand {
     private static String quote(String text) {
         String quoted = "'" + text.replace("'", "'\\''") + "'";
         return quoted.replace(SIGNATURE, "'\"$signature\"'")
+                .replace(TOKEN, "'\"$token\"'")
                 .replace(BODY, "'\"$body\"'")
                 .replace(TIME, "'\"$time\"'")
                 .replaceAll("^''(?=\"\\$)|(?<=\")''$", "");

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
@@ -88,6 +89,7 @@ public final class OutgoingWebhook {
                     .filter(SignatureScheme::signsEachEvent)
                     .forEach(each -> request.makeUp(place, each.content(), "test"));
         }
+        description.tokenHeaders().forEach(name -> request.headers.put(name, ""));
         request.headers.put(Delivery.TEST.name(), Delivery.TEST.value());
         request.headers.remove("Content-Type"); // It follows from the body that is sent.
         return isForm || !places.equals(List.of(WHOLE_BODY))
@@ -107,7 +109,10 @@ public final class OutgoingWebhook {
      * @throws IllegalArgumentException if a value is missing that the provider signs
      */
     public void sign(SigningKey anyKey, Instant now) {
-        SigningKey key = description.adaptKey(anyKey, read());
+        signByItsScheme(description.adaptKey(anyKey, read()), now);
+    }
+
+    void signByItsScheme(SigningKey key, Instant now) {
         SignatureScheme scheme = key.scheme();
         sign(scheme, scheme.timestampFormat().format(now), signed -> scheme.sign(key.key(), signed));
     }
@@ -133,6 +138,18 @@ public final class OutgoingWebhook {
             }
             write(place, scheme.from(), signer.apply(signed), scheme.separator());
         }
+    }
+
+    /**
+     * The key for a token that the provider sends beside its signature, as GitLab does, if its header is still empty.
+     */
+    Optional<SigningKey> findMissingToken(List<String> secrets, int scheme) {
+        return description
+                .findSigningKeys(secrets, scheme)
+                .filter(key -> key.scheme().sendsSecret()
+                        && WebhookRequest.headerNames(key.scheme().from())
+                                .anyMatch(name -> "".equals(headers.get(name))))
+                .findFirst();
     }
 
     /** Writes a value wherever a template needs one that is missing. */

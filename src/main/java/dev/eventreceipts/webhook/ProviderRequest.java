@@ -1,9 +1,12 @@
 package dev.eventreceipts.webhook;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.StrictJson;
 import dev.eventreceipts.cloudevent.ValidEvent;
+import java.net.URLEncoder;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
@@ -43,9 +46,13 @@ public record ProviderRequest(
                     "expect|host|content-length|accept-encoding",
                     "via|forwarded|cdn-loop|x-scheme|.*-(real|client)-(ip|cert)",
                     "(proxy|cf|cloudfront|ssl|x-(forwarded|original|envoy|amzn|azure|goog-iap))-.*",
-                    "traceparent|tracestate|baggage|b3|x-b3-.*",
+                    "traceparent|tracestate|baggage|b3|x-b3-.*|receipt-overtaken",
                     ".*(auth|token|secret|passw|cookie|cred|api-?key).*"),
             Pattern.CASE_INSENSITIVE);
+
+    /** Matches what a server may accept in a query, and {@link java.net.URI} does not. */
+    private static final Pattern INVALID_IN_QUERY =
+            Pattern.compile("%(?!\\p{XDigit}{2})|[^\\w.~!$&'()*+,;=:@/?%\\[\\]-]");
 
     /** Each event of a list gets its own copy of the headers and the wrapper. If they would be larger, none is kept. */
     private static final int MAX_COPIED_BYTES = 16 << 20;
@@ -173,8 +180,13 @@ public record ProviderRequest(
     static ProviderRequest rebuild(Webhook description, Map<String, String> headers, byte[] data) {
         var event = new WebhookRequest(headers::get, null, null, data);
         // Adyen's other webhooks are no lists. They lack the fields that it signs in each item.
-        boolean isOtherKind =
-                description.schemes().anyMatch(each -> each.signsEachEvent() && event.text(each.content()) == null);
+        boolean isSignedItem =
+                description.schemes().anyMatch(each -> each.signsEachEvent() && event.text(each.content()) != null);
+        List<Boolean> signsEachEvent =
+                description.schemes().map(SignatureScheme::signsEachEvent).toList();
+        boolean isOtherKind = signsEachEvent.contains(true) && !isSignedItem;
+        int scheme = Math.max(0, signsEachEvent.indexOf(isSignedItem));
+        description.tokenHeaders().forEach(name -> headers.put(name, ""));
         ObjectNode outer = JsonNodeFactory.instance.objectNode();
         for (String name : List.copyOf(headers.keySet())) {
             if (name.startsWith(WebhookRequest.OUTER)) {
@@ -190,7 +202,7 @@ public record ProviderRequest(
             body = WebhookRequest.toForm(event.json());
         }
         String query = headers.remove(WebhookRequest.SIGNED_QUERY);
-        return new ProviderRequest(headers, 0, StringUtils.hasLength(query) ? query : null, body, false);
+        return new ProviderRequest(headers, scheme, StringUtils.hasLength(query) ? query : null, body, false);
     }
 
     /**
@@ -217,9 +229,15 @@ public record ProviderRequest(
 
     /** This request for an address, signed with the first of the secrets that can sign. */
     public OutgoingWebhook sign(Webhook description, String url, List<String> secrets, Instant now) {
-        var request = new OutgoingWebhook(description, headers, Objects.requireNonNull(body), withQuery(url, query));
-        description.findSigningKey(secrets, scheme).ifPresent(key -> request.sign(key, now));
+        String address = withQuery(url, query == null ? null : escape(query));
+        var request = new OutgoingWebhook(description, headers, Objects.requireNonNull(body), address);
+        description.findSigningKey(secrets, scheme).ifPresent(key -> request.signByItsScheme(key, now));
+        request.findMissingToken(secrets, scheme).ifPresent(key -> request.signByItsScheme(key, now));
         return request;
+    }
+
+    private static String escape(String query) {
+        return INVALID_IN_QUERY.matcher(query).replaceAll(found -> URLEncoder.encode(found.group(), UTF_8));
     }
 
     static String withQuery(String url, @Nullable String query) {

@@ -237,7 +237,7 @@ public record Webhook(
                 // An empty list has no signature. It is checked as a whole, and fails.
                 boolean eachEvent = scheme.signsEachEvent() && !isEmptyList(eventsIn(request));
                 Failure failure = (eachEvent ? split(request) : Stream.of(request))
-                        .flatMap(part -> Stream.ofNullable(check(scheme, part, keys, now)))
+                        .flatMap(part -> Stream.ofNullable(check(scheme, request, part, keys, now)))
                         .findFirst()
                         .orElse(null);
                 if (failure == null) {
@@ -251,18 +251,23 @@ public record Webhook(
 
     /**
      * Adyen signs either the fields of each event or the whole body. Nobody may pass the text of one off as the other,
-     * so a body must be a JSON object, and the fields must not look like one.
+     * so a body must be a JSON object, and the fields must stand in the list and not look like one.
      */
-    private @Nullable Failure check(SignatureScheme scheme, WebhookRequest part, List<Key> keys, Instant now) {
+    private @Nullable Failure check(
+            SignatureScheme scheme, WebhookRequest request, WebhookRequest part, List<Key> keys, Instant now) {
         Failure failure = scheme.check(part, keys, now);
         if (failure != null || schemes().allMatch(each -> each.signsEachEvent() == scheme.signsEachEvent())) {
             return failure;
         }
         boolean isObject =
                 String.valueOf(part.text(scheme.content())).stripLeading().startsWith("{");
-        return isObject != scheme.signsEachEvent()
+        return isObject != scheme.signsEachEvent() && !lacksListFor(scheme, request)
                 ? null
                 : new Failure("wrong-signature", "The signature was made for another kind of webhook.");
+    }
+
+    private boolean lacksListFor(SignatureScheme scheme, WebhookRequest request) {
+        return scheme.signsEachEvent() && events != null && !eventsIn(request).isContainer();
     }
 
     /** The key that signs what this secret verifies; empty if the secret is a public key, or fits no scheme. */
@@ -270,20 +275,41 @@ public record Webhook(
         return findSigningKey(List.of(secret), 0);
     }
 
-    /** The key of the first secret that can sign, by the scheme at this place in {@link #schemes} if one fits it. */
+    /** The first of {@link #findSigningKeys}. */
     Optional<SigningKey> findSigningKey(List<String> secrets, int preferredScheme) {
-        return Stream.concat(schemes().skip(preferredScheme), schemes())
-                .filter(scheme -> !scheme.usesPublicKey())
+        return findSigningKeys(secrets, preferredScheme).findFirst();
+    }
+
+    /**
+     * The keys for the scheme at this place in {@link #schemes}, and then for the other one. If only one of the two
+     * signs each event, they cover different parts of a request, and neither stands in for the other.
+     */
+    Stream<SigningKey> findSigningKeys(List<String> secrets, int preferredScheme) {
+        List<SignatureScheme> inOrder = Stream.concat(schemes().skip(preferredScheme), schemes())
+                .distinct()
+                .toList();
+        return inOrder.stream()
+                .filter(scheme -> !scheme.usesPublicKey()
+                        && scheme.signsEachEvent() == inOrder.get(0).signsEachEvent())
                 .flatMap(scheme -> secrets.stream()
+                        .filter(secret -> !(scheme.sendsSecret() && isSignatureKey(secret)))
                         .flatMap(secret -> Stream.ofNullable(parseKey(scheme, secret))
-                                .map(key -> new SigningKey(scheme, key, secret))))
-                .findFirst();
+                                .map(key -> new SigningKey(scheme, key, secret))));
+    }
+
+    /** Such a secret is never sent as a token: whoever reads it could sign. */
+    private boolean isSignatureKey(String secret) {
+        return schemes().anyMatch(scheme -> !scheme.sendsSecret() && scheme.parseKey(secret) != null);
+    }
+
+    /** The headers in which the provider may send the secret itself. */
+    Stream<String> tokenHeaders() {
+        return schemes().filter(SignatureScheme::sendsSecret).flatMap(each -> WebhookRequest.headerNames(each.from()));
     }
 
     /** The key for the other scheme if this one signs each event, and the request has no list; else the same key. */
     SigningKey adaptKey(SigningKey key, WebhookRequest request) {
-        return key.scheme().signsEachEvent()
-                        && eventsIn(request).isMissingNode()
+        return lacksListFor(key.scheme(), request)
                         && otherSignature != null
                         && parseKey(otherSignature, key.secret()) instanceof SecretKey other
                 ? new SigningKey(otherSignature, other, key.secret())

@@ -127,6 +127,7 @@ class ForwardIntegrationTests {
                 "X-GitHub-Hook-ID", "hook-of-" + id,
                 "Content-Type", "application/json; charset=utf-8",
                 "Cookie", "session=private",
+                "Event-Receipts-Test", "true",
                 "traceparent", "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01");
         return send(to, "github", "github", secret, headers, body);
     }
@@ -162,7 +163,9 @@ class ForwardIntegrationTests {
         assertThat(request.headers.get("Content-Type")).containsExactly("application/json; charset=utf-8");
         assertThat(request.headers.getFirst("X-GitHub-Hook-ID")).isEqualTo("hook-of-" + id);
         assertThat(request.headers.getFirst("traceparent")).contains("0af7651916cd43dd8448eb211c80319c");
-        assertThat(request.headers).containsKey("Idempotency-key").doesNotContainKeys("Cookie", "Ce-id");
+        assertThat(request.headers)
+                .containsKey("Idempotency-key")
+                .doesNotContainKeys("Cookie", "Ce-id", "Event-receipts-test");
         assertThat(sendIssue(running, SECRET, body).state()).isEqualTo("duplicate-or-replay-suppressed");
     }
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 
@@ -269,6 +270,84 @@ class ProviderRequestTests {
                 .get(0);
 
         assertThat(forward(twilio, delivery).address()).isEqualTo(URL + "?order=7");
+    }
+
+    @Test
+    void queryThatIsNoValidUriIsEscaped() {
+        Webhook twilio = Webhook.valueOf("twilio");
+
+        OutgoingWebhook request = forward(
+                twilio, receive(twilio, Map.of(), "d=50%&e=a|%2F", "a=1").get(0));
+
+        assertThat(request.address()).isEqualTo(URL + "?d=50%25&e=a%7C%2F");
+        assertThat(twilio.check(request.read(), List.of(SECRET), NOW)).isNull();
+    }
+
+    /** The attacker has captured an item, and adds what Adyen's other webhooks have. */
+    @Test
+    void adyensSignedItemNeverGetsASignatureForTheWholeBody() {
+        Webhook adyen = Webhook.valueOf("adyen");
+        List<String> keys = List.of("ABCDEF0123456789");
+        String item = """
+                {"NotificationRequestItem":{"pspReference":"A","eventCode":"CAPTURE","success":"true"},
+                "type":"balancePlatform.transfer.updated","data":{"id":"FORGED"}}""";
+        byte[] list = ("{\"notificationItems\":[" + item + "]}").getBytes(UTF_8);
+        var captured = new OutgoingWebhook(adyen, URL, Map.of("HmacSignature", "forged"), list);
+        captured.sign(adyen.findSigningKey(keys.get(0)).orElseThrow(), NOW);
+        WebhookRequest alone = captured.read().withBody(captured.read().json().at("/notificationItems/0"));
+
+        assertThat(adyen.check(alone, keys, NOW)).isNotNull();
+        assertThat(adyen.check(captured.read(), keys, NOW)).isNull();
+        for (WebhookRequest request : List.of(alone, captured.read())) {
+            Delivery stored = receive(adyen, request, Set.of("HmacSignature"), keys.get(0))
+                    .get(0);
+            assertThat(attributes(adyen, stored))
+                    .containsAllEntriesOf(Map.of("id", "A:CAPTURE:true", "type", "CAPTURE", "subject", "A"));
+            assertThat(List.of(stored, stored.withRequest(null)))
+                    .map(each -> ProviderRequest.of(adyen, each).sign(adyen, URL, keys, NOW))
+                    .noneMatch(each -> each.headers().containsKey("HmacSignature"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void gitlabsTokenIsSentOnAndIsNeverTheSigningKey(boolean isSignedToo) {
+        Webhook gitlab = Webhook.valueOf("gitlab");
+        SigningKey key = gitlab.generateSigningKey().orElseThrow();
+        List<String> secrets = List.of(key.secret(), SECRET);
+        byte[] body = "{}".getBytes(UTF_8);
+        var sent = new OutgoingWebhook(gitlab, URL, Map.of("X-Gitlab-Token", SECRET), body);
+        if (isSignedToo) {
+            sent.sign(key, NOW);
+        }
+        Set<String> names = sent.headers().keySet();
+        Delivery delivery = ProviderRequest.addTo(
+                        gitlab.toDeliveries("producer", sent.read(), names), gitlab, sent.read(), names, secrets)
+                .get(0);
+        ProviderRequest stored = ProviderRequest.of(gitlab, delivery);
+
+        assertThat(List.of(
+                        stored,
+                        ProviderRequest.of(gitlab, delivery.withRequest(null)),
+                        OutgoingWebhook.makeTest(gitlab, null, Map.of(), body)))
+                .map(each -> each.sign(gitlab, URL, secrets, NOW).headers().get("X-Gitlab-Token"))
+                .containsOnly(SECRET);
+        assertThat(stored.sign(gitlab, URL, secrets, NOW).headers().get("webhook-signature"))
+                .isEqualTo(sent.headers().get("webhook-signature"));
+        assertThat(stored.sign(gitlab, URL, List.of(key.secret()), NOW).headers())
+                .doesNotContainKey("X-Gitlab-Token");
+        assertThat(CurlCommand.signed(gitlab, stored, URL, secrets, false))
+                .contains(isSignedToo ? "X-Gitlab-Token: '\"$token\"" : "X-Gitlab-Token: '\"$signature\"");
+    }
+
+    @Test
+    void curlCommandChangesNoNumberInTheBody() {
+        Webhook stripe = Webhook.valueOf("stripe");
+        String body = "{\"n\":917171717171717171}";
+        var request = new ProviderRequest(Map.of(), 0, null, body.getBytes(UTF_8), false);
+
+        assertThat(CurlCommand.signed(stripe, request, URL, List.of(SECRET), false))
+                .contains("body='" + body + "'");
     }
 
     @Test
