@@ -92,6 +92,17 @@ public class WebhookRetries {
         return webhook.withId(event.id() + "~" + HexFormat.of().formatHex(parts.digest(), 0, 8));
     }
 
+    /** The reverse of {@link #withOwnId}. Any other event stays as it is. */
+    public Candidate.Valid withProvidersId(Candidate.Valid event) {
+        String id = event.event().id();
+        int tilde = id.lastIndexOf('~');
+        if (tilde < 1 || findDescription(event.delivery().producer()) == null) {
+            return event;
+        }
+        Candidate.Valid original = event.withId(id.substring(0, tilde));
+        return withOwnId(original).event().id().equals(id) ? original : event;
+    }
+
     private Webhook describe(Candidate.Valid webhook) {
         return Objects.requireNonNull(findDescription(webhook.delivery().producer()));
     }

@@ -13,6 +13,7 @@ import dev.eventreceipts.ledger.NewRejection;
 import dev.eventreceipts.ledger.Outcome;
 import dev.eventreceipts.ledger.RecordedEvent;
 import dev.eventreceipts.ledger.RejectionKeeper;
+import dev.eventreceipts.ledger.WebhookRetries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -29,11 +30,13 @@ class EventReplayer {
     private final Ledger ledger;
     private final RejectionKeeper keeper;
     private final TargetNames targets;
+    private final WebhookRetries webhooks;
 
-    EventReplayer(Ledger ledger, RejectionKeeper keeper, TargetNames targets) {
+    EventReplayer(Ledger ledger, RejectionKeeper keeper, TargetNames targets, WebhookRetries webhooks) {
         this.ledger = ledger;
         this.keeper = keeper;
         this.targets = targets;
+        this.webhooks = webhooks;
     }
 
     /**
@@ -48,9 +51,9 @@ class EventReplayer {
      * @param deliver whether the consumer's target gets the events
      */
     Replayed replay(List<RecordedEvent> events, ConsumerContract consumer, Contracts snapshot, boolean deliver) {
-        List<Candidate.Valid> candidates = events.stream()
+        List<Candidate.Valid> candidates = withKnownIds(events.stream()
                 .map(event -> toCandidate(event, consumer, snapshot))
-                .toList();
+                .toList());
         if (deliver) {
             ledger.resendToPresentTargets(candidates, targets.names());
         }
@@ -71,6 +74,28 @@ class EventReplayer {
                         .map(outcome -> new Result(List.of(outcome), false))
                         .toList(),
                 refused.stream().allMatch(input -> kept.contains(input.id())));
+    }
+
+    /**
+     * A webhook that was recorded as new for one consumer has two ids. It gets the provider's id back if this consumer
+     * has it under that id, or gets it so from the same step.
+     */
+    private List<Candidate.Valid> withKnownIds(List<Candidate.Valid> events) {
+        List<Candidate.Valid> originals =
+                events.stream().map(webhooks::withProvidersId).toList();
+        List<UUID> ids = events.stream().map(Candidate.Valid::eventId).toList();
+        if (originals.stream().map(Candidate.Valid::eventId).toList().equals(ids)) {
+            return events;
+        }
+        List<Outcome> outcomes = ledger.dryRun(originals);
+        List<Candidate.Valid> result = new ArrayList<>();
+        for (int i = 0; i < events.size(); i++) {
+            Outcome outcome = outcomes.get(i);
+            boolean isKnown = !outcome.receipts().isEmpty()
+                    && (!outcome.hasEffect() || ids.contains(originals.get(i).eventId()));
+            result.add((isKnown ? originals : events).get(i));
+        }
+        return result;
     }
 
     /** Recording needs only the producer and the trace of a delivery, so the rest stays empty. */

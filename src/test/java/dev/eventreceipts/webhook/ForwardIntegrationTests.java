@@ -202,6 +202,33 @@ class ForwardIntegrationTests {
     }
 
     @Test
+    void replayDoesNotDoubleAnEventThatWasRecordedAsNewForAnotherConsumer() {
+        send(running, "github", "github", SECRET, Map.of("X-GitHub-Event", "push", "X-GitHub-Delivery", id), "{}");
+        String conflict = sendIssue(running, SECRET, "{\"action\":\"opened\",\"number\":1}")
+                .at("/rejection");
+        String ownId = ada.post(conflict + "/record-as-new", JSON, "{\"reason\":\"another event\"}")
+                .at("/event/id");
+        CONTRACTS.write("third", "{ id: third, types: [com.github.issues.*], reads: [] }");
+        ContractDirectory.reload(running.bean(ContractRegistry.class));
+        try {
+            for (String consumer : List.of("second", "third")) {
+                String request = "{\"events\":{\"consumer\":\"%s\"},\"deliver\":true,\"reason\":\"again\"}";
+                String replay =
+                        ada.post("/replays", JSON, request.formatted(consumer)).at("/href");
+                await().until(() -> ada.get(replay).state().equals("finished"));
+            }
+
+            assertThat(ada.get("/receipts?id=" + ownId).body().findValuesAsString("consumer"))
+                    .containsExactly("forward-github");
+            assertThat(ada.get("/receipts?id=" + id).body().findValuesAsString("consumer"))
+                    .containsExactlyInAnyOrder("forward-github", "second", "third");
+        } finally {
+            CONTRACTS.write("third", "{ id: third, types: [none], reads: [] }");
+            ContractDirectory.reload(running.bean(ContractRegistry.class));
+        }
+    }
+
+    @Test
     void verificationRequestIsAnsweredAndNotForwarded() {
         Response answer = send("slack", "{\"type\":\"url_verification\",\"challenge\":\"" + id + "\"}");
 
