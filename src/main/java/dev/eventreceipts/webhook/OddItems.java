@@ -4,8 +4,13 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.eventreceipts.cloudevent.StrictJson;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -38,14 +43,17 @@ final class OddItems {
                     .build())
             .build());
 
+    private static final Pattern BASE64_STRING = Pattern.compile("\"[\\w+/=]++\"");
+
     private OddItems() {}
 
     /**
      * The body as JSON, with the bytes of each odd item in a {@link BinaryNode}.
      *
+     * @param nested JSON Pointers to lists within an item. If only their items are odd, the rest of the item is read
      * @return null if there is no such list, or if what stands around it is not strict JSON
      */
-    static @Nullable JsonNode parse(byte[] body, JsonPointer list) {
+    static @Nullable JsonNode parse(byte[] body, JsonPointer list, List<String> nested) {
         String text = new String(body, ISO_8859_1);
         List<JsonNode> items = new ArrayList<>();
         try (JsonParser parser = LENIENT.createParser(text.toCharArray())) {
@@ -57,7 +65,7 @@ final class OddItems {
                 int start = (int) parser.currentTokenLocation().getCharOffset();
                 parser.skipChildren().finishToken();
                 byte[] item = text.substring(start, endOfToken(parser)).getBytes(ISO_8859_1);
-                items.add(Objects.requireNonNullElse(StrictJson.parse(item), BinaryNode.valueOf(item)));
+                items.add(Objects.requireNonNullElseGet(StrictJson.parse(item), () -> parseOdd(item, nested)));
             }
             JsonNode json = StrictJson.parse((before + "]" + text.substring(endOfToken(parser))).getBytes(ISO_8859_1));
             if (json != null && json.at(list) instanceof ArrayNode empty) {
@@ -68,6 +76,37 @@ final class OddItems {
         } catch (JacksonException e) {
             return null;
         }
+    }
+
+    private static JsonNode parseOdd(byte[] item, List<String> lists) {
+        for (String list : lists) {
+            String firstItem = list + "/0";
+            List<String> nested = lists.stream()
+                    .filter(other -> other.startsWith(firstItem + "/"))
+                    .map(other -> other.substring(firstItem.length()))
+                    .toList();
+            JsonNode json = parse(item, JsonPointer.compile(list), nested);
+            if (json != null) {
+                return json;
+            }
+        }
+        return BinaryNode.valueOf(item);
+    }
+
+    /** Puts the bytes of an event's odd items back into its JSON, where Jackson has written them in Base64. */
+    static byte[] restore(JsonNode event, byte[] json) {
+        Map<String, String> items = new HashMap<>();
+        findIn(event).forEach(item -> items.put(item.toString(), new String(item.binaryValue(), ISO_8859_1)));
+        return items.isEmpty()
+                ? json
+                : BASE64_STRING
+                        .matcher(new String(json, ISO_8859_1))
+                        .replaceAll(found -> Matcher.quoteReplacement(items.getOrDefault(found.group(), found.group())))
+                        .getBytes(ISO_8859_1);
+    }
+
+    private static Stream<JsonNode> findIn(JsonNode node) {
+        return node.isBinary() ? Stream.of(node) : node.valueStream().flatMap(OddItems::findIn);
     }
 
     /** Returns the first token of the value at a pointer; null if there is none. */

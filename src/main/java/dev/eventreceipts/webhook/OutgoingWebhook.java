@@ -16,6 +16,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.LongNode;
@@ -63,25 +64,31 @@ public final class OutgoingWebhook {
      *
      * @param type replaces the request's own; null to keep that
      * @param body a whole body, or the data of one event
-     * @throws IllegalArgumentException if the body must be JSON, and is not
+     * @throws IllegalArgumentException if the body is neither a form nor JSON with objects where values belong
      */
     public static ProviderRequest makeTest(
             Webhook description, @Nullable String type, Map<String, String> headers, byte[] body) {
         var request = new OutgoingWebhook(description, headers, body, null);
         boolean isForm = WebhookRequest.isForm(body);
+        WebhookRequest original = request.read();
+        boolean isFlat = isForm && original.findJsonInForm() == null;
+        if (isForm) {
+            request.body = original.json().toString().getBytes(UTF_8);
+        }
         List<String> ofType =
                 WebhookRequest.requiredPlaceholders(description.type()).toList();
         String ofId = WebhookRequest.requiredPlaceholders(description.id())
                 .filter(placeholder -> !ofType.contains(placeholder) && !placeholder.equals("{hash}"))
                 .findFirst()
                 .orElse("{/test_id}");
-        List<JsonPointer> places = isForm ? List.of(WHOLE_BODY) : description.findPlacesOfEvents(request.parseBody());
+        List<JsonPointer> places = description.findPlacesOfEvents(request.parseBody());
         for (JsonPointer place : places) {
-            if (!isForm || !ofId.startsWith("{/")) {
-                request.replace(place, ofId, "test-" + UUID.randomUUID());
-            }
+            request.replace(place, ofId, "test-" + UUID.randomUUID());
             if (type != null && !ofType.isEmpty()) {
-                request.replace(place, ofType.get(0), type);
+                request.replace(place, isFlat ? withoutNestedPointers(ofType.get(0)) : ofType.get(0), type);
+            }
+            if (description.signsFields() && request.parseBody().isEmpty()) { // An empty form cannot be signed.
+                request.replace(place, "{/test}", "true");
             }
             request.makeUp(place, description.type() + description.id(), "test");
             description
@@ -89,12 +96,20 @@ public final class OutgoingWebhook {
                     .filter(SignatureScheme::signsEachEvent)
                     .forEach(each -> request.makeUp(place, each.content(), "test"));
         }
+        if (isForm) {
+            request.body = original.toFormWith(request.parseBody());
+        }
         description.tokenHeaders().forEach(name -> request.headers.put(name, ""));
         request.headers.put(Delivery.TEST.name(), Delivery.TEST.value());
         request.headers.remove("Content-Type"); // It follows from the body that is sent.
         return isForm || !places.equals(List.of(WHOLE_BODY))
                 ? new ProviderRequest(request.headers, 0, null, request.body, false)
                 : ProviderRequest.rebuild(description, request.headers, request.body);
+    }
+
+    /** A form has no place for <code>/event/type</code>, so a later alternative gets the value. */
+    private static String withoutNestedPointers(String placeholder) {
+        return placeholder.replaceAll("/[^/|]*/[^|]*\\|", "");
     }
 
     private void replace(JsonPointer place, String placeholder, String value) {
@@ -209,13 +224,17 @@ public final class OutgoingWebhook {
             return;
         }
         byte[] replaced = StrictJson.replace(body, pointer, member.toString());
-        if (replaced == null && !json.isContainer()) {
-            throw new IllegalArgumentException("The body must be a JSON object: the provider writes " + pointer + ".");
-        }
-        if (replaced == null) {
+        body = replaced == null ? addMember(json, pointer, member) : replaced;
+    }
+
+    private static byte[] addMember(JsonNode json, JsonPointer pointer, JsonNode member) {
+        try {
             json.withObject(pointer.head()).set(pointer.last().getMatchingProperty(), member);
+            return json.toString().getBytes(UTF_8);
+        } catch (JacksonException | UnsupportedOperationException e) {
+            throw new IllegalArgumentException(
+                    "The body must have a JSON object where the provider writes " + pointer + ".", e);
         }
-        body = replaced == null ? json.toString().getBytes(UTF_8) : replaced;
     }
 
     private JsonNode parseBody() {

@@ -425,7 +425,7 @@ public record Webhook(
     }
 
     JsonNode eventsIn(WebhookRequest request) {
-        return events == null ? MissingNode.getInstance() : eventsIn(request.jsonWithList(placeOfEvents()));
+        return events == null ? MissingNode.getInstance() : eventsIn(request.jsonWithList(placeOfEvents(), lists));
     }
 
     private JsonNode eventsIn(JsonNode body) {

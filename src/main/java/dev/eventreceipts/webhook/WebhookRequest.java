@@ -165,15 +165,12 @@ public final class WebhookRequest {
 
     /** The same request with one of its events as the body. */
     WebhookRequest withBody(JsonNode event) {
-        if (event.isBinary()) { // It is one of the OddItems.
-            return new WebhookRequest(headers, query, url, event.binaryValue());
-        }
         // UTF-8 has no bytes for a lone surrogate, so it stays an escape sequence.
         String text = LONE_SURROGATE
                 .matcher(event.toString())
                 .replaceAll(found -> Matcher.quoteReplacement(
                         "\\u%04X".formatted((int) found.group().charAt(0))));
-        return new WebhookRequest(headers, query, url, text.getBytes(UTF_8));
+        return new WebhookRequest(headers, query, url, OddItems.restore(event, text.getBytes(UTF_8)));
     }
 
     /**
@@ -220,10 +217,13 @@ public final class WebhookRequest {
         return json;
     }
 
-    /** Like {@link #json()}, but tolerates {@link OddItems} in the list at this place. */
-    JsonNode jsonWithList(JsonPointer list) {
+    /**
+     * Like {@link #json()}, but tolerates {@link OddItems} in the list at this place, and in the lists within its
+     * items.
+     */
+    JsonNode jsonWithList(JsonPointer list, List<String> nested) {
         if (json().isMissingNode()) {
-            json = Objects.requireNonNullElse(OddItems.parse(body, list), json());
+            json = Objects.requireNonNullElse(OddItems.parse(body, list, nested), json());
         }
         return json();
     }
@@ -232,13 +232,27 @@ public final class WebhookRequest {
         return FORM.matcher(new String(body, ISO_8859_1)).lookingAt();
     }
 
-    /** Slack and GitHub put their JSON into the only field of a form. */
     private byte[] formAsJson() {
-        MultiValueMap<String, String> fields = fields(new String(body, ISO_8859_1));
-        List<String> values = fields.values().stream().flatMap(List::stream).toList();
+        return Objects.requireNonNullElseGet(findJsonInForm(), () -> toJson(fields(new String(body, ISO_8859_1))));
+    }
+
+    /** Slack and GitHub put their JSON into the only field of a form. Null for any other form. */
+    byte @Nullable [] findJsonInForm() {
+        List<String> values = fields(new String(body, ISO_8859_1)).values().stream()
+                .flatMap(List::stream)
+                .toList();
         byte[] only = (values.size() == 1 ? values.get(0) : "").getBytes(ISO_8859_1);
         JsonNode inner = StrictJson.parse(only);
-        return inner != null && inner.isContainer() ? only : toJson(fields);
+        return inner != null && inner.isContainer() ? only : null;
+    }
+
+    /** The reverse of {@link #json()} for a request with a form: a form of the same kind with this JSON. */
+    byte[] toFormWith(JsonNode changed) {
+        String name = new String(body, UTF_8).split("=", 2)[0];
+        return toForm(
+                findJsonInForm() == null
+                        ? changed
+                        : JsonNodeFactory.instance.objectNode().put(name, changed.toString()));
     }
 
     private static byte[] toJson(MultiValueMap<String, String> fields) {

@@ -2,6 +2,7 @@ package dev.eventreceipts.webhook;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.eventreceipts.cloudevent.Delivery;
 import dev.eventreceipts.cloudevent.StrictJson;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -199,6 +201,56 @@ class ProviderRequestTests {
             assertThat((String) attributes.get("type"))
                     .contains(webhook.placeOfType().isEmpty() ? "" : "chosen");
         }
+    }
+
+    static List<String> knownProviders() {
+        return Webhook.knownProviders();
+    }
+
+    private static OutgoingWebhook sendTest(Webhook webhook, @Nullable String type, String body) {
+        Map<String, String> headers = new HashMap<>();
+        webhook.contextHeaders().forEach(name -> headers.put(name, "test"));
+        List<String> secrets =
+                webhook.generateSigningKey().stream().map(SigningKey::secret).toList();
+        return OutgoingWebhook.makeTest(webhook, type, headers, body.getBytes(UTF_8))
+                .sign(webhook, URL, secrets, NOW);
+    }
+
+    @ParameterizedTest
+    @MethodSource("knownProviders")
+    void untouchedTestFormMakesAnEventAndAnOddBodyAtWorstAMessage(String provider) {
+        Webhook webhook = Webhook.valueOf(provider);
+
+        assertThat(attributes(webhook, sendTest(webhook, null, "{}"))).containsKeys("id", "type");
+        assertThat(attributes(webhook, sendTest(webhook, "", "{}"))).containsKeys("id", "type");
+        assertThat(List.of(
+                        "",
+                        "1",
+                        "null",
+                        "[]",
+                        "[1]",
+                        "a=1",
+                        "a=[1]",
+                        "{\"entry\":[1],\"events\":1,\"event\":[],\"data\":1,\"signature\":1}",
+                        "{\"notificationItems\":[{\"NotificationRequestItem\":3}]}"))
+                .map(body -> catchThrowable(() -> sendTest(webhook, "chosen", body)))
+                .allMatch(failure -> failure == null || failure instanceof IllegalArgumentException);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "twilio, MessageSid=SM1&MessageStatus=sent, MessageSid=SM1",
+        "slack, command=%2Fx&text=b, command=%2Fx",
+        "slack, payload=%7B%22a%22%3A1%7D, payload=%7B%22a%22%3A1"
+    })
+    void testEventInAFormGetsItsTypeAndANewId(String provider, String form, String kept) {
+        Webhook webhook = Webhook.valueOf(provider);
+
+        OutgoingWebhook request = sendTest(webhook, "chosen", form);
+
+        assertThat(request.body()).asString(UTF_8).contains(kept);
+        assertThat(attributes(webhook, request)).containsEntry("type", "chosen");
+        assertThat((String) attributes(webhook, request).get("id")).startsWith("test-");
     }
 
     /** Needs openssl. In place of curl, a function prints its arguments. */

@@ -171,6 +171,9 @@ class WebhookTests {
                 .containsExactly("{'a':'ä'}", "12", odd, "null");
         assertThat(bodies("okta", "{'a':{'events':[]},'data':{'b':[1],'events':[" + odd + ",{}]},'c':1}"))
                 .containsExactly(odd, "{}");
+        String entry = "{'id':'ä','changes':[{'value':{'statuses':[%s]}}]}";
+        assertThat(bodies("whatsapp", "{'entry':[" + entry.formatted("{'a':1}," + odd + ",{'a':3}") + "]}"))
+                .containsExactly(entry.formatted("{'a':1}"), entry.formatted(odd), entry.formatted("{'a':3}"));
     }
 
     @Test
