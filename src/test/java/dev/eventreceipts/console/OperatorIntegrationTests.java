@@ -315,7 +315,9 @@ class OperatorIntegrationTests {
             URL address = links.remove();
             Page page = browser.getPage(address);
             if (page.getWebResponse().getStatusCode() == 200 && page instanceof HtmlPage html) {
-                for (DomAttr link : html.<DomAttr>getByXPath("//main//@href | //nav//@href | //@hx-get")) {
+                // The address of a form needs its fields.
+                String linksOfPage = "//main//@href | //nav//@href | //*[not(self::form)]/@hx-get";
+                for (DomAttr link : html.<DomAttr>getByXPath(linksOfPage)) {
                     URL next = html.getFullyQualifiedUrl(link.getValue());
                     // of the links that export a list or remove one of its filters, one of each kind is enough
                     String kind =

@@ -325,7 +325,7 @@ class NoticeIntegrationTests {
     private static void backdate(String table, String column, String condition) {
         PostgresServer.execute(
                 database,
-                "update event_receipts_%s set %2$s = %2$s - interval '2 days' where %3$s"
+                "update event_receipts_%s set %s = current_timestamp - interval '2 days' where %s"
                         .formatted(table, column, condition));
     }
 

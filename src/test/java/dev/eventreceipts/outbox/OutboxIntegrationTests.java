@@ -460,7 +460,8 @@ class OutboxIntegrationTests {
                     Map.of("Content-Type", "application/json"),
                     "{\"reason\":\"test\"}");
             assertThat(response.status()).isEqualTo(202);
-            assertThat(response.text()).isEqualTo("{\"changed\":1000}");
+            // On a slow machine, the background begins before the request has ended.
+            assertThat(response.body().path("changed").intValue()).isBetween(1000, 1999);
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> count("crowd", "state = 'pending' and due_at <= current_timestamp") == 2000);
             jdbc.update("delete from event_receipts_outbox where target = 'crowd'");
