@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
+import org.flywaydb.core.api.FlywayException;
 import org.flywaydb.core.api.MigrationInfoService;
 import org.flywaydb.core.api.MigrationState;
 import org.flywaydb.core.api.callback.BaseCallback;
@@ -94,8 +95,23 @@ final class Migrations {
         }
         if (history.current() != null) {
             log.info("Migrating the database. While a backup or a query locks a table, this fails and is tried again");
+        } else if (isPostgres) {
+            return migrateForTheFirstTime(flyway);
         }
         return flyway.migrate().migrationsExecuted;
+    }
+
+    /**
+     * Flyway looks for its history before it takes its lock, and fails if another receiver creates it in between. The
+     * second attempt finds the history. Any other failure simply happens again.
+     */
+    private static int migrateForTheFirstTime(Flyway flyway) {
+        try {
+            return flyway.migrate().migrationsExecuted;
+        } catch (FlywayException e) {
+            log.debug("The first migration failed; trying once more", e);
+            return flyway.migrate().migrationsExecuted;
+        }
     }
 
     private static String sqlState(Throwable failure) {
