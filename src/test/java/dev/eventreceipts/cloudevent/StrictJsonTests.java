@@ -70,8 +70,16 @@ class StrictJsonTests {
         assertThat(parse("[".repeat(64) + "]".repeat(64))).isNotNull();
         assertThat(parse("[".repeat(65) + "]".repeat(65))).isNull();
         assertThat(parse("{\"a\":".repeat(5000) + "1" + "}".repeat(5000))).isNull();
-        assertThat(parse("[0" + ",0".repeat(99_000) + "]")).isNotNull();
-        assertThat(parse("[0" + ",0".repeat(100_000) + "]")).isNull();
+    }
+
+    @Test
+    void onlyCloudEventsHaveALimitOfTokens() {
+        byte[] allowed = ("[0" + ",0".repeat(99_000) + "]").getBytes(StandardCharsets.UTF_8);
+        byte[] tooMany = ("[0" + ",0".repeat(100_000) + "]").getBytes(StandardCharsets.UTF_8);
+
+        assertThat(StrictJson.parseCloudEvent(allowed)).hasSize(99_001);
+        assertThat(StrictJson.parseCloudEvent(tooMany)).isNull();
+        assertThat(StrictJson.parse(tooMany)).hasSize(100_001);
     }
 
     /** Aa and BB have the same hash code. */
