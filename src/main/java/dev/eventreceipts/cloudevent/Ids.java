@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -53,9 +54,25 @@ public final class Ids {
      */
     public static UUID rejectionId(
             @Nullable String producer, ValidEvent event, @Nullable String consumer, List<Violation> violations) {
+        return rejectionId(producer, event, consumer, violations, event.json(), Stream.empty());
+    }
+
+    /**
+     * The id that the rejection would have with these data, and with the values of these extensions as a part of it.
+     */
+    public static UUID rejectionId(
+            @Nullable String producer,
+            ValidEvent event,
+            @Nullable String consumer,
+            List<Violation> violations,
+            JsonNode data,
+            Stream<String> extensions) {
         return id(event.source(), event.id(), parts -> {
-            addContent(event, event.json(), parts.text(producer).text(consumer).text(event.dataschema()));
+            addContent(event, data, parts.text(producer).text(consumer).text(event.dataschema()));
             violations.forEach(violation -> parts.text(violation.reason()));
+            extensions
+                    .filter(event.extensions()::containsKey)
+                    .forEach(name -> parts.text(name).text(event.attribute(name)));
         });
     }
 

@@ -7,6 +7,7 @@ import dev.eventreceipts.cloudevent.ValidEvent;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.ledger.Outcome.Refusal;
 import dev.eventreceipts.ledger.Outcome.State;
+import dev.eventreceipts.webhook.Webhook;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,22 +30,39 @@ public record NewRejection(
         List<String> offeredTo,
         Instant firstSeenAt) {
 
-    /** A valid event that a consumer refuses, or that no consumer takes. */
+    /**
+     * A valid event that a consumer refuses, or that no consumer takes.
+     *
+     * @param webhook null unless the producer is a provider. Its retries share one rejection
+     */
     public static NewRejection fromValid(
-            Candidate.Valid valid, Refusal refusal, List<String> offeredTo, Instant firstSeenAt) {
+            Candidate.Valid valid,
+            Refusal refusal,
+            List<String> offeredTo,
+            Instant firstSeenAt,
+            @Nullable Webhook webhook) {
         ValidEvent event = valid.event();
         Delivery delivery = valid.delivery();
-        UUID id = Ids.rejectionId(delivery.producer(), event, refusal.consumer(), refusal.violations());
+        UUID id = webhook == null
+                ? Ids.rejectionId(delivery.producer(), event, refusal.consumer(), refusal.violations())
+                : Ids.rejectionId(
+                        delivery.producer(),
+                        event,
+                        refusal.consumer(),
+                        refusal.violations(),
+                        webhook.withoutChanges(event.json()),
+                        webhook.stableExtensionsBesideData());
         String schemaVersion =
                 event.schemaVersion() == null ? null : event.schemaVersion().asString();
         return new NewRejection(id, refusal, event.summary(), schemaVersion, delivery, offeredTo, firstSeenAt);
     }
 
     /** Returns one for each refusal of a delivered candidate, in their order. */
-    static List<NewRejection> fromOutcome(Candidate candidate, Outcome outcome, Instant firstSeenAt) {
+    static List<NewRejection> fromOutcome(
+            Candidate candidate, Outcome outcome, Instant firstSeenAt, @Nullable Webhook webhook) {
         if (candidate instanceof Candidate.Valid event) {
             return outcome.refusals().stream()
-                    .map(refusal -> fromValid(event, refusal, event.consumers(), firstSeenAt))
+                    .map(refusal -> fromValid(event, refusal, event.consumers(), firstSeenAt, webhook))
                     .toList();
         }
         return List.of(fromInvalid((Candidate.Invalid) candidate, firstSeenAt));

@@ -7,6 +7,7 @@ import dev.eventreceipts.database.DatabaseClock;
 import dev.eventreceipts.database.SqlValues;
 import dev.eventreceipts.database.SqlWriter;
 import dev.eventreceipts.ledger.Outcome.Refusal;
+import dev.eventreceipts.webhook.Webhook;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.charset.StandardCharsets;
@@ -54,17 +55,20 @@ public class RejectionKeeper {
     private final Database database;
     private final DatabaseClock clock;
     private final UnwantedTypes unwanted;
+    private final WebhookRetries webhooks;
     private final Counter unkept;
     private final Counter dropped;
 
     RejectionKeeper(
             RejectionQuota quota,
             UnwantedTypes unwanted,
+            WebhookRetries webhooks,
             Database database,
             DatabaseClock clock,
             MeterRegistry registry) {
         this.quota = quota;
         this.unwanted = unwanted;
+        this.webhooks = webhooks;
         this.database = database;
         this.clock = clock;
         this.unkept = Counter.builder("event_receipts.rejections.unkept")
@@ -107,7 +111,12 @@ public class RejectionKeeper {
             // They count as a microsecond apart, so that a replay keeps the order of a batch or a partition.
             Instant seenAt = now.plus(i, ChronoUnit.MICROS);
             Outcome outcome = outcomes.get(i);
-            rejections.add(outcome.erased() ? List.of() : NewRejection.fromOutcome(candidates.get(i), outcome, seenAt));
+            Webhook webhook =
+                    webhooks.findDescription(candidates.get(i).delivery().producer());
+            rejections.add(
+                    outcome.erased()
+                            ? List.of()
+                            : NewRejection.fromOutcome(candidates.get(i), outcome, seenAt, webhook));
         }
         Set<UUID> kept = keep(writer, rejections.stream().flatMap(List::stream).toList(), now, this::takeSpaceOrCount);
         List<Outcome> answers = new ArrayList<>();

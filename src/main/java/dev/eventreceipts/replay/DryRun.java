@@ -11,6 +11,7 @@ import dev.eventreceipts.ledger.NewRejection;
 import dev.eventreceipts.ledger.Outcome;
 import dev.eventreceipts.ledger.Outcome.Refusal;
 import dev.eventreceipts.ledger.Rejection;
+import dev.eventreceipts.webhook.Webhook;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ public final class DryRun {
 
     private final StoredInput input;
     private final Rejection rejection;
+    private final @Nullable Webhook webhook;
     private final List<Outcome> ledgerOutcomes;
     private final Map<UUID, List<Recording>> recordings;
 
@@ -56,20 +58,21 @@ public final class DryRun {
     /**
      * @param ledgerOutcomes what the ledger says about each valid event
      * @param recordings of the input's events, by {@link Ids#lowest(UUID)}
-     * @param isFromProvider whether the input is a provider's webhook
+     * @param webhook null unless the input is a provider's webhook
      * @param findKept tells which refused inputs an open or a dismissed rejection keeps
      */
     DryRun(
             StoredInput input,
             List<Outcome> ledgerOutcomes,
             Map<UUID, List<Recording>> recordings,
-            boolean isFromProvider,
+            @Nullable Webhook webhook,
             Function<List<NewRejection>, Set<UUID>> findKept) {
         this.input = input;
         this.rejection = input.rejection();
+        this.webhook = webhook;
         this.ledgerOutcomes = ledgerOutcomes;
         this.recordings = recordings;
-        ledgerOutcomes.forEach(outcome -> outcomes.add(isFromProvider ? outcome : withoutCorrectedRefusals(outcome)));
+        ledgerOutcomes.forEach(outcome -> outcomes.add(webhook != null ? outcome : withoutCorrectedRefusals(outcome)));
         this.areInvalidEventsCorrected =
                 input.invalidEvents().stream().allMatch(event -> addCorrections(event, rejection.consumer()));
         this.otherRejections = findKept.apply(refusedByOthers());
@@ -169,7 +172,7 @@ public final class DryRun {
                         rejection.offeredTo().orElse(List.of()).stream(), event.consumers().stream())
                 .distinct()
                 .toList();
-        return NewRejection.fromValid(event, refusal, offeredTo, place);
+        return NewRejection.fromValid(event, refusal, offeredTo, place, webhook);
     }
 
     /** An identity conflict is never corrected: only a person can tell which of the two events is right. */

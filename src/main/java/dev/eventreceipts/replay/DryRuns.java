@@ -21,6 +21,7 @@ import dev.eventreceipts.ledger.Outcome;
 import dev.eventreceipts.ledger.Rejection;
 import dev.eventreceipts.ledger.RejectionKeeper;
 import dev.eventreceipts.ledger.WebhookRetries;
+import dev.eventreceipts.webhook.Webhook;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -130,8 +131,8 @@ public class DryRuns {
         for (StoredInput input : inputs) {
             List<Outcome> own =
                     input.validEvents().stream().map(event -> outcomes.next()).toList();
-            boolean isFromProvider = webhooks.findDescription(input.rejection().producer()) != null;
-            runs.add(new DryRun(input, own, recordings, isFromProvider, keeper::findUnresolved));
+            Webhook webhook = webhooks.findDescription(input.rejection().producer());
+            runs.add(new DryRun(input, own, recordings, webhook, keeper::findUnresolved));
         }
         return runs;
     }

@@ -64,8 +64,12 @@ class EventReplayer {
             for (Outcome.Refusal refusal : outcomes.get(i).refusals()) {
                 // The rejection names all consumers, so that its own replay reaches none of the others.
                 List<String> offeredTo = consumersOf(event, snapshot);
-                refused.add(
-                        NewRejection.fromValid(withInput(candidates.get(i)), refusal, offeredTo, event.arrivedAt()));
+                refused.add(NewRejection.fromValid(
+                        withInput(candidates.get(i)),
+                        refusal,
+                        offeredTo,
+                        event.arrivedAt(),
+                        webhooks.findDescription(event.producer())));
             }
         }
         Set<UUID> kept = keeper.keepFromReplay(refused);

@@ -14,7 +14,8 @@
             "query",
             "security",
             "traffic",
-            "web"
+            "web",
+            "webhook"
         })
 package dev.eventreceipts.replay;
 

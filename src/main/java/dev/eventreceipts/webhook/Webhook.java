@@ -524,6 +524,14 @@ public record Webhook(
                 .sorted();
     }
 
+    /** Those {@link #stableExtensions} that do not come from an event's data. */
+    public Stream<String> stableExtensionsBesideData() {
+        return stableExtensions()
+                .filter(name -> WebhookRequest.keptNames(extensions.getOrDefault(name, ""))
+                        .findAny()
+                        .isPresent());
+    }
+
     /**
      * The id that a delivery had before the description changed, or before its hash left out what changes in retries.
      * Null if neither has happened.

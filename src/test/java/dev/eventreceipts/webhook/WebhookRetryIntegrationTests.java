@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -185,6 +186,10 @@ class WebhookRetryIntegrationTests {
                 .toList();
 
         assertThat(send(shops.toArray(Request[]::new))).containsExactly(RECORDED, DUPLICATE, CONFLICT);
+        Map<String, String> third = new HashMap<>(shops.get(2).headers);
+        third.put("X-Shopify-Shop-Domain", "c");
+        assertThat(new Request("shopify", third, "{}").send().at("/rejection"))
+                .isNotEqualTo(shops.get(2).send().at("/rejection"));
     }
 
     @Test
@@ -287,7 +292,8 @@ class WebhookRetryIntegrationTests {
     void conflictAndItsRetryBecomeOneNewEventThatCanBeErased() {
         stripe(100, 2).send();
         String conflict = stripe(200, 2).send().at("/rejection");
-        String retry = stripe(200, 1).send().at("/rejection");
+        assertThat(stripe(200, 1).send().at("/rejection")).isEqualTo(conflict);
+        assertThat(ada.get(conflict).at("/count")).isEqualTo("2");
 
         Response recorded = ada.post(conflict + "/record-as-new", JSON, REASON);
 
@@ -296,6 +302,7 @@ class WebhookRetryIntegrationTests {
         assertThat(ada.get("/outbox/" + recorded.at("/receipts/0/id")).at("/target"))
                 .isEqualTo("away");
         assertThat(ada.get(conflict).at("/resolution")).isEqualTo("resolved");
+        String retry = stripe(200, 0).send().at("/rejection");
         assertThat(ada.post(retry + "/record-as-new", JSON, REASON).line()).isEqualTo(DUPLICATE);
         assertThat(ada.post(conflict + "/record-as-new", JSON, REASON).status()).isEqualTo(409);
 
