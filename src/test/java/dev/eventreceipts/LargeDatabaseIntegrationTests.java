@@ -422,7 +422,8 @@ class LargeDatabaseIntegrationTests {
             jdbc.sql("""
                     insert into event_receipts_audit_entry (id, at, operator, action, target, outcome)
                     select md5(n::text)::uuid, now() - n * interval '1 second', case n % 2 when 0 then 'ada' else 'bob' end,
-                        case when n % 2 = 0 and n < 20000 then 'dismiss' else 'replay' end, '/rejections/' || n, 'done'
+                        case when n % 2 = 0 and n < 20000 then 'dismiss' else 'replay' end,
+                        '/rejections/' || md5(n::text)::uuid, 'done'
                     from generate_series(1, 20000) n""").update();
 
             Response page = receiver.get("/audit?operator=ada&action=replay");

@@ -68,6 +68,8 @@ public class ContractDraft {
     static final Pattern DELIVERY_COUNTER =
             Pattern.compile("(?i)pending_webhooks|attempt_?number|delivery_?attempt|retry_?count|redelivery");
 
+    private static final String BY_NAME = " # no number: this version is matched by its name";
+
     /** The list of accepted versions in block style, and the indentation of its items. */
     private static final Pattern ACCEPTS =
             Pattern.compile("(?m)^accepts:[^\\S\\n]*(#.*)?\\n( *)- .*\\n(( +| *- |#).*\\n)*");
@@ -347,11 +349,11 @@ public class ContractDraft {
             ConsumerContract contract, ValidEvent event, List<Question> questions, Map<String, JsonPointer> places) {
         String text = contracts.text(contract);
         if (contract.findVersion(event) != null) {
-            return places.isEmpty() ? text : with(contract, event, places).toYaml();
+            return places.isEmpty() ? text : toShortYaml(with(contract, event, places));
         }
         Matcher accepts = ACCEPTS.matcher(text);
         if (!accepts.find()) { // it is written in another style
-            text = contract.toYaml();
+            text = toShortYaml(contract);
             accepts = ACCEPTS.matcher(text);
             accepts.find();
         }
@@ -365,6 +367,9 @@ public class ContractDraft {
             lines.add("  adapt:");
             places.forEach((field, place) -> lines.add("    - " + adapter(field, place)));
         }
+        if (version(event, nextNumber(contract)).startsWith("{ version: 0, name:")) {
+            lines.set(0, lines.get(0) + BY_NAME);
+        }
         for (Question question : questions) {
             String field = question.field().name();
             if (!places.containsKey(field)) {
@@ -376,6 +381,13 @@ public class ContractDraft {
         return text.substring(0, accepts.end())
                 + lines.stream().map(line -> indent + line + "\n").collect(Collectors.joining())
                 + text.substring(accepts.end());
+    }
+
+    /** Leaves out what is the default, and explains the number of versions that have only a name. */
+    private static String toShortYaml(ConsumerContract contract) {
+        return contract.toYaml()
+                .replaceAll("(?m)^(result-version: 1|reads: \\[])\\n", "")
+                .replaceAll("(?m)^  - version: 0(?=\\n    name:)", "$0" + BY_NAME);
     }
 
     static String adapter(String field, JsonPointer place) {

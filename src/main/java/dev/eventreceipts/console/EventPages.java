@@ -19,6 +19,7 @@ import dev.eventreceipts.query.RejectionSearch;
 import dev.eventreceipts.replay.Dismissals;
 import dev.eventreceipts.replay.Replayer;
 import dev.eventreceipts.security.Operators;
+import dev.eventreceipts.security.SecurityProperties;
 import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemException;
@@ -79,6 +80,7 @@ class EventPages {
     private final Texts texts;
     private final CurlCommands commands;
     private final Receipts receipts;
+    private final SecurityProperties security;
 
     EventPages(
             ReceiptSearch search,
@@ -91,7 +93,8 @@ class EventPages {
             Dismissals dismissals,
             Texts texts,
             CurlCommands commands,
-            Receipts receipts) {
+            Receipts receipts,
+            SecurityProperties security) {
         this.search = search;
         this.rejections = rejections;
         this.rejectionSearch = rejectionSearch;
@@ -103,6 +106,7 @@ class EventPages {
         this.texts = texts;
         this.commands = commands;
         this.receipts = receipts;
+        this.security = security;
     }
 
     @GetMapping("/console/events")
@@ -294,7 +298,11 @@ class EventPages {
         Instant first = Collections.min(Stream.concat(
                         steps.stream().map(Step::at), history.events().stream().map(RecordedEvent::arrivedAt))
                 .toList());
-        steps.add(0, new Step(first, "sent", producer, "sent it", null));
+        steps.add(
+                0,
+                security.isProvider(producer) && isTest(history)
+                        ? new Step(first, "sent", "An operator", "sent it as a test, in the name of " + producer, null)
+                        : new Step(first, "sent", producer, "sent it", null));
         if (repeats > 0) {
             String times = repeats == 1 ? "once more" : repeats + " times more";
             steps.add(new Step(last, "sent", producer, "sent it " + times, "Repeats have no effect"));
@@ -310,6 +318,12 @@ class EventPages {
         steps.sort(Comparator.comparing(step ->
                 step.text.equals(REPLAYED) ? Collections.max(List.of(step.at.minusSeconds(1), first)) : step.at));
         return steps;
+    }
+
+    private static boolean isTest(History history) {
+        return history.events().isEmpty()
+                ? history.rejections().get(0).delivery().isTest()
+                : history.events().get(0).toCloudEvent().extensions().containsKey("test");
     }
 
     private static Step toStep(StoredReceipt receipt) {

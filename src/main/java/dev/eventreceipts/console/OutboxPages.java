@@ -154,7 +154,7 @@ class OutboxPages {
             case RESEND -> true;
             case DISMISS -> areMany;
             case CONFIRM -> areMany && cause == null;
-            case RETRY -> areMany && mayRepeat && !Cause.isErrorOfTarget(cause);
+            case RETRY -> areMany && mayRepeat;
         };
     }
 

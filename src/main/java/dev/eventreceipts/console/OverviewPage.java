@@ -10,10 +10,13 @@ import dev.eventreceipts.query.Incidents;
 import dev.eventreceipts.query.Incidents.OpenIncidents;
 import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.traffic.Traffic.Bar;
+import dev.eventreceipts.web.CappedCount;
 import dev.eventreceipts.web.Paging;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.stereotype.Controller;
@@ -74,9 +77,27 @@ class OverviewPage {
                 .addAttribute("spaceTaken", quota.percentTaken())
                 .addAttribute("targets", targets)
                 .addAttribute("outages", outages)
+                .addAttribute("undelivered", countUndelivered(outages))
+                .addAttribute("nextAttempts", findFutureAttempts(outages))
                 .addAttribute("late", Instant.now().minus(LATE))
                 .addAttribute("events", EventPages.byEvent(latest));
         return "overview";
+    }
+
+    private static CappedCount countUndelivered(List<Outage> outages) {
+        return outages.stream().map(outage -> outage.target().unfinished()).reduce(CappedCount.ZERO, CappedCount::plus);
+    }
+
+    /** When each target is tried next, unless a message is due already. */
+    private static Map<String, Instant> findFutureAttempts(List<Outage> outages) {
+        Map<String, Instant> byTarget = new HashMap<>();
+        for (Outage outage : outages) {
+            Instant next = outage.nextAttemptAt();
+            if (next != null && next.isAfter(Instant.now())) {
+                byTarget.put(outage.target().name(), next);
+            }
+        }
+        return byTarget;
     }
 
     @GetMapping("/console/unwanted")

@@ -5,6 +5,8 @@ import dev.eventreceipts.cloudevent.StrictJson;
 import dev.eventreceipts.cloudevent.Violation;
 import dev.eventreceipts.host.HostDatabase;
 import dev.eventreceipts.ledger.Rejection;
+import dev.eventreceipts.ledger.Rejections;
+import dev.eventreceipts.outbox.OutboxMessages;
 import dev.eventreceipts.replay.ReplayJob;
 import dev.eventreceipts.replay.ReplayJobs;
 import dev.eventreceipts.security.LocalAccess;
@@ -42,12 +44,22 @@ class Texts {
 
     private final JsonMapper json;
     private final ReplayJobs replays;
+    private final OutboxMessages messages;
+    private final Rejections rejections;
     private final HostDatabase database;
     private final LocalAccess local;
 
-    Texts(JsonMapper json, ReplayJobs replays, HostDatabase database, LocalAccess local) {
+    Texts(
+            JsonMapper json,
+            ReplayJobs replays,
+            OutboxMessages messages,
+            Rejections rejections,
+            HostDatabase database,
+            LocalAccess local) {
         this.json = json;
         this.replays = replays;
+        this.messages = messages;
+        this.rejections = rejections;
         this.database = database;
         this.local = local;
     }
@@ -78,6 +90,32 @@ class Texts {
         String id = action.target().replaceFirst(".*/", "");
         boolean isReplay = action.action().startsWith("replay-");
         return isReplay ? replays.find(UUID.fromString(id)).orElse(null) : null;
+    }
+
+    /**
+     * The consumer, event or target that an action was about; null if there is none, or it has been removed. Events are
+     * looked up, so the audit log keeps no id that an erasure would have to find.
+     */
+    public @Nullable String subject(AuditEntry action) {
+        String[] path = action.target().substring(Links.to("").length() + 1).split("/|\\?target=", 2);
+        if (path.length < 2) {
+            return null;
+        }
+        return switch (path[0]) {
+            case "consumers" -> path[1];
+            case "rejections" ->
+                rejections
+                        .findById(UUID.fromString(path[1]))
+                        .map(rejection -> rejection.event().abbreviated().id())
+                        .orElse(null);
+            case "outbox" ->
+                action.target().contains("?target=")
+                        ? "for " + UriUtils.decode(path[1], StandardCharsets.UTF_8)
+                        : messages.findById(UUID.fromString(path[1]))
+                                .map(message -> message.event().abbreviated().id() + " for " + message.target())
+                                .orElse(null);
+            default -> null;
+        };
     }
 
     /** Such as "1 attempt" and "1,200 events". */

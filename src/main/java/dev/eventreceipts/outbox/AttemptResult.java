@@ -49,6 +49,11 @@ enum AttemptResult {
         this.availability = availability;
     }
 
+    /** Whether a stored result is that of a confirmed attempt. */
+    static boolean isSuccess(String result) {
+        return result.startsWith("status 2") || result.equals(STORED.text) || result.equals(HANDLED.text);
+    }
+
     Attempt toAttempt() {
         return new Attempt(outcome, availability, text, "", Duration.ZERO);
     }

@@ -13,6 +13,7 @@ import dev.eventreceipts.web.Page;
 import dev.eventreceipts.web.Paging;
 import dev.eventreceipts.web.ProblemException;
 import dev.eventreceipts.web.ProblemType;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 import org.springframework.util.StringUtils;
+import org.springframework.web.util.UriUtils;
 
 /** Stores what people decide about messages, and writes it to the audit log. */
 @Component
@@ -34,8 +36,8 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
 
     /** What a person must know before a {@link Decision#RESEND}. */
     public static final String RESEND_WARNING = """
-            The target has confirmed these events, and will process them once more. A URL gets a new Idempotency-Key, \
-            and a listener or handler makes its changes again. The events' own ids stay the same.""";
+            These events count as delivered. The target will process them once more. A URL gets a new \
+            Idempotency-Key, and a listener or handler makes its changes again. The events' own ids stay the same.""";
 
     /** The results that a job counts. */
     public static final String CHANGED = "changed";
@@ -242,12 +244,22 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
             if (paths.size() == 1) {
                 audit.add(command.operator, action, paths.get(0), command.reason, state);
             } else if (paths.size() > 1) {
-                audited.add(
-                        audit.add(command.operator, action, "/outbox", command.reason, paths.size() + " " + state),
-                        paths);
+                String outcome = paths.size() + " " + state;
+                audited.add(audit.add(command.operator, action, findListOf(changed), command.reason, outcome), paths);
             }
             return changed.size();
         });
+    }
+
+    /** The path of a list with these messages. It names their target, if all have the same. */
+    private String findListOf(List<UUID> messages) {
+        List<String> targets = jdbc.queryForList(
+                "select distinct target from event_receipts_outbox where receipt = any(?)",
+                String.class,
+                SqlValues.ids(messages));
+        return targets.size() == 1
+                ? "/outbox?target=" + UriUtils.encode(Objects.requireNonNull(targets.get(0)), StandardCharsets.UTF_8)
+                : "/outbox";
     }
 
     /** Returns those of the locked messages that it has changed. */

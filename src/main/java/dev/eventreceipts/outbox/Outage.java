@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param causes first consumers without a target, then causes that are still retried, and of these the largest first
  * @param blockedKeys the ten keys in strict order whose heads have failed last
+ * @param nextAttemptAt null if nothing is sent until a person decides
  * @param trend how many of the unfinished messages came in each five minutes of the last two hours
  * @param lastFailed the five messages that have failed last
  * @param recovered whether the target has processed a message since the last of them failed
@@ -33,6 +34,11 @@ public record Outage(
 
     public CappedCount uncertain() {
         return causes.stream().map(Cause::uncertain).reduce(CappedCount.ZERO, CappedCount::plus);
+    }
+
+    /** Whether the target works again, and the failed messages follow without a decision. */
+    public boolean endsByItself() {
+        return recovered && target.undecided().value() == 0;
     }
 
     public List<Cause> causesWithoutTarget() {

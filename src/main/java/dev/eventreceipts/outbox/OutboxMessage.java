@@ -131,6 +131,11 @@ public class OutboxMessage implements Sized {
         return result;
     }
 
+    /** Whether a person has said that it arrived, and no attempt has succeeded. */
+    public boolean confirmedByOperator() {
+        return state == MessageState.CONFIRMED && (result == null || !AttemptResult.isSuccess(result));
+    }
+
     /** The last ten attempts, the newest first. */
     @JsonProperty
     public List<PastAttempt> history() {

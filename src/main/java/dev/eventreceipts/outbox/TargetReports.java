@@ -105,14 +105,16 @@ public class TargetReports {
                 && causes.get(0).missingTarget() == null
                 && counts.hasSucceededSince(
                         name, Objects.requireNonNull(lastFailed.get(0).failedAt()));
-        return new Outage(
-                target,
-                causes,
-                findBlockedKeys(name),
-                counts.findFirstDue(name).orElse(null),
-                findTrend(name),
-                lastFailed,
-                hasRecovered);
+        List<BlockedKey> blocked = findBlockedKeys(name);
+        Instant next = counts.findFirstDue(name).orElseGet(() -> isSendingOn(target, blocked) ? clock.instant() : null);
+        return new Outage(target, causes, blocked, next, findTrend(name), lastFailed, hasRecovered);
+    }
+
+    /** Messages that wait for their key have no due time. They go as soon as the message before them has ended. */
+    private boolean isSendingOn(TargetStatus target, List<BlockedKey> blocked) {
+        return blocked.isEmpty()
+                ? target.waiting().value() > 0
+                : counts.count(target.name(), List.of(MessageState.SENDING)).value() > 0;
     }
 
     private List<BlockedKey> findBlockedKeys(String target) {

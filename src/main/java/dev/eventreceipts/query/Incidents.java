@@ -256,6 +256,12 @@ public class Incidents {
         };
     }
 
+    /** Whether the events are of a type that nobody takes, and so no real incident. */
+    public boolean isUnwanted(Incident group) {
+        return unwanted.contains(
+                new RejectionCause(group.reason, group.consumer, group.producer, group.schemaVersion, group.type));
+    }
+
     /** Whether a producer sends webhooks in its own form. */
     public boolean isProvider(@Nullable String producer) {
         return security.isProvider(producer);

@@ -17,6 +17,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.logging.Level;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -265,6 +266,46 @@ class ConsoleBrowserTests {
             assertThat(axeFindings(browser)).isEmpty();
             tabTo("[type=search]", "order-104", Keys.ENTER);
             awaitText("h1", "by-keys");
+        }
+    }
+
+    @Test
+    void testEventAndListsWithLongIdsFitAPhone() throws IOException {
+        browser.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", 375, "height", 800, "deviceScaleFactor", 1, "mobile", true));
+        try (RunningReceiver secured = RunningReceiver.start(
+                OnH2.Database.newDatabase(),
+                "--spring.config.additional-location=classpath:secured.yaml",
+                "--event-receipts.producers.crm.secrets=a-token-that-is-long-enough",
+                "--event-receipts.producers.crm.webhook.signature.header=X-Token",
+                "--event-receipts.producers.crm.webhook.signature.value={secret}",
+                "--event-receipts.producers.crm.webhook.id={/id}",
+                "--event-receipts.producers.crm.webhook.type={/type}")) {
+            Map<String, String> headers = Receiver.headers(UUID.randomUUID().toString());
+            headers.put("ce-source", "urn:checkout:shop:1");
+            headers.put("ce-subject", UUID.randomUUID().toString());
+            Receiver shop = secured.client().as("Bearer shop-token");
+            assertThat(shop.post("/events", headers, Receiver.data(1, "paid")).status())
+                    .isEqualTo(201);
+            String console = "http://127.0.0.1:" + secured.port() + "/console";
+            browser.get(console);
+            typeLogin();
+            for (String page : List.of("", "/events", "/test-event")) {
+                browser.get(console + page);
+                await().until(() -> browser.findElements(By.cssSelector("[hx-trigger=load]"))
+                        .isEmpty());
+                Files.write(SCREENSHOTS.resolve("phone" + page.replace('/', '-') + ".png"), wholePage());
+                assertThat(browser.executeScript("return document.documentElement.scrollWidth"))
+                        .as("the width of /console%s", page)
+                        .isEqualTo(375L);
+                assertThat(browser.findElement(By.tagName("h1")).getSize().height)
+                        .as("the height of the heading of /console%s", page)
+                        .isLessThan(60);
+                assertThat(axeFindings(browser)).isEmpty();
+            }
+        } finally {
+            browser.executeCdpCommand("Emulation.clearDeviceMetricsOverride", Map.of());
         }
     }
 

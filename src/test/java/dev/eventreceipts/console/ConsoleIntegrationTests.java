@@ -326,6 +326,7 @@ class ConsoleIntegrationTests {
             assertThat(open(browser, "/console/activity").asNormalizedText())
                     .contains(
                             "anonymous applied a contract: “billing wants them”",
+                            ": in force",
                             "started a replay",
                             "finished: 1 of 1 accepted");
             assertActivityLeadsToPages(browser);
@@ -464,7 +465,7 @@ class ConsoleIntegrationTests {
             HtmlPage decided = button(outbox, "Never send them").click();
             assertThat(decided.asNormalizedText()).contains("Nothing is undecided");
             assertThat(open(browser, "/console/activity").asNormalizedText())
-                    .contains("dismissed messages: “a test parcel”");
+                    .contains("dismissed an event: “a test parcel”", " for parcels");
             assertActivityLeadsToPages(browser);
             assertThat(export(open(browser, "/console/outbox?show=done"), "CSV"))
                     .contains("\"parcels\",\"dismissed\"");

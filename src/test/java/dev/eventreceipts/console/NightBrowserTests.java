@@ -139,7 +139,8 @@ class NightBrowserTests {
         inspect("outage");
         repaired.countDown();
         giveReason("status 500", "billing has space again");
-        click("Send these 60 again", "billing takes events again, with 3 failed events left");
+        click("Send these 60 again", "Send 60 events again?");
+        click("Send 60 events again", "billing takes events again, with 3 failed events left");
         giveReason("No answer", "not in the books");
         click(By.xpath("//tr[contains(., 'slow-1')]//button[.='Send it again']"), "2 events may have arrived");
         giveReason("No answer", "found in the books");

@@ -257,6 +257,12 @@ class PayloadChangeIntegrationTests {
         try (Deployment old = new Deployment(h2, Before.class, "event-receipts.contracts=" + contracts)) {
             old.send(subscription(UPDATED, "sub_file", BASIL));
             eventually(() -> log.getOut().contains("report refuses"));
+            try (WebClient browser = new WebClient()) {
+                HtmlPage page = old.open(browser, incident("schema-version-not-accepted", "report", UPDATED));
+                assertThat(text(page, "#yaml"))
+                        .containsPattern("(?s)version: 0 # no number.*acacia.*basil.* # no number")
+                        .doesNotContain("result-version");
+            }
         }
         assertThat(log)
                 .contains(

@@ -285,6 +285,7 @@ class OrderIntegrationTests {
 
             Request created = expect("created");
             awaitState("updated", "waiting"); // Its retry is due, and the key is taken.
+            assertThat(receiver.get("/outages").at("/items/0/nextAttemptAt")).endsWith("Z");
             created.answer(200);
             expect("updated").answer(200);
             awaitState("updated", "confirmed");

@@ -429,7 +429,8 @@ class OutboxIntegrationTests {
             List<String> messages = deliverMany(12, "billing", "404-wordy");
             await().until(() -> count("billing", "state = 'refused'") == 12);
             assertThat(open("/console").asNormalizedText())
-                    .containsPattern("billing has been failing since .*: status 404\\s*12 events are undecided");
+                    .containsPattern("billing has been failing since .* \\(status 404\\)\\s*12 events are undecided")
+                    .containsPattern("\\d+ accepted events are not delivered yet");
             assertThat(open("/console/outbox").asNormalizedText()).containsPattern("billing: status 404\\s+12\\s+12");
             Response outages = receiver.get("/outages");
             assertThat(outages.at("/items/0/causes/0/events")).isEqualTo("12");
@@ -478,6 +479,7 @@ class OutboxIntegrationTests {
             jdbc.update("update event_receipts_event set subject = '200' where type = 'serial'");
             HtmlPage outage = open("/console/outage?target=serial");
             assertThat(outage.asNormalizedText()).contains("Next attempt\n2100-01-01");
+            assertThat(open("/console").asNormalizedText()).contains("paused next attempt at 2100-01-01");
 
             submit(outage, "Send 5 events again");
 
@@ -518,7 +520,7 @@ class OutboxIntegrationTests {
                             "3 events may have arrived: status 408",
                             "408-200");
 
-            assertThat(submit(outage, "Send these 2 again"))
+            assertThat(submit(press(outage, "Send these 2 again"), "Send 2 events again"))
                     .contains("applied to 2 events.")
                     .doesNotContain("status 500", "is repaired");
 
@@ -537,6 +539,28 @@ class OutboxIntegrationTests {
             assertThat(readEvent(errors.get(0))).containsPattern("anonymous sent it to mail again\\s*“repaired”");
             assertThat(readEvent(unanswered.get(0))).contains("anonymous decided never to send it to mail");
             assertThat(readEvent(unanswered.get(2))).contains("anonymous confirmed that it has arrived at mail");
+            assertThat(open("/console/outbox?show=done&target=mail").asNormalizedText())
+                    .containsPattern("confirmed\\s+status 200\\s+2\\s")
+                    .containsPattern("confirmed\\s+by an operator\\s+1\\s");
+            assertThat(open("/console/activity").asNormalizedText())
+                    .containsPattern("sent 2 events again: “repaired”\\s+for mail")
+                    .containsPattern("confirmed the arrival of an event: “repaired”\\s+\\S+ for mail");
+        }
+
+        @Test
+        void recoveredTargetAsksForNoDecisionAboutEventsThatAreRetried() throws IOException {
+            removeMessages("mail");
+            deliverUntil("uncertain", "mail", "500");
+            jdbc.update("""
+                    update event_receipts_outbox
+                    set state = 'pending', due_at = timestamp with time zone '2100-01-01 00:00:00+00'
+                    where target = 'mail'""");
+            deliverUntil("confirmed", "mail", "200");
+
+            assertThat(open("/console").asNormalizedText())
+                    .containsPattern(
+                            "mail takes events again, with 1 failed event on the way\\s+1 event waits\\s+Nobody has to");
+            removeMessages("mail");
         }
 
         private String readEvent(String message) throws IOException {
@@ -928,7 +952,9 @@ class OutboxIntegrationTests {
                                     .path("history")
                                     .findValuesAsString("answer"))
                             .endsWith("An earlier call has still not returned.", "The transaction was rolled back."));
-            assertThat(receiver.get("/console/outage?target=hasty").text()).contains("No answer within 2 s");
+            assertThat(receiver.get("/console/outage?target=hasty").text())
+                    .contains("No answer within 2 s")
+                    .doesNotContainPattern("within 2 s</b>\\s*<span");
             // The handler's row would block this one, or make it a duplicate.
             jdbc.update("insert into invoice values (?)", held);
             awaitState(deliver(Receiver.newId(), "hasty", "order-1"), "confirmed");

@@ -104,6 +104,10 @@ class UnwantedTypesIntegrationTests {
                     .contains("No open incidents", "55 types from ci", "/console/unwanted?producer=ci");
             assertThat(running.consolePage("/console/unwanted?producer=ci"))
                     .contains("Nobody takes 55 types", "More types");
+            assertThat(running.consolePage(
+                            "/console/incident?reason=type-not-in-contract&type=other.1&producer=ci&schemaVersion=1"))
+                    .contains("no incident", "Kept", "See what arrived")
+                    .doesNotContain(">open<", "Who can fix it");
             assertThat(readAll("/incidents?unwanted=ci&limit=20")).hasSize(55).doesNotHaveDuplicates();
             await().untilAsserted(() -> assertThat(metric("unwanted")).isEqualTo(110));
             assertThat(metric("open")).isZero();

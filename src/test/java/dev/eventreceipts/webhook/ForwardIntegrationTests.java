@@ -345,7 +345,9 @@ class ForwardIntegrationTests {
             assertThat(eventId).startsWith("test-");
             assertThat(request.isSigned("github", SECRET)).isTrue();
             assertThat(request.headers.get("Event-Receipts-Test")).containsExactly("true");
-            assertThat(page.asNormalizedText()).contains(eventId, "com.github.star.created", "test\ttrue");
+            assertThat(page.asNormalizedText())
+                    .contains(eventId, "com.github.star.created", "test\ttrue")
+                    .contains("An operator sent it as a test, in the name of github");
             assertThat(browser.<HtmlPage>getPage(page.getFullyQualifiedUrl("/console/activity"))
                             .asNormalizedText())
                     .contains("ada sent a test event", eventId);
