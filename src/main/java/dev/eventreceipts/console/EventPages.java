@@ -301,7 +301,7 @@ class EventPages {
         steps.add(
                 0,
                 security.isProvider(producer) && isTest(history)
-                        ? new Step(first, "sent", "An operator", "sent it as a test, in the name of " + producer, null)
+                        ? new Step(first, "sent", "Somebody", "sent it as a test, in the name of " + producer, null)
                         : new Step(first, "sent", producer, "sent it", null));
         if (repeats > 0) {
             String times = repeats == 1 ? "once more" : repeats + " times more";
@@ -321,9 +321,8 @@ class EventPages {
     }
 
     private static boolean isTest(History history) {
-        return history.events().isEmpty()
-                ? history.rejections().get(0).delivery().isTest()
-                : history.events().get(0).toCloudEvent().extensions().containsKey("test");
+        return history.events().stream()
+                .anyMatch(event -> event.toCloudEvent().extensions().containsKey("test"));
     }
 
     private static Step toStep(StoredReceipt receipt) {

@@ -347,7 +347,7 @@ class ForwardIntegrationTests {
             assertThat(request.headers.get("Event-Receipts-Test")).containsExactly("true");
             assertThat(page.asNormalizedText())
                     .contains(eventId, "com.github.star.created", "test\ttrue")
-                    .contains("An operator sent it as a test, in the name of github");
+                    .contains("Somebody sent it as a test, in the name of github");
             assertThat(browser.<HtmlPage>getPage(page.getFullyQualifiedUrl("/console/activity"))
                             .asNormalizedText())
                     .contains("ada sent a test event", eventId);
