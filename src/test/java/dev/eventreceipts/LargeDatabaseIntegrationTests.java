@@ -428,7 +428,8 @@ class LargeDatabaseIntegrationTests {
 
             Response page = receiver.get("/audit?operator=ada&action=replay");
 
-            assertThat(page.body().findValuesAsString("target")).containsExactly("/rejections/20000");
+            assertThat(page.body().findValuesAsString("target"))
+                    .containsExactly("/rejections/d9798cdf-31c0-2d86-b8b8-1cc119d94836"); // of number 20,000
             assertThat(page.at("/next")).isEmpty();
         }
 

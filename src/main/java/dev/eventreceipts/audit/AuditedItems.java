@@ -23,10 +23,11 @@ public class AuditedItems {
             select at, operator, action, reason, target from event_receipts_audit_entry where target = any(?)
             union all
             select i.at, e.operator, e.action, e.reason, i.target
-            from event_receipts_audit_item i join event_receipts_audit_entry e on e.id = i.entry where i.target = any(?)
+            from event_receipts_audit_item i join %s e on e.id = i.entry where i.target = any(?)
             order by at desc limit 50""";
 
     private final SqlWriter writer;
+    private final String findSql;
 
     /** What an operator did to one item, alone or among others. The members are those of an {@link AuditEntry}. */
     public record Action(
@@ -38,6 +39,7 @@ public class AuditedItems {
 
     AuditedItems(Database database) {
         this.writer = database.shared();
+        this.findSql = FIND.formatted(database.dialect().tableForJoin("event_receipts_audit_entry", "i.entry"));
     }
 
     /**
@@ -57,7 +59,7 @@ public class AuditedItems {
         Object paths = SqlValues.array(String.class, targets);
         return writer.jdbc()
                 .query(
-                        FIND,
+                        findSql,
                         (row, number) -> new Action(
                                 SqlValues.readInstant(row, "at"),
                                 row.getString("operator"),
