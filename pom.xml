@@ -39,6 +39,9 @@
     <java.version>17</java.version>
     <!-- makes the build reproducible; change it with the version -->
     <project.build.outputTimestamp>2026-12-27T00:00:00Z</project.build.outputTimestamp>
+    <!-- Failsafe does not look at -DskipTests by itself -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
     <avro.version>1.12.2</avro.version>
     <cloudevents.version>4.0.1</cloudevents.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
