@@ -53,6 +53,7 @@ public final class PostgresServer {
                 .setServerConfig("unix_socket_directories", "''"); // Debian's default is not writable
         if (CITUS) {
             builder.setServerConfig("shared_preload_libraries", "citus").setServerConfig("wal_level", "logical");
+            builder.setServerConfig("max_worker_processes", "64"); // Citus needs one for each database.
         }
         return INSTALLED == null ? builder : builder.setPgBinaryResolver(INSTALLED);
     }
