@@ -74,11 +74,12 @@ public record Delivery(
 
     /** This delivery as one for a tenant; unchanged for null. */
     public Delivery withTenant(@Nullable String tenant) {
-        if (tenant == null) {
-            return this;
-        }
+        return tenant == null ? this : withHeader(new Header(TENANT, tenant));
+    }
+
+    private Delivery withHeader(Header header) {
         List<Header> all = new ArrayList<>(headers);
-        all.add(new Header(TENANT, tenant));
+        all.add(header);
         return new Delivery(producer, all, body, json);
     }
 
@@ -110,14 +111,12 @@ public record Delivery(
 
     /** This delivery as an operator's test. */
     public Delivery asTest() {
-        List<Header> all = new ArrayList<>(headers);
-        all.add(TEST);
-        return new Delivery(producer, all, body, json);
+        return withHeader(TEST);
     }
 
     /** What {@code forward-to} needs beside the body to send a provider's request on; null if that is not kept. */
     public @Nullable String request() {
-        return headers(REQUEST).stream().findFirst().orElse(null);
+        return CollectionUtils.firstElement(headers(REQUEST));
     }
 
     /** This delivery with another {@link #request}, or without one. */

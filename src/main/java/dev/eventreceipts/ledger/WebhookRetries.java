@@ -21,16 +21,15 @@ import org.springframework.stereotype.Component;
 @Component
 public class WebhookRetries {
 
-    private final Map<String, SecurityProperties.Producer> producers;
+    private final SecurityProperties security;
 
     WebhookRetries(SecurityProperties security) {
-        this.producers = security.producers();
+        this.security = security;
     }
 
     /** Null unless the producer is a provider. */
     public @Nullable Webhook findDescription(@Nullable String producer) {
-        SecurityProperties.Producer found = producer == null ? null : producers.get(producer);
-        return found == null ? null : found.webhook();
+        return security.findWebhook(producer);
     }
 
     /** @param recorded loads the receipt's event, which is needed only if the data differ */

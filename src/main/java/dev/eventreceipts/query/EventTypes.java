@@ -16,7 +16,6 @@ import dev.eventreceipts.ledger.RejectionQueries;
 import dev.eventreceipts.ledger.RejectionQueries.SourceCount;
 import dev.eventreceipts.ledger.StoredReceipt;
 import dev.eventreceipts.security.SecurityProperties;
-import dev.eventreceipts.security.SecurityProperties.Producer;
 import dev.eventreceipts.traffic.Kind;
 import dev.eventreceipts.traffic.Traffic;
 import dev.eventreceipts.traffic.Traffic.Row;
@@ -342,8 +341,7 @@ public class EventTypes {
             field.otherPointers().forEach(other -> places.add(other.toString()));
         }
         contract.when().forEach(condition -> places.add(condition.place()));
-        Producer sender = producer == null ? null : security.producers().get(producer);
-        Webhook webhook = sender == null ? null : sender.webhook();
+        Webhook webhook = security.findWebhook(producer);
         String version = webhook == null ? reader.schemaVersion().toString() : String.valueOf(webhook.schemaVersion());
         places.addAll(List.of(StringUtils.tokenizeToStringArray(version, "{|}"))); // a provider's is a template
         return places.stream();

@@ -101,8 +101,13 @@ public record SecurityProperties(
 
     /** Whether a producer sends webhooks in its own form. */
     public boolean isProvider(@Nullable String producer) {
+        return findWebhook(producer) != null;
+    }
+
+    /** The description of a producer's webhooks; null unless it is a provider. */
+    public @Nullable Webhook findWebhook(@Nullable String producer) {
         Producer sender = producer == null ? null : producers.get(producer);
-        return sender != null && sender.webhook() != null;
+        return sender == null ? null : sender.webhook();
     }
 
     /** The {@code forward-to} of each producer that has one, by its name. */

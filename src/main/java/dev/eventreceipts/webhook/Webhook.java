@@ -461,8 +461,9 @@ public record Webhook(
                         String.join("", attributeTemplates().values()) + former.id + former.type + former.subject)
                 .toList();
         Collection<String> others = countEvents(request) > MAX_COPIES_OF_HEADERS ? List.of() : headerNames;
+        List<String> secretMembers = WebhookRequest.names(credentials()).toList();
         return split((signsFields() ? request.withSignedFields() : request).withOuterValues())
-                .map(event -> event.withoutMembers(WebhookRequest.names(credentials())))
+                .map(event -> event.withoutMembers(secretMembers.stream()))
                 .map(event -> event.toDelivery(
                         producer,
                         event.text(id + type) == null
