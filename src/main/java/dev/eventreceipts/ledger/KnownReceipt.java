@@ -38,6 +38,11 @@ record KnownReceipt(
         return Ids.contentHash(eventKey) == event.contentHash();
     }
 
+    /** See {@link StoredReceipt#lacksData}. */
+    boolean lacksData() {
+        return projectionHash != null || dataRemoved;
+    }
+
     boolean isFiltered() {
         return view.filteredBy() != null;
     }

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -85,8 +86,8 @@ public class Ledger implements AutoCloseable {
      * Records the events of stored inputs. Call it in {@link Database#inWriteTransaction}. A replay is no delivery:
      * duplicates are not counted, and refused inputs are not kept once more.
      *
-     * @param deliver whether receipts that have no outbox message yet get one, due in the order of the events. Only
-     *     then are filtered events judged anew: they get their projection, or are refused
+     * @param deliver whether receipts that have their data and no outbox message get one, due in the order of the
+     *     events. Only then are filtered events judged anew: they get their projection, or are refused
      * @return the outcome of each event, in their order. It holds once the caller's transaction is committed
      */
     public List<Outcome> replay(List<Candidate.Valid> stored, boolean deliver) {
@@ -101,7 +102,7 @@ public class Ledger implements AutoCloseable {
                         .filter(message -> !outcome.erased() && outcome.hasUnfilteredReceipt(message.receipt()))
                         .forEach(wanted::add);
             }
-            messages.addInOrder(wanted);
+            messages.addInOrder(keepSendable(wanted));
         }
         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
             @Override
@@ -120,8 +121,9 @@ public class Ledger implements AutoCloseable {
 
     /** Does {@link MessageTable#resend} for the messages of these events. Call it before {@link #replay}. */
     public void resendToPresentTargets(List<Candidate.Valid> events, Set<String> targets) {
-        messages.resend(
-                events.stream().flatMap(event -> messagesOf(event).stream()).toList(), targets);
+        List<NewMessage> wanted =
+                events.stream().flatMap(event -> messagesOf(event).stream()).toList();
+        messages.resend(keepSendable(wanted), targets);
     }
 
     /**
@@ -146,6 +148,20 @@ public class Ledger implements AutoCloseable {
 
     private GroupRecorder newRecorder(Mode mode, SqlWriter writer) {
         return new GroupRecorder(mode, writer, clock.instant(), receipts, rejections, messages, traffic, webhooks);
+    }
+
+    /** Leaves out the messages about receipts that have lost their data. They would be refused and block their keys. */
+    private List<NewMessage> keepSendable(List<NewMessage> wanted) {
+        Set<UUID> withoutData = new HashSet<>();
+        receipts.forEach(
+                database.shared(), wanted.stream().map(NewMessage::receipt).toList(), receipt -> {
+                    if (receipt.lacksData()) {
+                        withoutData.add(receipt.id());
+                    }
+                });
+        return wanted.stream()
+                .filter(message -> !withoutData.contains(message.receipt()))
+                .toList();
     }
 
     private List<NewMessage> messagesOf(Candidate.Valid event) {

@@ -34,10 +34,13 @@ class PromiseIntegrationTests {
 
         @Test
         void everyForwardedWebhookIsAccountedFor() throws IOException {
-            try (var scenario = new WebhookScenario(PostgresServer.newDatabase(), new Random(chooseSeed()))) {
+            long seed = chooseSeed();
+            try (var scenario = new WebhookScenario(PostgresServer.newDatabase(), new Random(seed))) {
                 for (int step = 1; step <= STEPS / 4; step++) {
                     scenario.step();
                 }
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError("Failed with -Dpromise.seed=" + seed, e);
             }
         }
     }
@@ -59,7 +62,7 @@ class PromiseIntegrationTests {
                     scenario.step();
                 }
                 scenario.finishMessages();
-            } catch (AssertionError e) {
+            } catch (AssertionError | RuntimeException e) {
                 System.out.println(scenario.history());
                 throw new AssertionError("Failed with -Dpromise.seed=" + seed + "; the output has the steps", e);
             }
