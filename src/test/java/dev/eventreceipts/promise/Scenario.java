@@ -29,6 +29,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.http.HttpHeaders;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 import tools.jackson.databind.JsonNode;
@@ -117,11 +118,16 @@ final class Scenario implements AutoCloseable {
         start();
     }
 
-    /** Lets the target answer until every message has ended, and checks what it has got. */
+    /**
+     * Lets the target answer until every message has ended, and checks what it has got. Asks the table, because a list
+     * can miss a message that changes its state just then.
+     */
     void finishMessages() {
         history.add("the target answers");
+        String unfinished =
+                "select * from event_receipts_outbox where state not in ('confirmed', 'superseded', 'dismissed')";
         target.answerDuring(() -> await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(readAll("/outbox?limit=200"))
+                .untilAsserted(() -> assertThat(running.bean(JdbcTemplate.class).queryForList(unfinished))
                         .as("unfinished messages")
                         .isEmpty()));
         Set<Debt> superseded = readAll("/outbox?state=superseded&limit=200").stream()
