@@ -363,6 +363,25 @@ class ConsoleIntegrationTests {
     }
 
     @Test
+    void dismissingManyEventsAsksFirst() throws IOException {
+        deliver("letter.sent", Receiver.newId(), Receiver.data(77, "sent"), 422);
+        deliver("letter.sent", Receiver.newId(), Receiver.data(77, "sent"), 422);
+        try (WebClient browser = browser()) {
+            HtmlPage incident = open(browser, "/console")
+                    .getAnchorByText("letters@1 does not accept schema version 77")
+                    .click();
+            HtmlButton dismiss = button(incident, "Dismiss 2 events");
+            assertThat(dismiss.getEnclosingElement("details").getTextContent())
+                    .containsSubsequence("Dismiss all 2 events?", "cannot be replayed afterwards", "Dismiss 2 events");
+
+            HtmlInput why = dismiss.getEnclosingForm().getInputByName("why");
+            why.type("sent by a test system");
+            assertThat(dismiss.<HtmlPage>click().asNormalizedText())
+                    .contains("Every event of it is accepted, dismissed");
+        }
+    }
+
+    @Test
     void incidentWithoutATypeIsGivenUpAlone() throws IOException {
         Map<String, String> headers = Receiver.headers("");
         headers.put("ce-type", "stamp.sold");
