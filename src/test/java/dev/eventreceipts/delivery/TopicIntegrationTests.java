@@ -26,7 +26,9 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -247,32 +249,54 @@ class TopicIntegrationTests {
         traced.headers().add("traceparent", trace);
         records.send(traced);
 
-        Map<String, Object> settings = KafkaTestUtils.consumerProps(broker, "readers", true);
-        settings.put("session.timeout.ms", "10000");
-        try (Consumer<String, byte[]> consumer = new DefaultKafkaConsumerFactory<>(
-                        settings, new StringDeserializer(), new ByteArrayDeserializer())
-                .createConsumer()) {
-            broker.consumeFromAnEmbeddedTopic(consumer, "events");
-            ConsumerRecord<String, byte[]> record = await().atMost(Duration.ofSeconds(30))
+        ConsumerRecord<String, byte[]> record = awaitSentOn(id);
+        assertThat(record.key()).isEqualTo("customer-7");
+        assertThat(record.headers().lastHeader("traceparent").value()).isEqualTo(trace);
+        assertThat(toEvent(record)).isEqualTo(event);
+    }
+
+    @Test
+    void topicGetsARenamedFieldAlsoAtItsOldPlace() {
+        String id = Receiver.newId();
+        String data = "{\"schemaVersion\":2,\"orderNumber\":\"A-7\",\"status\":\"paid\"}";
+        send(CloudEventBuilder.from(event(id, SOURCE, 2))
+                .withData(data.getBytes(StandardCharsets.UTF_8))
+                .build());
+
+        assertThat(awaitSentOn(id).value())
+                .asString(StandardCharsets.UTF_8)
+                .isEqualTo("{\"schemaVersion\":2,\"orderNumber\":\"A-7\",\"status\":\"paid\",\"orderId\":\"A-7\"}");
+    }
+
+    /** Reads the topic {@code events} from its beginning until this event comes. */
+    private static ConsumerRecord<String, byte[]> awaitSentOn(String id) {
+        try (Consumer<String, byte[]> consumer = read("events")) {
+            return await().atMost(Duration.ofSeconds(30))
                     .until(
-                            () -> {
-                                for (var each : consumer.poll(Duration.ofMillis(100))) {
-                                    if (KafkaMessageFactory.createReader(each.headers(), each.value())
-                                            .toEvent()
-                                            .getId()
-                                            .equals(id)) {
-                                        return each;
-                                    }
-                                }
-                                return null;
-                            },
-                            each -> each != null);
-            assertThat(record.key()).isEqualTo("customer-7");
-            assertThat(record.headers().lastHeader("traceparent").value()).isEqualTo(trace);
-            assertThat(KafkaMessageFactory.createReader(record.headers(), record.value())
-                            .toEvent())
-                    .isEqualTo(event);
+                            () -> StreamSupport.stream(
+                                            consumer.poll(Duration.ofMillis(100))
+                                                    .spliterator(),
+                                            false)
+                                    .filter(record -> toEvent(record).getId().equals(id))
+                                    .findFirst(),
+                            Optional::isPresent)
+                    .orElseThrow();
         }
+    }
+
+    private static Consumer<String, byte[]> read(String topic) {
+        Map<String, Object> settings = KafkaTestUtils.consumerProps(broker, Receiver.newId(), true);
+        settings.put("session.timeout.ms", "10000");
+        Consumer<String, byte[]> consumer = new DefaultKafkaConsumerFactory<>(
+                        settings, new StringDeserializer(), new ByteArrayDeserializer())
+                .createConsumer();
+        broker.consumeFromAnEmbeddedTopic(consumer, topic);
+        return consumer;
+    }
+
+    private static CloudEvent toEvent(ConsumerRecord<String, byte[]> record) {
+        return KafkaMessageFactory.createReader(record.headers(), record.value())
+                .toEvent();
     }
 
     @Test
@@ -286,13 +310,7 @@ class TopicIntegrationTests {
                     .build());
         }
 
-        Map<String, Object> settings = KafkaTestUtils.consumerProps(broker, "steps", true);
-        settings.put("session.timeout.ms", "10000");
-        try (Consumer<String, byte[]> consumer = new DefaultKafkaConsumerFactory<>(
-                        settings, new StringDeserializer(), new ByteArrayDeserializer())
-                .createConsumer()) {
-            broker.consumeFromAnEmbeddedTopic(consumer, "steps");
-
+        try (Consumer<String, byte[]> consumer = read("steps")) {
             assertThat(KafkaTestUtils.getRecords(consumer, Duration.ofSeconds(30), ids.size()))
                     .allMatch(record -> record.key().equals("order-104"))
                     .map(record ->

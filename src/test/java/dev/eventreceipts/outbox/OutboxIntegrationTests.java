@@ -301,6 +301,18 @@ class OutboxIntegrationTests {
                     .isEqualTo("confirmed");
         }
 
+        @Test
+        void extensionArrivesAsAHeader() {
+            String id = Receiver.newId();
+            Map<String, String> headers = Receiver.headers(id);
+            headers.putAll(Map.of("ce-type", "billing", "ce-subject", "200", "ce-shop", "tea.example"));
+
+            awaitState(
+                    receiver.post("/events", headers, Receiver.data(1, "paid")).at("/receipts/0/id"), "confirmed");
+
+            assertThat(REQUESTS.get(id).get(0).headers()).containsEntry("ce-shop", "tea.example");
+        }
+
         @ParameterizedTest
         @CsvSource({
             "billing, 503-200, confirmed, 2",
