@@ -80,6 +80,22 @@ class AbuseFaultTests {
                 .status();
     }
 
+    /** The body has 3 MB, which is within the limit. Its tree would take over half of the heap. */
+    @Test
+    void webhookWithMoreValuesThanFitTheHeapIsRefused() {
+        Map<String, String> environment =
+                Map.of("JAVA_TOOL_OPTIONS", "-Xmx256m", "EVENTRECEIPTS_PRODUCERS_GITHUB_SECRETS", "made-up-secret");
+        String body = "[" + "{},".repeat(1_000_000) + "{}]";
+        try (PackagedReceiver receiver = PackagedReceiver.start(directory, environment)) {
+            var refused = receiver.client().post("/webhooks/github", Map.of("Content-Type", "application/json"), body);
+
+            assertThat(refused.status()).isEqualTo(413);
+            assertThat(refused.at("/detail")).contains("more values than fit the receiver's heap");
+            assertThat(receiver.client().get("/actuator/health/readiness").status())
+                    .isEqualTo(200);
+        }
+    }
+
     /** A body of such names makes Jackson's shared symbol table refuse later bodies. */
     @Test
     void collidingNamesDisturbNoLaterEvent() throws Exception {
