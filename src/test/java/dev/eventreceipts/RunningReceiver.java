@@ -10,6 +10,7 @@ import org.htmlunit.html.HtmlForm;
 import org.htmlunit.html.HtmlPage;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
 
 /** A receiver with settings of its own, on a random port. */
 public final class RunningReceiver implements AutoCloseable {
@@ -64,6 +65,13 @@ public final class RunningReceiver implements AutoCloseable {
 
     public <T> T bean(Class<T> type) {
         return context.getBean(ReceiverContext.class).context().getBean(type);
+    }
+
+    /** Cancels the scheduled tasks of the class with this simple name, so that they run only when a test calls them. */
+    public void cancelTasksOf(String className) {
+        bean(ScheduledTaskHolder.class).getScheduledTasks().stream()
+                .filter(task -> task.toString().contains(className))
+                .forEach(task -> task.cancel(false));
     }
 
     @Override

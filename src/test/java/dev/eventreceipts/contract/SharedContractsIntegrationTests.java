@@ -91,9 +91,7 @@ class SharedContractsIntegrationTests {
 
         /** To the others, it now looks like a receiver that was killed or paused. */
         void fallSilent() {
-            running.bean(ScheduledTaskHolder.class).getScheduledTasks().stream()
-                    .filter(task -> task.toString().contains("SharedRevisions"))
-                    .forEach(task -> task.cancel(false));
+            running.cancelTasksOf("SharedRevisions");
         }
 
         @Override

@@ -30,7 +30,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.http.HttpHeaders;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 import tools.jackson.databind.JsonNode;
 
@@ -167,9 +166,8 @@ final class Scenario implements AutoCloseable {
         settings.add("--event-receipts.keep-undeclared-consumers=0s");
         running = RunningReceiver.start(database, settings.toArray(String[]::new));
         receiver = running.client().as("Basic " + HttpHeaders.encodeBasicAuth("ada", "secret", UTF_8));
-        running.bean(ScheduledTaskHolder.class).getScheduledTasks().stream()
-                .filter(task -> task.toString().matches(".*(RetentionJob|RejectionResolver).*"))
-                .forEach(task -> task.cancel(false));
+        running.cancelTasksOf("RetentionJob");
+        running.cancelTasksOf("RejectionResolver");
     }
 
     private void deliver() {

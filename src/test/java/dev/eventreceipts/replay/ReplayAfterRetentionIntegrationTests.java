@@ -16,7 +16,6 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.springframework.scheduling.config.ScheduledTaskHolder;
 
 /**
  * A replay can meet a receipt whose data retention has removed, because a rejection or another consumer still has the
@@ -45,9 +44,8 @@ class ReplayAfterRetentionIntegrationTests {
                 "--event-receipts.targets.new.idempotent=true",
                 "--event-receipts.targets.new.url=" + target.url());
         receiver = running.client();
-        running.bean(ScheduledTaskHolder.class).getScheduledTasks().stream()
-                .filter(task -> task.toString().matches(".*(RetentionJob|RejectionResolver).*"))
-                .forEach(task -> task.cancel(false));
+        running.cancelTasksOf("RetentionJob");
+        running.cancelTasksOf("RejectionResolver");
     }
 
     @AfterEach
