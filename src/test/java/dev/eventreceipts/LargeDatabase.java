@@ -50,6 +50,8 @@ public final class LargeDatabase {
                                 CHECK.replace("/check", "/check?source=urn:checkout:partner"),
                                 CHECK.replace(
                                         "/check", "/check?from=" + Instant.now().minus(Duration.ofDays(2))),
+                                "/console/replay?consumer=orders-projection@1&from="
+                                        + Instant.now().minus(Duration.ofDays(2)),
                                 CHECK.replace("*", "unknown.*"),
                                 "POST " + incident.replace("?", "/check?") + " " + CONTRACT_FIELD,
                                 incident),
@@ -81,7 +83,6 @@ public final class LargeDatabase {
                 /replays
                 POST /replays {"preview":true,"rejections":{}}
                 POST /replays {"preview":true,"rejections":{"schemaVersion":"3","from":"2020-01-01T00:00:00Z"}}
-                POST /replays {"preview":true,"events":{"consumer":"orders-projection@1"}}
                 /console
                 /console/chart?hours=24
                 /console/events

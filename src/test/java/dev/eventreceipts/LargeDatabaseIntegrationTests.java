@@ -243,6 +243,11 @@ class LargeDatabaseIntegrationTests {
         @Test
         @Order(AFTER_THE_OTHERS)
         void replayOfAPeriodReadsOnlyThatPeriod() {
+            jdbc.sql(
+                            "delete from event_receipts_receipt where event in (select id from event_receipts_event where source = ?)")
+                    .param(PARTNER)
+                    .update();
+            beginCounting();
             Instant end = Instant.now().minus(Duration.ofDays(150));
             String selection = """
                     {"events":{"consumer":"orders-projection@1","source":"%s","to":"%s"}}""".formatted(PARTNER, end);

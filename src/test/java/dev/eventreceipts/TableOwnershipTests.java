@@ -30,7 +30,6 @@ class TableOwnershipTests {
             Map.entry("outbox", List.of("outbox", "sequencer")),
             Map.entry("redelivery", List.of("missed_delivery", "redelivery")),
             Map.entry("rejection", List.of("dismissed_type", "rejection")),
-            Map.entry("replay", List.of("skipped")),
             Map.entry("revision", List.of("instance", "revision")),
             Map.entry("security", List.of("session")),
             Map.entry("traffic", List.of("producer", "traffic", "traffic_minute")));

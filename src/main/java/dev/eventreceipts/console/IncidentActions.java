@@ -8,7 +8,6 @@ import dev.eventreceipts.operations.compatibility.LosingChangeException;
 import dev.eventreceipts.operations.replay.Dismissals;
 import dev.eventreceipts.operations.replay.ReplayJobs;
 import dev.eventreceipts.operations.replay.Selection;
-import dev.eventreceipts.operations.replay.SkippedEvents;
 import dev.eventreceipts.operations.search.RejectionFilter;
 import dev.eventreceipts.support.job.Job;
 import dev.eventreceipts.support.security.Operators;
@@ -19,7 +18,6 @@ import java.util.Map;
 import java.util.UUID;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
-import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
@@ -36,7 +34,6 @@ class IncidentActions {
     private final CompatibilityCheck check;
     private final ReplayJobs replays;
     private final Dismissals dismissals;
-    private final SkippedEvents skipped;
 
     IncidentActions(
             IncidentPage page,
@@ -44,15 +41,13 @@ class IncidentActions {
             ContractEditor editor,
             CompatibilityCheck check,
             ReplayJobs replays,
-            Dismissals dismissals,
-            SkippedEvents skipped) {
+            Dismissals dismissals) {
         this.page = page;
         this.events = events;
         this.editor = editor;
         this.check = check;
         this.replays = replays;
         this.dismissals = dismissals;
-        this.skipped = skipped;
     }
 
     /** The page, with the result of trying a contract on the stored events. */
@@ -106,8 +101,8 @@ class IncidentActions {
     }
 
     /** Pauses, resumes or cancels the replay. */
-    @PostMapping("/replay/{state}")
-    String changeReplay(IncidentCause cause, @PathVariable Job.State state, @RequestParam UUID replay) {
+    @PostMapping("/replay/state")
+    String changeReplay(IncidentCause cause, @RequestParam Job.State state, @RequestParam UUID replay) {
         replays.changeState(replay, state, Operators.actingAs(null), null);
         return "redirect:" + cause.address("");
     }
@@ -129,7 +124,7 @@ class IncidentActions {
             boolean force,
             RedirectAttributes next) {
         editor.undo(id, revision, force, Operators.actingAs(null), "undo revision " + revision);
-        if (skipped.find(id).isEmpty()) {
+        if (id.isEmpty()) {
             return "redirect:" + cause.address("");
         }
         next.addAttribute("id", id);

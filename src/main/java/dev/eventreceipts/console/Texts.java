@@ -119,7 +119,7 @@ class Texts {
                         .replaceFirst("^/outbox/.*", "/receipts/" + id)
                         .replaceFirst("^/console|(?<=^/events)\\.jsonl$", "")
                         .replaceFirst("^/erasures/.*", "/erasures")
-                        .replaceFirst("^/replays/.*", "/rejections");
+                        .replaceFirst("^/replays/.*", "/replay/" + id);
     }
 
     /** Such as "120 ms", "3.2 s" and "14 min". */

@@ -392,9 +392,7 @@ class HostApplicationIntegrationTests {
 
     private static void replayWithDelivery() {
         Response started = receiver.post(
-                "/replays",
-                Map.of("Content-Type", "application/json"),
-                "{\"events\": {\"consumer\": \"moving\"}, \"deliver\": true}");
+                "/replays", Map.of("Content-Type", "application/json"), "{\"events\": {\"consumer\": \"moving\"}}");
         await().until(() ->
                 receiver.get("/replays/" + started.at("/id")).state().equals("finished"));
     }

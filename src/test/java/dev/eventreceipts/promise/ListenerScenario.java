@@ -218,7 +218,7 @@ final class ListenerScenario implements AutoCloseable {
     private void replay() {
         String listener = pick(List.copyOf(listeners.keySet()));
 
-        runJob("/replays", "{\"events\":{\"consumer\":\"%s\"},\"deliver\":true,\"rate\":10000}".formatted(listener));
+        runJob("/replays", "{\"events\":{\"consumer\":\"%s\"},\"rate\":10000}".formatted(listener));
 
         stored.forEach(event -> expect(listener, event));
     }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -60,6 +61,9 @@ final class Model {
 
     /** Ended by a person's decision or by retention. Only a new delivery revives such a debt. */
     private final Set<Debt> ended = new HashSet<>();
+
+    /** A replay of a period leaves these out. */
+    private final Set<Debt> dismissed = new HashSet<>();
 
     /** The ids of erased events. Nothing is owed for them, until retention forgets them with the receipts. */
     private final Set<String> erased = new HashSet<>();
@@ -147,27 +151,36 @@ final class Model {
         }
     }
 
-    /** Replays the recorded events into a consumer. Returns the receipts that must exist afterwards. */
-    Set<Debt> replayEvents(String consumer) {
+    /** Replays the recorded and the rejected events for a consumer. Returns the receipts that must exist afterwards. */
+    Set<Debt> replayEvents(String consumer, List<Rejection> open) {
         Set<Debt> expected = new HashSet<>();
         for (Event event : storedWithData) {
-            if (consumersOf(event.type, event.id).contains(consumer)) {
-                oweUnlessEnded(new Debt(event.id, consumer));
-                if (accepts(consumer, event) || filters(consumer, event)) {
-                    expected.add(new Debt(event.id, consumer));
-                }
-                leaveOthersOut(event);
+            replayFor(consumer, List.of(event)).ifPresent(expected::add);
+        }
+        for (Rejection rejection : open) {
+            // A rejection does not show which of the events that were sent with its id it contains.
+            List<Event> variants = sent.stream()
+                    .filter(event -> rejection.ids.contains(event.id))
+                    .toList();
+            if (rejection.isValid) {
+                replayFor(consumer, variants).filter(owed::contains).ifPresent(expected::add);
             }
         }
         return expected;
     }
 
-    void replayFilteredEvents(String consumer) {
-        receipts.forEach((debt, event) -> {
-            if (debt.consumer.equals(consumer) && filtered.contains(debt)) {
-                leaveOthersOut(event);
-            }
-        });
+    /** Returns the receipt that the consumer must get, whichever variant of the event is stored. */
+    private Optional<Debt> replayFor(String consumer, List<Event> variants) {
+        Event any = variants.get(0);
+        Debt debt = new Debt(any.id, consumer);
+        if (!consumersOf(any.type, any.id).contains(consumer)) {
+            return Optional.empty();
+        }
+        oweUnlessEnded(debt);
+        leaveOthersOut(any);
+        boolean isRecordable =
+                variants.stream().allMatch(event -> accepts(consumer, event) || filters(consumer, event));
+        return isRecordable && !dismissed.contains(debt) ? Optional.of(debt) : Optional.empty();
     }
 
     /** A replay into one consumer leaves the others out, also of later replays of what is rejected now. */
@@ -178,13 +191,13 @@ final class Model {
                 .forEach(ended::add);
     }
 
-    /** The filtered events that a replay with delivery must give to a consumer. */
+    /** The filtered events that a replay must give to a consumer. */
     Set<Debt> findDeliverable(String consumer) {
         Set<Debt> deliverable = new HashSet<>();
         receipts.forEach((debt, event) -> {
             boolean isWaiting =
                     debt.consumer.equals(consumer) && filtered.contains(debt) && !mayLackData.contains(debt);
-            if (isWaiting && reads(consumer, event)) {
+            if (isWaiting && !dismissed.contains(debt) && reads(consumer, event)) {
                 deliverable.add(debt);
             }
         });
@@ -193,6 +206,7 @@ final class Model {
 
     void dismiss(Rejection rejection) {
         for (String id : rejection.ids) {
+            dismissed.add(new Debt(id, rejection.consumer));
             end(new Debt(id, rejection.consumer));
             end(new Debt(id, NO_CONSUMER));
         }

@@ -57,8 +57,7 @@ final class Scenario implements AutoCloseable {
             new Operation(16, this::changeContract),
             new Operation(22, this::replayRejection),
             new Operation(2, this::replayAllRejections),
-            new Operation(3, this::replayEvents),
-            new Operation(4, this::replayFilteredEvents),
+            new Operation(7, this::replayEvents),
             new Operation(5, this::dismiss),
             new Operation(3, this::erase),
             new Operation(10, this::resolve),
@@ -268,27 +267,17 @@ final class Scenario implements AutoCloseable {
     private void replayEvents() {
         String consumer = pick(CONSUMERS);
         if (model.contracts.containsKey(consumer)) {
-            history.add("replay all events into " + consumer);
-            Set<Debt> expected = model.replayEvents(consumer);
+            history.add("replay all events for " + consumer);
+            Set<Debt> before = receipts().keySet();
+            Set<Debt> deliverable = model.findDeliverable(consumer);
+            Set<Debt> expected = model.replayEvents(consumer, openRejections());
 
             runJob("/replays", "{\"events\":{\"consumer\":\"%s\"},\"rate\":10000}".formatted(consumer));
 
-            assertThat(receipts().keySet()).containsAll(expected);
-            model.learnFromReplay(receipts(), filtered());
-        }
-    }
-
-    private void replayFilteredEvents() {
-        String consumer = pick(CONSUMERS);
-        if (model.contracts.containsKey(consumer)) {
-            history.add("replay the filtered events of " + consumer);
-            Set<Debt> deliverable = model.findDeliverable(consumer);
-            model.replayFilteredEvents(consumer);
-
-            runJob(
-                    "/replays",
-                    "{\"events\":{\"consumer\":\"%s\",\"filtered\":true},\"deliver\":true}".formatted(consumer));
-
+            assertThat(receipts().keySet())
+                    .containsAll(expected)
+                    .as("no other consumer gets an event")
+                    .allMatch(debt -> before.contains(debt) || debt.consumer().equals(consumer));
             assertThat(filtered()).noneMatch(deliverable::contains);
             model.learnFromReplay(receipts(), filtered());
         }

@@ -160,7 +160,8 @@ final class WebhookScenario implements AutoCloseable {
     }
 
     private void replayAll() {
-        runJob("/replays", "{\"rejections\":{},\"rate\":10000}");
+        String selection = random.nextBoolean() ? "\"rejections\":{}" : "\"events\":{\"consumer\":\"forward-stripe\"}";
+        runJob("/replays", "{%s,\"rate\":10000}".formatted(selection));
     }
 
     /** The status is 400 if the rejection is no identity conflict. */

@@ -31,7 +31,6 @@ final class Decisions {
 
     private final KnownReceipts known;
     private final Map<UUID, Candidate.Valid> winners;
-    private final boolean reevaluatesFiltered;
 
     /** Null in a replay, whose duplicates are not counted. */
     private final @Nullable Instant deliveredAt;
@@ -50,24 +49,19 @@ final class Decisions {
         }
     }
 
-    private Decisions(
-            KnownReceipts known,
-            Map<UUID, Candidate.Valid> winners,
-            boolean reevaluatesFiltered,
-            @Nullable Instant deliveredAt) {
+    private Decisions(KnownReceipts known, Map<UUID, Candidate.Valid> winners, @Nullable Instant deliveredAt) {
         this.known = known;
         this.winners = winners;
-        this.reevaluatesFiltered = reevaluatesFiltered;
         this.deliveredAt = deliveredAt;
     }
 
     /** @param winners the candidate whose claim has won, by receipt id */
     static Decisions forDeliveries(KnownReceipts known, Map<UUID, Candidate.Valid> winners, Instant now) {
-        return new Decisions(known, winners, false, now);
+        return new Decisions(known, winners, now);
     }
 
-    static Decisions forReplay(KnownReceipts known, Map<UUID, Candidate.Valid> winners, boolean reevaluateFiltered) {
-        return new Decisions(known, winners, reevaluateFiltered, null);
+    static Decisions forReplay(KnownReceipts known, Map<UUID, Candidate.Valid> winners) {
+        return new Decisions(known, winners, null);
     }
 
     Outcome decide(Candidate candidate) {
@@ -115,7 +109,8 @@ final class Decisions {
 
     /** If a replay finds that a contract rejects what it has filtered before, the event needs a rejection. */
     private boolean isNowRejected(Candidate.Valid event, KnownReceipt receipt, Verdict verdict) {
-        return reevaluatesFiltered && receipt.hasFiltered(event) && verdict instanceof Verdict.Rejected;
+        boolean isReplay = deliveredAt == null;
+        return isReplay && receipt.hasFiltered(event) && verdict instanceof Verdict.Rejected;
     }
 
     /** A recorded event stays a duplicate, even if no consumer subscribes to its type any more. */

@@ -93,21 +93,15 @@ final class GroupRecorder {
         return storeRejections(group, outcomes);
     }
 
-    /**
-     * Records the missing receipts of stored events. The caller adds the outbox messages and stores the rejections.
-     *
-     * @param reevaluateFiltered whether the current contract decides again about events that it has filtered before
-     */
-    List<Outcome> recordReplay(List<Candidate.Valid> events, boolean reevaluateFiltered) {
+    /** Records the missing receipts of stored events. The caller adds the outbox messages and stores the rejections. */
+    List<Outcome> recordReplay(List<Candidate.Valid> events) {
         events.forEach(this::timeOf);
         receipts.lockEventRows(writer, contentIdsOf(withConsumers(events)));
         KnownReceipts known = findForReplay(events);
         claimOrFind(proposeForReplay(events, known), known);
-        if (reevaluateFiltered) {
-            replaceFiltered(proposeReplacements(events, known), known);
-        }
+        replaceFiltered(proposeReplacements(events, known), known);
 
-        Decisions decisions = Decisions.forReplay(known, winners, reevaluateFiltered);
+        Decisions decisions = Decisions.forReplay(known, winners);
         return events.stream().map(decisions::decide).toList();
     }
 
@@ -120,7 +114,7 @@ final class GroupRecorder {
                 .forEach(receipt ->
                         known.addNew(receipt.asRecorded(timeOf(receipt.candidate()), null), receipt.event()));
 
-        Decisions decisions = Decisions.forReplay(known, Map.of(), true);
+        Decisions decisions = Decisions.forReplay(known, Map.of());
         return events.stream()
                 .map(event -> decisions.decide(event).withNewReceipts(missing.keySet()))
                 .toList();

@@ -105,24 +105,22 @@ public class Ledger implements AutoCloseable {
      * Records the events of stored inputs. Call it in {@link Database#inWriteTransaction}. Unlike a delivery, a replay
      * counts no duplicates and stores no rejections.
      *
-     * @param deliver whether to add the missing outbox messages, in the order of the events. Only then are filtered
-     *     events evaluated again, so that they get a projection or are rejected. Otherwise they stay filtered, and a
-     *     later replay can still find them
+     * <p>Filtered events are evaluated again, so that they get a projection or are rejected. Missing outbox messages
+     * are added in the order of the events.
+     *
      * @return the outcome of each event, in their order. It is final once the caller's transaction is committed
      */
-    public List<Outcome> replay(List<Candidate.Valid> events, boolean deliver) {
+    public List<Outcome> replay(List<Candidate.Valid> events) {
         GroupRecorder recorder = newRecorder(database.shared());
-        List<Outcome> outcomes = recorder.recordReplay(events, deliver);
-        if (deliver) {
-            List<NewMessage> wanted = new ArrayList<>();
-            for (int i = 0; i < events.size(); i++) {
-                Outcome outcome = outcomes.get(i);
-                messagesOf(events.get(i)).stream()
-                        .filter(message -> !outcome.erased() && outcome.hasUnfilteredReceipt(message.receipt()))
-                        .forEach(wanted::add);
-            }
-            messages.addInOrder(onlySendable(wanted));
+        List<Outcome> outcomes = recorder.recordReplay(events);
+        List<NewMessage> wanted = new ArrayList<>();
+        for (int i = 0; i < events.size(); i++) {
+            Outcome outcome = outcomes.get(i);
+            messagesOf(events.get(i)).stream()
+                    .filter(message -> !outcome.erased() && outcome.hasUnfilteredReceipt(message.receipt()))
+                    .forEach(wanted::add);
         }
+        messages.addInOrder(onlySendable(wanted));
         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
             @Override
             public void afterCommit() {
@@ -164,6 +162,17 @@ public class Ledger implements AutoCloseable {
         return receipts.findRecordingsAbout(database.shared(), events);
     }
 
+    /** Returns those of the receipts whose data retention or an erasure has removed. */
+    public Set<UUID> findWithoutData(List<UUID> receiptIds) {
+        Set<UUID> withoutData = new HashSet<>();
+        receipts.forEach(database.shared(), receiptIds, receipt -> {
+            if (receipt.lacksData()) {
+                withoutData.add(receipt.id());
+            }
+        });
+        return withoutData;
+    }
+
     /** Records the deliveries that are still waiting. By now, the web server has stopped. */
     @Override
     public void close() {
@@ -176,13 +185,8 @@ public class Ledger implements AutoCloseable {
 
     /** Omits messages whose data have been removed, because they would fail and block their ordering keys. */
     private List<NewMessage> onlySendable(List<NewMessage> wanted) {
-        Set<UUID> withoutData = new HashSet<>();
-        receipts.forEach(
-                database.shared(), wanted.stream().map(NewMessage::receipt).toList(), receipt -> {
-                    if (receipt.lacksData()) {
-                        withoutData.add(receipt.id());
-                    }
-                });
+        Set<UUID> withoutData =
+                findWithoutData(wanted.stream().map(NewMessage::receipt).toList());
         return wanted.stream()
                 .filter(message -> !withoutData.contains(message.receipt()))
                 .toList();

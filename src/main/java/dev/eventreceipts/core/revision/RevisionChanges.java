@@ -1,5 +1,6 @@
 package dev.eventreceipts.core.revision;
 
+import dev.eventreceipts.core.contract.ContractYaml;
 import dev.eventreceipts.core.revision.Instances.Instance;
 import dev.eventreceipts.core.revision.Revision.Source;
 import dev.eventreceipts.core.revision.RevisionRules.Activate;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.stereotype.Component;
 
 /** Writes the changes that {@link RevisionRules} and operators ask for, each with its audit entry. */
@@ -27,18 +29,21 @@ class RevisionChanges {
 
     private final Revisions revisions;
     private final AuditLog audit;
+    private final ApplicationEventPublisher publisher;
     private final DatabaseClock clock;
     private final Duration keepUndeclared;
 
     RevisionChanges(
             Revisions revisions,
             AuditLog audit,
+            ApplicationEventPublisher publisher,
             DatabaseClock clock,
             ContractProperties properties,
             Database database,
             Host host) {
         this.revisions = revisions;
         this.audit = audit;
+        this.publisher = publisher;
         this.clock = clock;
         boolean isOnlyInstance = database.dialect().writersTakeTurns()
                 || Host.isTest(host.context().getEnvironment());
@@ -61,9 +66,18 @@ class RevisionChanges {
         return due;
     }
 
+    private static boolean changesSubscription(History history, Activate next) {
+        return history.active()
+                .map(active -> !ContractYaml.selectSameEvents(active.text(), next.text()))
+                .orElse(true);
+    }
+
     private void write(History history, Change change, boolean isFirstStartup) {
         if (change instanceof Activate activation) {
             activate(history, activation, isFirstStartup);
+            if (changesSubscription(history, activation)) {
+                publisher.publishEvent(new SubscriptionChanged(history.consumer()));
+            }
         } else if (change instanceof ScheduleEnd end) {
             revisions.setUndeclared(history.active().orElseThrow(), true);
             log.info(

@@ -122,12 +122,9 @@ public final class DryRun {
         return rejections().anyMatch(rejected -> rejected.violations().get(0).kind() == Reason.IDENTITY_CONFLICT);
     }
 
-    /** The consumers that would record an event. */
-    Stream<String> newRecipients() {
-        return outcomes.stream()
-                .flatMap(outcome -> outcome.receipts().stream())
-                .filter(entry -> !entry.duplicate())
-                .map(entry -> entry.receipt().consumer());
+    /** Whether a replay would record an event. */
+    boolean hasEffect() {
+        return input.isValid() && outcomes.stream().anyMatch(Outcome::hasEffect);
     }
 
     StoredInput input() {

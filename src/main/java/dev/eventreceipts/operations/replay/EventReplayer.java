@@ -2,84 +2,214 @@ package dev.eventreceipts.operations.replay;
 
 import dev.eventreceipts.core.cloudevent.CloudEventWriter;
 import dev.eventreceipts.core.cloudevent.Delivery;
+import dev.eventreceipts.core.cloudevent.DeliveryState;
+import dev.eventreceipts.core.cloudevent.Ids;
+import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Contracts;
+import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.Candidate;
 import dev.eventreceipts.core.ledger.Ledger;
 import dev.eventreceipts.core.ledger.Outcome;
+import dev.eventreceipts.core.ledger.ReceiptView;
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.WebhookRetries;
 import dev.eventreceipts.core.rejection.NewRejection;
-import dev.eventreceipts.core.rejection.RejectionDetails;
+import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionStore;
-import dev.eventreceipts.inbound.delivery.DeliveryService.Result;
+import dev.eventreceipts.core.rejection.Rejections;
+import dev.eventreceipts.core.rejection.Resolution;
+import dev.eventreceipts.operations.replay.StoredEvents.MergedPage;
+import dev.eventreceipts.support.web.Conditions;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.stereotype.Service;
 
 /**
- * Replays recorded events into a consumer. Its contract gets each event as it was recorded. The envelope is not
- * validated again, so settings that have changed since do not affect the event.
+ * Replays {@link StoredEvents} for one consumer, and for no other. It leaves out the events that the consumer has
+ * processed, and those whose rejection by this consumer a person has dismissed.
+ *
+ * <p>The envelope of a recorded event is not validated again, so settings that have changed since do not affect it.
  */
 @Service
 class EventReplayer {
 
+    /** The result of an event that gets a receipt, but does not meet the contract's {@code when}. */
+    static final String FILTERED = "filtered";
+
     private final Ledger ledger;
+    private final Rejections rejections;
     private final RejectionStore rejectionStore;
     private final WebhookRetries webhookRetries;
+    private final DryRuns dryRuns;
+    private final RejectionResolver resolver;
 
-    EventReplayer(Ledger ledger, RejectionStore rejectionStore, WebhookRetries webhookRetries) {
+    EventReplayer(
+            Ledger ledger,
+            Rejections rejections,
+            RejectionStore rejectionStore,
+            WebhookRetries webhookRetries,
+            DryRuns dryRuns,
+            RejectionResolver resolver) {
         this.ledger = ledger;
+        this.rejections = rejections;
         this.rejectionStore = rejectionStore;
         this.webhookRetries = webhookRetries;
+        this.dryRuns = dryRuns;
+        this.resolver = resolver;
     }
 
     /**
-     * @param results one for each event
-     * @param isEachRejectionStored false if there was no space for a rejection
-     */
-    record Replayed(List<Result> results, boolean isEachRejectionStored) {}
-
-    /**
-     * Records the events in the caller's transaction, and stores a rejection for each event that the consumer rejects.
+     * One event of a replay.
      *
-     * @param deliver whether the events are sent to the consumer's target
+     * @param event with the verdict of the one consumer
+     * @param hasOwnRejection whether the event comes from an open rejection of this consumer
+     * @param outcome what the ledger has decided, or would decide
      */
-    Replayed replay(List<RecordedEvent> events, ConsumerContract consumer, Contracts snapshot, boolean deliver) {
-        List<Candidate.Valid> candidates = toCandidates(events, consumer, snapshot);
-        List<Outcome> outcomes = ledger.replay(candidates, deliver);
-        List<NewRejection> rejected = new ArrayList<>();
-        for (int i = 0; i < events.size(); i++) {
-            RecordedEvent event = events.get(i);
-            for (RejectionDetails rejection : outcomes.get(i).rejections()) {
-                // The rejection names all consumers, so that its replay reaches only this consumer.
-                List<String> offeredTo = consumersOf(event, snapshot);
-                Candidate.Valid input = withInput(candidates.get(i));
-                rejected.add(NewRejection.fromValid(
-                        input.event(),
-                        input.delivery(),
-                        rejection,
-                        offeredTo,
-                        event.arrivedAt(),
-                        webhookRetries.findDefinition(event.producer())));
-            }
+    record Item(Candidate.Valid event, boolean hasOwnRejection, Outcome outcome) {
+
+        UUID receiptId() {
+            return event.receiptIds().get(0);
         }
-        Set<UUID> stored = rejectionStore.storeFromReplay(rejected);
-        return new Replayed(
-                outcomes.stream()
-                        .map(outcome -> new Result(List.of(outcome), false))
-                        .toList(),
-                rejected.stream().allMatch(input -> stored.contains(input.id())));
+
+        /** See {@link ReplayJob#results}. */
+        String result() {
+            if (isRejected()) {
+                return outcome.rejections().get(0).reason();
+            }
+            if (lacksMessage()) {
+                return DeliveryState.EFFECT_RECORDED.text();
+            }
+            return receipts().anyMatch(receipt -> receipt.filteredBy() != null)
+                    ? FILTERED
+                    : outcome.state().text();
+        }
+
+        private boolean isRejected() {
+            return !outcome.rejections().isEmpty();
+        }
+
+        /** This is also true of a duplicate if the consumer recorded the event before it had a target. */
+        private boolean lacksMessage() {
+            boolean hasTarget =
+                    event.verdicts().get(0) instanceof Verdict.Accepted accepted && accepted.deliverTo() != null;
+            return hasTarget
+                    && receipts().anyMatch(receipt -> receipt.filteredBy() == null && receipt.messageState() == null);
+        }
+
+        private Stream<ReceiptView> receipts() {
+            return outcome.receipts().stream().map(Outcome.Entry::receipt);
+        }
     }
 
-    /** The events with the consumer's verdicts, in the same order. */
-    List<Candidate.Valid> toCandidates(List<RecordedEvent> events, ConsumerContract consumer, Contracts snapshot) {
-        return withKnownIds(events.stream()
+    /**
+     * Records the unprocessed events of a locked page in the caller's transaction. Stores a rejection for each event
+     * that the consumer rejects, and resolves the rejections that no consumer waits for any more.
+     */
+    List<Item> replay(MergedPage page, ConsumerContract consumer, Contracts snapshot) {
+        List<Item> predicted = findUnprocessed(page, consumer, snapshot);
+        Iterator<Outcome> outcomes =
+                ledger.replay(predicted.stream().map(Item::event).toList()).iterator();
+        List<Item> replayed = predicted.stream()
+                .map(item -> new Item(item.event, item.hasOwnRejection, outcomes.next()))
+                .toList();
+        rejectionStore.storeFromReplay(replayed.stream()
+                .filter(item -> item.isRejected() && !item.hasOwnRejection)
+                .map(this::toRejection)
+                .toList());
+        resolver.resolveSettled(page.rejected());
+        return replayed;
+    }
+
+    /** Predicts the result of {@link #replay}, and writes nothing. */
+    List<Item> findUnprocessed(MergedPage page, ConsumerContract consumer, Contracts snapshot) {
+        List<Item> unprocessed = dryRun(page, consumer, snapshot).stream()
+                .filter(this::isUnprocessed)
+                .toList();
+        Map<UUID, List<Rejection>> earlier = findRejections(unprocessed, consumer);
+        return unprocessed.stream()
+                .filter(item -> item.hasOwnRejection || !isCovered(item, earlier))
+                .toList();
+    }
+
+    private boolean isUnprocessed(Item item) {
+        if (item.outcome().erased()) {
+            return false;
+        }
+        if (item.isRejected() || item.outcome().hasEffect()) {
+            return true;
+        }
+        return item.lacksMessage()
+                && ledger.findWithoutData(List.of(item.receiptId())).isEmpty();
+    }
+
+    /** The consumer's rejections of these events, by {@link Ids#lowest(UUID)}. */
+    private Map<UUID, List<Rejection>> findRejections(List<Item> items, ConsumerContract consumer) {
+        if (items.isEmpty()) {
+            return Map.of();
+        }
+        List<UUID> ids = rejectionStore.findIdsOfEvents(
+                items.stream().map(Item::receiptId).toList());
+        return rejections.findAll(Conditions.idIn(ids)).stream()
+                .filter(rejection -> consumer.id().equals(rejection.consumer()))
+                .collect(Collectors.groupingBy(rejection -> Ids.lowest(rejection.id())));
+    }
+
+    /**
+     * Whether a person has dismissed the event, or the consumer still rejects it and has an open rejection for it. An
+     * identity conflict says nothing about the event that had the id first.
+     */
+    private static boolean isCovered(Item item, Map<UUID, List<Rejection>> earlier) {
+        List<Resolution> resolutions = earlier.getOrDefault(Ids.lowest(item.receiptId()), List.of()).stream()
+                .filter(rejection -> isConflict(rejection.reason()) == isConflict(item.result()))
+                .map(Rejection::resolution)
+                .toList();
+        return resolutions.contains(Resolution.DISMISSED)
+                || (item.isRejected() && resolutions.contains(Resolution.OPEN));
+    }
+
+    private static boolean isConflict(String reason) {
+        return reason.equals(Reason.IDENTITY_CONFLICT.code());
+    }
+
+    /** Each event of the page once, in the order of arrival. */
+    private List<Item> dryRun(MergedPage page, ConsumerContract consumer, Contracts snapshot) {
+        List<StoredInput> inputs = dryRuns.readForConsumer(page.rejected(), consumer, snapshot).stream()
+                .filter(StoredInput::isValid)
+                .toList();
+        Set<UUID> withOwnRejection = inputs.stream()
+                .filter(input -> consumer.id().equals(input.rejection().consumer()))
+                .flatMap(StoredInput::eventsToRecord)
+                .map(Candidate.Valid::contentId)
+                .collect(Collectors.toSet());
+        List<Candidate.Valid> recorded = withKnownIds(page.recorded().stream()
                 .map(event -> toCandidate(event, consumer, snapshot))
                 .toList());
+
+        Map<UUID, Candidate.Valid> byContent = new LinkedHashMap<>();
+        Stream.concat(inputs.stream().flatMap(StoredInput::eventsToRecord), recorded.stream())
+                .filter(each -> consumer.subscribesTo(
+                        each.event().type(), each.delivery().producer()))
+                .sorted(Comparator.comparing(EventReplayer::arrivalOf))
+                .forEach(event -> byContent.putIfAbsent(event.contentId(), event));
+        List<Candidate.Valid> events = List.copyOf(byContent.values());
+
+        Iterator<Outcome> outcomes = ledger.dryRun(events).iterator();
+        return events.stream()
+                .map(event -> new Item(event, withOwnRejection.contains(event.contentId()), outcomes.next()))
+                .toList();
     }
 
     /**
@@ -105,26 +235,48 @@ class EventReplayer {
         return result;
     }
 
-    /** Recording needs only the producer and the trace of a delivery, so the rest stays empty. */
+    /** Recording needs neither the headers nor the body of a delivery, so they stay empty. */
     private static Candidate.Valid toCandidate(RecordedEvent recorded, ConsumerContract consumer, Contracts snapshot) {
         ValidEvent event = recorded.toCloudEvent();
-        Delivery empty = new Delivery(recorded.producer(), List.of(), new byte[0]).withTrace(recorded.trace());
+        Delivery empty = new Delivery(recorded.producer(), List.of(), new byte[0])
+                .withTrace(recorded.trace())
+                .withRequest(recorded.request());
         return new Candidate.Valid(event, empty, List.of(consumer.verdict(event)), snapshot)
                 .withArrival(recorded.arrivedAt());
     }
 
-    /** A rejection stores a delivery, so the rejected event is converted back into one. */
-    private static Candidate.Valid withInput(Candidate.Valid rejected) {
-        Delivery input = CloudEventWriter.toReadableDelivery(
-                        rejected.event(), rejected.delivery().producer())
-                .withTrace(rejected.delivery().trace());
-        return new Candidate.Valid(rejected.event(), input, rejected.verdicts(), rejected.contracts());
-    }
-
-    private static List<String> consumersOf(RecordedEvent event, Contracts snapshot) {
-        return snapshot.all().stream()
-                .filter(contract -> contract.subscribesTo(event.type(), event.producer()))
+    /**
+     * The rejection counts as offered to all subscribers, so that its own replay reaches only this consumer. It is
+     * dated just before its event, so that this replay does not find it again.
+     */
+    private NewRejection toRejection(Item item) {
+        Candidate.Valid rejected = item.event();
+        String producer = rejected.delivery().producer();
+        List<String> subscribers = rejected.contracts().all().stream()
+                .filter(contract -> contract.subscribesTo(rejected.event().type(), producer))
                 .map(ConsumerContract::id)
                 .toList();
+        return NewRejection.fromValid(
+                rejected.event(),
+                toInput(rejected),
+                item.outcome().rejections().get(0),
+                subscribers,
+                arrivalOf(rejected).minus(1, ChronoUnit.MICROS),
+                webhookRetries.findDefinition(producer));
+    }
+
+    /** A rejection stores a delivery, so a recorded event is converted back into one. */
+    private static Delivery toInput(Candidate.Valid event) {
+        Delivery delivery = event.delivery();
+        if (!delivery.headers().isEmpty()) {
+            return delivery;
+        }
+        return CloudEventWriter.toReadableDelivery(event.event(), delivery.producer())
+                .withTrace(delivery.trace())
+                .withRequest(delivery.request());
+    }
+
+    private static Instant arrivalOf(Candidate.Valid event) {
+        return Objects.requireNonNull(event.arrivedAt());
     }
 }

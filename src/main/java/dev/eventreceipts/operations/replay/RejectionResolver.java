@@ -127,7 +127,8 @@ public class RejectionResolver {
         return mayBeCopy ? Instant.MIN : sighting.at();
     }
 
-    private void resolveSettled(List<Rejection> candidates) {
+    /** @param candidates loaded with their inputs */
+    void resolveSettled(List<Rejection> candidates) {
         Map<Rejection, List<UUID>> settled = new HashMap<>();
         for (DryRun run : dryRuns.run(dryRuns.readForOwnConsumer(candidates))) {
             if (run.isSettled()) {

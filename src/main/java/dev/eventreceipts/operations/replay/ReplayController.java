@@ -13,7 +13,6 @@ import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.Operation;
 import java.net.URI;
-import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.ProblemDetail;
@@ -92,20 +91,20 @@ class ReplayController {
     record ReplayRequest(
             @Nullable RejectionFilter rejections,
             @Nullable EventFilter events,
-            @Nullable Boolean deliver,
             @Nullable Integer rate,
             @Nullable Boolean preview,
             @Nullable String operator,
             @Nullable String reason) {}
 
-    @Operation(summary = "Replays many inputs in the background, or counts them")
+    @Operation(
+            summary = "Replays a consumer's unprocessed events, or many rejections, in the background; or counts them")
     @PostMapping("/replays")
     ResponseEntity<Object> start(@RequestBody ReplayRequest request) {
-        Selection selection = new Selection(request.rejections, request.events, request.deliver);
+        Selection selection = new Selection(request.rejections, request.events);
         int rate = request.rate == null ? ReplayJobs.DEFAULT_RATE : request.rate;
         ProblemType.INVALID_PARAMETER.throwIf(rate < 1 || rate > Job.MAX_RATE, "rate must be from 1 to 10,000.");
         if (Boolean.TRUE.equals(request.preview)) {
-            return ResponseEntity.ok(Map.of("total", replays.count(selection)));
+            return ResponseEntity.ok(replays.preview(selection));
         }
         ReplayJob started = replays.start(selection, rate, Operators.actingAs(request.operator), request.reason);
         return ResponseEntity.accepted().location(URI.create(started.href())).body(started);

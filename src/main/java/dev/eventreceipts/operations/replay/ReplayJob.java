@@ -3,10 +3,13 @@ package dev.eventreceipts.operations.replay;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.eventreceipts.core.cloudevent.DeliveryState;
 import dev.eventreceipts.support.job.Job;
 import dev.eventreceipts.support.web.Links;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param failure why the replay has failed
  * @param total how many inputs there were at the start. Some may have been closed since
  * @param done how many inputs were processed
- * @param results the number of inputs per result: a state such as {@code effect-recorded}, or the reason for a
- *     rejection
+ * @param results the number of inputs per result: a state such as {@code effect-recorded}, {@code filtered}, or the
+ *     reason for a rejection
  * @param rate the maximum number of inputs per second
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -35,6 +38,9 @@ public record ReplayJob(
         Instant createdAt,
         @Nullable Instant endedAt) {
 
+    private static final Set<String> ACCEPTED =
+            Set.of(DeliveryState.EFFECT_RECORDED.text(), DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED.text());
+
     static ReplayJob from(Job job, Selection selection) {
         return new ReplayJob(
                 job.id(),
@@ -49,6 +55,24 @@ public record ReplayJob(
                 job.reason(),
                 job.createdAt(),
                 job.endedAt());
+    }
+
+    public long accepted() {
+        return ACCEPTED.stream()
+                .mapToLong(result -> results.getOrDefault(result, 0L))
+                .sum();
+    }
+
+    public long filtered() {
+        return results.getOrDefault(EventReplayer.FILTERED, 0L);
+    }
+
+    /** The number of inputs that were neither accepted nor filtered, by reason. */
+    public Map<String, Long> rejected() {
+        Map<String, Long> reasons = new TreeMap<>(results);
+        reasons.keySet().removeAll(ACCEPTED);
+        reasons.remove(EventReplayer.FILTERED);
+        return reasons;
     }
 
     /** An estimate of the remaining time; null if the replay has ended. */

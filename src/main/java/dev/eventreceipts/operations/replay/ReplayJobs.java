@@ -1,10 +1,7 @@
 package dev.eventreceipts.operations.replay;
 
-import dev.eventreceipts.core.contract.ConsumerContract;
-import dev.eventreceipts.core.ledger.Events;
 import dev.eventreceipts.core.rejection.RejectionQueries;
-import dev.eventreceipts.core.revision.ContractRegistry;
-import dev.eventreceipts.core.traffic.Traffic;
+import dev.eventreceipts.core.revision.SubscriptionChanged;
 import dev.eventreceipts.operations.replay.Selection.EventFilter;
 import dev.eventreceipts.support.audit.AuditLog;
 import dev.eventreceipts.support.database.DatabaseClock;
@@ -14,9 +11,13 @@ import dev.eventreceipts.support.job.Jobs;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.event.EventListener;
 import org.springframework.data.domain.Limit;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -30,12 +31,12 @@ public class ReplayJobs {
 
     private static final Limit LATEST = Limit.of(50);
 
+    private static final Logger log = LoggerFactory.getLogger(ReplayJobs.class);
+
     private final Jobs jobs;
     private final ReplaySteps steps;
     private final RejectionQueries rejections;
-    private final Events events;
-    private final Traffic traffic;
-    private final ContractRegistry contracts;
+    private final StoredEvents events;
     private final AuditLog audit;
     private final TransactionTemplate transactions;
     private final DatabaseClock clock;
@@ -44,9 +45,7 @@ public class ReplayJobs {
             Jobs jobs,
             ReplaySteps steps,
             RejectionQueries rejections,
-            Events events,
-            Traffic traffic,
-            ContractRegistry contracts,
+            StoredEvents events,
             AuditLog audit,
             TransactionTemplate transactions,
             DatabaseClock clock) {
@@ -54,40 +53,36 @@ public class ReplayJobs {
         this.steps = steps;
         this.rejections = rejections;
         this.events = events;
-        this.traffic = traffic;
-        this.contracts = contracts;
         this.audit = audit;
         this.transactions = transactions;
         this.clock = clock;
     }
 
+    /** Stored events do not run by themselves for a new subscription, so the log says how to run them. */
+    @EventListener
+    void logHowToReplay(SubscriptionChanged change) {
+        if (!events.isEmpty()) {
+            log.info(
+                    "The consumer {} is new, or its types, from or when have changed. Events that arrived earlier are not replayed automatically. To process them, choose Replay on the consumer's page in the console, or POST {} to /replays",
+                    change.consumer(),
+                    "{\"events\": {\"consumer\": \"%s\"}}".formatted(change.consumer()));
+        }
+    }
+
     /**
-     * How many inputs a replay would process. If the period has more recorded events than one statement may read, or if
-     * only filtered events are selected, this is an upper estimate from the traffic of whole months and all schema
-     * versions.
+     * Counts what a replay would process.
      *
-     * @throws ProblemException with 400 if no contract declares the consumer
+     * @throws ProblemException with 400 if no contract declares the consumer, or the period ends before it begins
      */
-    long count(Selection selection) {
+    public ReplayPreview preview(Selection selection) {
         EventFilter filter = selection.events();
         if (filter == null) {
-            return rejections.count(selection.openRejections());
+            return new ReplayPreview(rejections.count(selection.openRejections()), true, Map.of(), null);
         }
-        ConsumerContract consumer = contracts
-                .current()
-                .find(filter.consumer())
-                .orElseThrow(() -> new ProblemException(
-                        ProblemType.INVALID_PARAMETER, "consumer must be the id of an active contract."));
-        if (!filter.isOnlyFiltered()
-                && steps.findEndOfSlice(filter, filter.firstKey()).isEmpty()) {
-            return events.count(filter.conditions(consumer));
-        }
-        return Traffic.countEvents(traffic.flushAndFind(filter.kinds()).stream()
-                .filter(row -> row.kind().isOverflow()
-                        || consumer.subscribesTo(row.kind().type(), row.kind().producer()))
-                .filter(row -> !filter.isOnlyFiltered()
-                        || (row.kind().filtered() && row.kind().consumer().equals(consumer.id())))
-                .toList());
+        ProblemType.INVALID_PARAMETER.throwIf(
+                filter.end().time().isBefore(filter.start().time()),
+                "The period ends before it begins. Check its start (from) and its end (to).");
+        return steps.preview(filter);
     }
 
     /**
@@ -97,7 +92,7 @@ public class ReplayJobs {
      * @throws ProblemException with 400 if no contract declares the consumer
      */
     public ReplayJob start(Selection selection, int rate, String operator, @Nullable String reason) {
-        long total = count(selection);
+        long total = preview(selection).total();
         var request = new JobRequest<>(steps, selection, operator, reason);
         return transactions.execute(status -> {
             ReplayJob replay = toReplay(jobs.enqueue(request, total, rate));

@@ -1,17 +1,14 @@
 package dev.eventreceipts.operations.replay;
 
-import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Contracts;
-import dev.eventreceipts.core.ledger.Events;
-import dev.eventreceipts.core.ledger.RecordedEvent;
-import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.Rejections;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.inbound.delivery.DeliveryService.Result;
+import dev.eventreceipts.operations.replay.EventReplayer.Item;
 import dev.eventreceipts.operations.replay.Selection.EventFilter;
-import dev.eventreceipts.operations.search.ReceiptSearch;
+import dev.eventreceipts.operations.replay.StoredEvents.MergedPage;
 import dev.eventreceipts.support.audit.AuditedItems;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.job.Job;
@@ -19,18 +16,18 @@ import dev.eventreceipts.support.job.JobKind;
 import dev.eventreceipts.support.job.Step;
 import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.Paging;
-import dev.eventreceipts.support.web.Position;
+import dev.eventreceipts.support.web.ProblemException;
+import dev.eventreceipts.support.web.ProblemType;
 import dev.eventreceipts.support.web.Search;
-import dev.eventreceipts.support.web.Slice;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
-import org.springframework.data.jpa.domain.Specification;
 import org.springframework.stereotype.Component;
 
 /**
@@ -40,19 +37,13 @@ import org.springframework.stereotype.Component;
 @Component
 class ReplaySteps implements JobKind<Selection> {
 
-    /** How many recorded events one statement reads at most. */
-    private static final int SLICE = 20_000;
+    private static final Duration COUNTING_TIME = Duration.ofSeconds(2);
 
     /** This instance may load a new contract later than the instance that has started the replay. */
     private static final Duration CONTRACT_DELAY = Duration.ofSeconds(10);
 
-    private static final String NO_SPACE = """
-            The consumer rejects so many events that half of the storage for rejections is used. Change its contract, \
-            select events by type or schemaVersion, or raise event-receipts.rejections.max-size. Then start a new replay.""";
-
     private final Rejections rejections;
-    private final Events events;
-    private final ReceiptSearch receipts;
+    private final StoredEvents events;
     private final Replayer replayer;
     private final EventReplayer eventReplayer;
     private final ContractRegistry contracts;
@@ -61,8 +52,7 @@ class ReplaySteps implements JobKind<Selection> {
 
     ReplaySteps(
             Rejections rejections,
-            Events events,
-            ReceiptSearch receipts,
+            StoredEvents events,
             Replayer replayer,
             EventReplayer eventReplayer,
             ContractRegistry contracts,
@@ -70,7 +60,6 @@ class ReplaySteps implements JobKind<Selection> {
             AuditedItems audited) {
         this.rejections = rejections;
         this.events = events;
-        this.receipts = receipts;
         this.replayer = replayer;
         this.eventReplayer = eventReplayer;
         this.contracts = contracts;
@@ -94,7 +83,7 @@ class ReplaySteps implements JobKind<Selection> {
         if (filter == null) {
             return findRejections(job, selection, paging);
         }
-        return findEvents(job, filter.before(job.createdAt()), Boolean.TRUE.equals(selection.deliver()), paging);
+        return findEvents(job, filter.before(job.createdAt()), paging);
     }
 
     private Step findRejections(Job job, Selection selection, Paging paging) {
@@ -108,63 +97,65 @@ class ReplaySteps implements JobKind<Selection> {
         });
     }
 
-    private Step findEvents(Job job, EventFilter filter, boolean deliver, Paging paging) {
+    private Step findEvents(Job job, EventFilter filter, Paging paging) {
         Contracts snapshot = contracts.confirmed();
         ConsumerContract consumer = snapshot.find(filter.consumer()).orElse(null);
         if (consumer == null) {
-            return waitForContract(job, paging);
+            return waitForContract(job, filter, paging);
         }
-        Page<RecordedEvent> page = filter.isOnlyFiltered()
-                ? readFilteredEvents(filter, consumer, paging)
-                : readEvents(filter, filter.conditions(consumer), paging);
-        return Step.fromPage(page, RecordedEvent::eventKey, recorded -> {
+        MergedPage page = events.readAndLock(filter, consumer, paging);
+        return new Step(page.ids(), page.next(), () -> {
+            List<Item> replayed = eventReplayer.replay(page, consumer, snapshot);
             audited.add(
                     job.id(),
-                    recorded.stream()
-                            .map(event -> "/receipts/" + Ids.receiptId(event.source(), event.eventId(), consumer.id()))
+                    replayed.stream()
+                            .map(item -> "/receipts/" + item.receiptId())
                             .toList());
-            EventReplayer.Replayed replayed = eventReplayer.replay(recorded, consumer, snapshot, deliver);
-            if (!replayed.isEachRejectionStored()) {
-                job.fail(NO_SPACE, clock.instant());
-            }
-            return summaries(replayed.results());
+            return replayed.stream().map(Item::result).toList();
         });
     }
 
-    Page<RecordedEvent> readEvents(EventFilter filter, Specification<RecordedEvent> conditions, Paging paging) {
-        Search<RecordedEvent> search = events.search()
-                .where(conditions)
-                .inSlices((start, direction) ->
-                        new Slice(null, findEndOfSlice(filter, start.id()).orElse(null)));
-        return search.oldestFirst().withPayloads("content").read(paging);
+    /**
+     * Goes through the steps of a replay without writing.
+     *
+     * @throws ProblemException with 400 if no contract declares the consumer
+     */
+    ReplayPreview preview(EventFilter filter) {
+        return preview(filter.before(clock.instant()), COUNTING_TIME);
     }
 
-    private Page<RecordedEvent> readFilteredEvents(EventFilter filter, ConsumerContract consumer, Paging paging) {
-        Search<StoredReceipt> search = receipts.search(filter.filteredReceipts())
-                .where(filter.conditionsOfReceipts(consumer))
-                .withPayloads("event.content");
-        Page<StoredReceipt> page = search.oldestFirst().read(paging);
-        return new Page<>(page.items().stream().map(StoredReceipt::event).toList(), page.next());
+    ReplayPreview preview(EventFilter filter, Duration timeLimit) {
+        Contracts snapshot = contracts.confirmed();
+        ConsumerContract consumer = snapshot.find(filter.consumer())
+                .orElseThrow(() -> new ProblemException(
+                        ProblemType.INVALID_PARAMETER, "consumer must be the id of an active contract."));
+        long deadline = System.nanoTime() + timeLimit.toNanos();
+        Set<UUID> counted = new HashSet<>();
+        Map<String, Long> results = new TreeMap<>();
+        Instant oldest = null;
+        String cursor = null;
+        do {
+            MergedPage page = events.read(filter, consumer, new Paging(Paging.MAX_LIMIT, cursor));
+            for (Item item : eventReplayer.findUnprocessed(page, consumer, snapshot)) {
+                if (counted.isEmpty()) {
+                    oldest = item.event().arrivedAt();
+                }
+                if (counted.add(item.event().contentId())) {
+                    results.merge(item.result(), 1L, Long::sum);
+                }
+            }
+            cursor = page.next();
+        } while (cursor != null && System.nanoTime() - deadline < 0);
+        return new ReplayPreview(counted.size(), cursor == null, results, oldest);
     }
 
     /** A step that does nothing and leaves the cursor unchanged. */
-    private Step waitForContract(Job job, Paging paging) {
+    private Step waitForContract(Job job, EventFilter filter, Paging paging) {
         if (job.createdAt().plus(CONTRACT_DELAY).isBefore(clock.instant())) {
             job.fail("No contract declares the consumer any more.", clock.instant());
         }
-        String here = Objects.requireNonNullElse(paging.cursor(), Position.BEGINNING.toString());
+        String here = Objects.requireNonNullElse(paging.cursor(), filter.start().toString());
         return new Step(List.of(), here, List::of);
-    }
-
-    /** Where the slice of recorded events after this key ends; empty if the selected period ends first. */
-    Optional<Position> findEndOfSlice(EventFilter filter, UUID after) {
-        UUID start = Collections.max(List.of(after, filter.firstKey()));
-        return events.findKeyAfter(start, SLICE)
-                .filter(last -> last.compareTo(filter.lastKey()) < 0)
-                .map(last -> {
-                    Instant end = Ids.timeOf(last).plus(1, ChronoUnit.MICROS);
-                    return new Position(end, Ids.eventKey(end, 0));
-                });
     }
 
     private static List<String> summaries(List<Result> results) {

@@ -71,10 +71,6 @@ public record ReceiptFilter(
         return copy(consumer, source, id, type, subject, schemaVersion, filtered, from, to);
     }
 
-    public ReceiptFilter onlyFiltered() {
-        return copy(consumer, source, id, type, subject, schemaVersion, true, from, to);
-    }
-
     public ReceiptFilter between(@Nullable Instant from, @Nullable Instant to) {
         return copy(consumer, source, id, type, subject, schemaVersion, filtered, from, to);
     }

@@ -58,7 +58,7 @@ public class ReceiptSearch {
     }
 
     /** The search for these receipts, to which conditions can be added. */
-    public Search<StoredReceipt> search(ReceiptFilter filter) {
+    Search<StoredReceipt> search(ReceiptFilter filter) {
         Search<StoredReceipt> search = receipts.search()
                 .where(filter.conditionsWithoutTimes())
                 .between(filter.earliestRecording(), filter.to());

@@ -44,7 +44,7 @@ public record Position(Instant time, UUID id) {
     }
 
     /** The later of this position and the limit. Null is no limit. */
-    Position notBefore(@Nullable Instant limit) {
+    public Position notBefore(@Nullable Instant limit) {
         return limit == null || !limit.isAfter(time) ? this : new Position(limit);
     }
 

@@ -79,7 +79,7 @@ class DecisionsTests {
     @Test
     void replayCountsNoDuplicates() {
         Candidate.Valid again = paid("1");
-        Decisions decisions = Decisions.forReplay(known(List.of(again)), WINNERS, true);
+        Decisions decisions = Decisions.forReplay(known(List.of(again)), WINNERS);
 
         assertThat(decisions.decide(again).state()).isEqualTo(DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED);
         assertThat(decisions.duplicates()).isEmpty();

@@ -102,7 +102,7 @@ class LedgerIntegrationTests {
                     IntStream.range(0, 1_900).mapToObj(n -> with(paid(id + n))).toList();
 
             List<Outcome> outcomes =
-                    recorder(counting(dataSource), clock.instant()).recordReplay(group, true);
+                    recorder(counting(dataSource), clock.instant()).recordReplay(group);
 
             assertThat(outcomes)
                     .hasSize(1_900)
@@ -324,8 +324,8 @@ class LedgerIntegrationTests {
             record(with(paid(id), accepted("a@1", "paid"), rejecting("b@1")));
 
             Outcome delivered = record(with(paid(id), accepted("a@1", "paid"), accepted("b@1", "paid")));
-            List<Outcome> replayed = transactions.execute(status ->
-                    ledger.replay(List.of(with(paid(id), accepted("c@1", "paid"))), true));
+            List<Outcome> replayed =
+                    transactions.execute(status -> ledger.replay(List.of(with(paid(id), accepted("c@1", "paid")))));
 
             assertThat(List.of(delivered, replayed.get(0))).allMatch(Outcome::hasEffect);
             assertThat(count("event")).isOne();
@@ -526,16 +526,14 @@ class LedgerIntegrationTests {
         void replayRecordsInTheCallersTransactionAndCountsNothing() {
             record(paid(id));
             assertThatThrownBy(() -> transactions.executeWithoutResult(status -> {
-                        assertThat(ledger.replay(List.of(paid(id + "b")), true)
-                                        .get(0)
-                                        .hasEffect())
+                        assertThat(ledger.replay(List.of(paid(id + "b"))).get(0).hasEffect())
                                 .isTrue();
                         throw new IllegalStateException();
                     }))
                     .isInstanceOf(IllegalStateException.class);
 
-            List<Outcome> outcomes = transactions.execute(status ->
-                    ledger.replay(List.of(paid(id), paid(id + "b"), rejected(id + "c", "paid")), true));
+            List<Outcome> outcomes = transactions.execute(
+                    status -> ledger.replay(List.of(paid(id), paid(id + "b"), rejected(id + "c", "paid"))));
 
             assertThat(outcomes)
                     .extracting(Outcome::state)

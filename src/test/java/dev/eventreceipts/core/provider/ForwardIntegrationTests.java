@@ -308,7 +308,7 @@ class ForwardIntegrationTests {
         ContractDirectory.reload(running.bean(ContractRegistry.class));
         try {
             for (String consumer : List.of("second", "third")) {
-                String request = "{\"events\":{\"consumer\":\"%s\"},\"deliver\":true,\"reason\":\"again\"}";
+                String request = "{\"events\":{\"consumer\":\"%s\"},\"reason\":\"again\"}";
                 String replay =
                         ada.post("/replays", JSON, request.formatted(consumer)).at("/href");
                 await().until(() -> ada.get(replay).state().equals("finished"));
@@ -526,7 +526,7 @@ class ForwardIntegrationTests {
         try (RunningReceiver after = start(database, "--event-receipts.producers.github.forward-to=${service}")) {
             assertThat(after.bean(ContractRegistry.class).isSample()).isFalse();
             Response replay = operator(after).post("/replays", JSON, """
-                    {"events": {"consumer": "forward-github"}, "deliver": true, "reason": "new service"}""");
+                    {"events": {"consumer": "forward-github"}, "reason": "new service"}""");
 
             assertThat(replay.status()).as(replay.text()).isEqualTo(202);
             Request request = forwarded(1).get(0);

@@ -183,7 +183,7 @@ class TraceIntegrationTests {
             addConsumer("second", "order.sent");
 
             receiver.post("/replays", JSON, """
-                    {"events": {"consumer": "second"}, "deliver": true, "operator": "ann"}""");
+                    {"events": {"consumer": "second"}, "operator": "ann"}""");
 
             assertThat(awaitRequests(id, 2))
                     .allMatch(request -> request.getFirst("traceparent").contains(trace));

@@ -1,53 +1,29 @@
 package dev.eventreceipts.operations.replay;
 
-import static dev.eventreceipts.operations.replay.AbstractReplayIntegrationTests.JSON;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.OnH2;
 import dev.eventreceipts.OnPostgres;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.revision.ContractDirectory;
-import dev.eventreceipts.core.revision.ContractRegistry;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import tools.jackson.databind.JsonNode;
 
-/** Replays of recorded events into a new consumer, and into one whose contract has changed. */
+/** Replays of stored events for a new consumer, and for one whose contract has changed. */
 class EventReplayIntegrationTests {
-
-    @Test
-    @Tag("variant")
-    void replayThatRejectsManyEventsLeavesSpaceToDeliveries() {
-        ContractDirectory directory = new ContractDirectory();
-        String contract = "{ id: %s, types: ['*'], result-version: 1, accepts: [{ version: %d }], reads: [] }";
-        directory.write("orders", contract.formatted("orders", 1));
-        try (RunningReceiver running = RunningReceiver.start(
-                OnH2.Database.newDatabase(),
-                "--event-receipts.contracts=" + directory.path(),
-                "--event-receipts.rejections.max-size=20KB")) {
-            Receiver receiver = running.client();
-            IntStream.range(0, 10).forEach(number -> receiver.binary(Receiver.newId(), Receiver.data(1, "paid")));
-            directory.write("mail", contract.formatted("mail", 2));
-            ContractDirectory.reload(running.bean(ContractRegistry.class));
-
-            String replay = receiver.post("/replays", JSON, "{\"events\":{\"consumer\":\"mail\"}}")
-                    .at("/href");
-
-            await().until(() -> receiver.get(replay).at("/state").equals("failed"));
-            assertThat(receiver.get(replay).at("/failure")).contains("raise event-receipts.rejections.max-size");
-            assertThat(receiver.get("/rejections").body().path("items")).hasSize(4);
-            assertThat(receiver.binary("live", Receiver.data(1, "paid")).at("/rejection"))
-                    .isNotEmpty();
-        }
-    }
 
     @Nested
     @Tag("variant")
@@ -83,12 +59,10 @@ class EventReplayIntegrationTests {
             changeOrders("when: [/status!=lost], " + READS_STATUS);
             assertThat(deliverAttempt("b", "sent", 1).status()).isEqualTo(200);
             assertThat(deliverAttempt("b", "sent", 2).status()).isEqualTo(200);
-            assertThat(replayEvents(false, false)).isEqualTo("{\"duplicate-or-replay-suppressed\":3}");
             assertThat(filteredIds()).containsExactly("c", "b");
 
-            assertThat(replayEvents(true, true))
-                    .contains("\"effect-recorded\":1", "\"duplicate-or-replay-suppressed\":1");
-            assertThat(replayEvents(false, true)).isEqualTo("{\"duplicate-or-replay-suppressed\":3}");
+            assertThat(replay("orders", "")).isEqualTo("{\"effect-recorded\":1}");
+            assertThat(replay("orders", "")).isEqualTo("{}");
 
             assertThat(filteredIds()).containsExactly("c");
             assertThat(receiptOf("b").at("/projection/status").asString()).isEqualTo("sent");
@@ -101,10 +75,108 @@ class EventReplayIntegrationTests {
         }
 
         @Test
-        void replayOfFilteredEventsNeedsDelivery() {
-            assertThat(act("/replays", "{\"events\":{\"consumer\":\"orders\",\"filtered\":true}}")
-                            .at("/detail"))
-                    .contains("Set deliver to true");
+        void oneReplayCoversEveryEventThatTheConsumerHasNotProcessed() {
+            declare("mail", "types: [order.shipped, order.returned], " + READS_STATUS);
+            declare("invoices", "types: [order.paid], when: [/status=paid], deliver-to: nowhere");
+            deliver("processed", "order.paid", Receiver.data(1, "paid"));
+            deliver("filtered", "order.paid", Receiver.data(1, "sent"));
+            deliver("still-filtered", "order.paid", Receiver.data(1, "test"));
+            deliver("unhandled", "order.cancelled", Receiver.data(1, "paid"));
+            deliver("rejected", "order.paid", Receiver.data(2, "paid"));
+            deliver("recorded-for-other", "order.shipped", Receiver.data(1, "paid"));
+            deliver("rejected-by-other", "order.returned", Receiver.data(2, "paid"));
+            deliver("still-rejected", "order.paid", Receiver.data(3, "paid"));
+            declare("invoices", "types: [order.*], when: [/status!=test], versions: [1, 2], deliver-to: nowhere");
+            declare("mail", "types: [order.shipped, order.returned], versions: [1, 2], " + READS_STATUS);
+            String expected = "{\"effect-recorded\":5,\"schema-version-not-accepted\":1}";
+
+            Response preview = act("/replays", "{\"preview\":true,%s}".formatted(eventsFor("invoices", "")));
+            assertThat(preview.at("/total")).isEqualTo("6");
+            assertThat(preview.body().path("results")).hasToString(expected);
+            assertThat(findMessages("invoices")).containsExactly("processed");
+
+            assertThat(replay("invoices", "")).isEqualTo(expected);
+            assertThat(findMessages("invoices"))
+                    .containsExactly(
+                            "processed",
+                            "filtered",
+                            "unhandled",
+                            "rejected",
+                            "recorded-for-other",
+                            "rejected-by-other");
+            assertThat(openRejections()
+                            .valueStream()
+                            .map(each -> each.at("/event/id").asString()))
+                    .containsExactly("still-rejected", "rejected-by-other");
+            assertThat(replay("invoices", "")).isEqualTo("{\"schema-version-not-accepted\":1}");
+        }
+
+        @Test
+        void periodRefersToTheArrivalEvenIfAnotherReplayHasRecordedTheEventSince() {
+            List<String> arrivals = Stream.of("before", "within", "after")
+                    .map(id ->
+                            deliver(id, "order.paid", Receiver.data(1, "paid")).at("/rejection"))
+                    .map(rejection -> receiver.get(rejection).at("/firstSeenAt"))
+                    .toList();
+            declare("mail", "types: [order.paid]");
+            replay("mail", "");
+            assertThat(openRejections()).isEmpty();
+            declare("invoices", "types: [order.paid], deliver-to: nowhere");
+
+            replay("invoices", ",\"from\":\"%s\",\"to\":\"%s\"".formatted(arrivals.get(1), arrivals.get(2)));
+
+            assertThat(findMessages("invoices")).containsExactly("within");
+        }
+
+        @Test
+        void dismissedEventIsNotReplayedAlthoughAnotherConsumerHasRecordedIt() {
+            declare("invoices", "types: [%s]".formatted(Receiver.TYPE));
+            deliver(2);
+            dismissAll("booked by hand");
+            declare("invoices", "types: [%s], versions: [2]".formatted(Receiver.TYPE));
+
+            assertThat(replay("invoices", "")).isEqualTo("{}");
+        }
+
+        @Test
+        void dismissedConflictDoesNotExcludeTheEventThatHadTheIdFirst() {
+            changeOrders("when: [/status=paid], " + READS_STATUS);
+            deliverAttempt("a", "sent", 1);
+            deliverAttempt("a", "lost", 1);
+            assertThat(dismissAll("the id was reused").done()).isOne();
+            changeOrders(READS_STATUS);
+
+            assertThat(replay("orders", "")).isEqualTo("{\"effect-recorded\":1}");
+        }
+
+        @Test
+        void countThatHasStoppedIsALowerBound(@Autowired ReplaySteps steps) {
+            String large = Receiver.data(1, "x".repeat(60_000));
+            IntStream.range(0, 12).forEach(i -> deliver("e" + i, "order.late", large));
+            declare("invoices", "types: [order.late]");
+
+            ReplayPreview stopped =
+                    steps.preview(new Selection.EventFilter("invoices", source, null, null, null, null), Duration.ZERO);
+
+            assertThat(stopped.complete()).isFalse();
+            assertThat(stopped.total()).isLessThan(12);
+            assertThat(replay("invoices", "")).isEqualTo("{\"effect-recorded\":12}");
+        }
+
+        @Test
+        @ExtendWith(OutputCaptureExtension.class)
+        void logSaysOnceHowToReplayWhenTheSubscriptionChanges(CapturedOutput log) {
+            String advice = "POST {\"events\": {\"consumer\": \"invoices\"}} to /replays";
+            deliver(1);
+
+            declare("invoices", "types: [a, b]");
+            declare("invoices", "types: [b, a], versions: [1, 2]");
+            assertThat(log.getOut()).containsOnlyOnce(advice);
+
+            declare("invoices", "types: [a]");
+            declare("invoices", "types: [a], when: [/status=paid]");
+            assertThat(log.getOut().lines().filter(line -> line.contains(advice)))
+                    .hasSize(3);
         }
 
         @ParameterizedTest
@@ -114,7 +186,7 @@ class EventReplayIntegrationTests {
             deliverAttempt("a", "sent", 1);
             changeOrders("reads: [{ field: total, type: number }]");
 
-            assertThat(replayEvents(true, true)).isEqualTo("{\"missing-data-total\":1}");
+            assertThat(replay("orders", "")).isEqualTo("{\"missing-data-total\":1}");
             resolver.run();
             String rejection = openRejections().at("/0/href").stringValue();
             if (isDataRemoved) {
@@ -195,7 +267,7 @@ class EventReplayIntegrationTests {
                     .hasSize(3);
 
             JsonNode again = awaitState(start(body.formatted(source)), "finished");
-            assertThat(again.path("results").toString()).isEqualTo("{\"duplicate-or-replay-suppressed\":3}");
+            assertThat(again.path("results").toString()).isEqualTo("{}");
         }
 
         /** Like a provider's retry, each attempt differs in a field that nobody reads. */
@@ -205,18 +277,31 @@ class EventReplayIntegrationTests {
         }
 
         private void changeOrders(String keys) {
-            CONTRACTS.write(
-                    "orders", "{ id: orders, types: [%s], deliver-to: nowhere, %s }".formatted(Receiver.TYPE, keys));
+            declare("orders", "types: [%s], deliver-to: nowhere, %s".formatted(Receiver.TYPE, keys));
+        }
+
+        private void declare(String consumer, String keys) {
+            CONTRACTS.write(consumer, "{ id: %s, %s }".formatted(consumer, keys));
             ContractDirectory.reload(contracts);
         }
 
-        /** Returns the replay's results. */
-        private String replayEvents(boolean filtered, boolean deliver) {
-            String request = """
-                    {"events":{"consumer":"orders","source":"%s","filtered":%s},"deliver":%s}""";
-            return awaitState(start(request.formatted(source, filtered, deliver)), "finished")
+        /** Replays in steps of three rows, and returns the results. */
+        private String replay(String consumer, String moreFilters) {
+            return awaitState(start("{\"rate\":29,%s}".formatted(eventsFor(consumer, moreFilters))), "finished")
                     .path("results")
                     .toString();
+        }
+
+        private String eventsFor(String consumer, String moreFilters) {
+            return "\"events\":{\"consumer\":\"%s\",\"source\":\"%s\"%s}".formatted(consumer, source, moreFilters);
+        }
+
+        /** The ids of the events for which the consumer has a message, in the order of arrival. */
+        private List<String> findMessages(String consumer) {
+            return jdbc.queryForList("""
+                    select e.event_id from event_receipts_outbox m join event_receipts_receipt r on r.id = m.receipt
+                    join event_receipts_event e on e.id = r.event
+                    where m.consumer = ? and e.source = ? order by m.arrived_at""", String.class, consumer, source);
         }
 
         private List<String> filteredIds() {

@@ -16,6 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * A replay can meet a receipt whose data retention has removed, because a rejection or another consumer still has the
@@ -39,6 +40,7 @@ class ReplayAfterRetentionIntegrationTests {
         running = RunningReceiver.start(
                 PostgresServer.newDatabase(),
                 "--event-receipts.contracts=" + contracts.path(),
+                "--event-receipts.retention.receipts=90d",
                 "--event-receipts.targets.old.idempotent=true",
                 "--event-receipts.targets.old.url=" + target.url(),
                 "--event-receipts.targets.new.idempotent=true",
@@ -79,12 +81,27 @@ class ReplayAfterRetentionIntegrationTests {
         assertThat(receiver.binary(id, Receiver.data(1, "paid")).line()).isEqualTo("201 effect-recorded");
         changeContract("mail", "versions: [1]\ndeliver-to: new");
 
-        String replay = receiver.post("/replays", JSON, "{\"events\":{\"consumer\":\"mail\"},\"deliver\":true}")
+        String replay = receiver.post("/replays", JSON, "{\"events\":{\"consumer\":\"mail\"}}")
                 .at("/href");
         await().until(() -> receiver.get(replay).state().equals("finished"));
 
         assertThat(receiver.get(message).state()).isEqualTo("confirmed");
         assertThat(receiver.get(message).at("/target")).isEqualTo("old");
+    }
+
+    @Test
+    void eventThatHasOutlivedTheConsumersReceiptIsNotReplayed() {
+        changeContract("billing", "versions: [2]");
+        String rejection = receiver.binary(id, Receiver.data(1, "paid")).at("/rejection");
+        ManualRetention.removeAll(running, true);
+        running.bean(JdbcTemplate.class)
+                .update("update event_receipts_rejection set first_seen_at = now() - interval '100 days'");
+        changeContract("billing", "versions: [1]");
+        assertThat(receiver.post(rejection + "/replay", JSON, "{}").status()).isEqualTo(201);
+
+        Response preview = receiver.post("/replays", JSON, "{\"events\":{\"consumer\":\"mail\"},\"preview\":true}");
+
+        assertThat(preview.at("/total")).isEqualTo("0");
     }
 
     private void changeContract(String consumer, String settings) {

@@ -178,6 +178,7 @@ class ReplayJobIntegrationTests {
                     "{\"rejections\":{},\"unknown\":1}",
                     "{\"rejections\":{},\"events\":{\"consumer\":\"orders\"}}",
                     "{\"events\":{}}",
+                    "{\"events\":{\"consumer\":\"orders\",\"from\":\"2026-02-01T00:00:00Z\",\"to\":\"2026-01-01T00:00:00Z\"}}",
                     "{\"events\":{\"consumer\":\"nobody\"}}",
                     "{\"rejections\":{},\"rate\":0}",
                     "{\"rejections\":{\"from\":\"yesterday\"}}"
@@ -207,7 +208,7 @@ class ReplayJobIntegrationTests {
             String selection = "\"rejections\":" + ofThisTest();
 
             assertThat(act("/replays", "{\"preview\":true," + selection + "}").text())
-                    .isEqualTo("{\"total\":13}");
+                    .isEqualTo("{\"total\":13,\"complete\":true}");
             String replay = start("{\"operator\":\"ada\",\"reason\":\"accepts 3 now\"," + selection + "}");
             JsonNode finished = awaitState(replay, "finished");
 

@@ -13,6 +13,7 @@ import dev.eventreceipts.core.rejection.UnhandledTypes;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.search.RejectionFilter;
 import java.io.IOException;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,10 +30,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.http.HttpHeaders;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -57,7 +55,6 @@ class RollbackIntegrationTests {
     }
 
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-    @ExtendWith(OutputCaptureExtension.class)
     abstract static class Cases {
 
         private static final String TOKEN = "a-token-that-gitlab-sends-4711";
@@ -162,7 +159,7 @@ class RollbackIntegrationTests {
         }
 
         @Test
-        void rollbackOffersTheSkippedEventsAndDeliversEachOnce(CapturedOutput log) throws IOException {
+        void replayAfterARollbackDeliversEachSkippedEventOnce() throws IOException {
             declare("picky", "types: [order.shipped, order.returned], reads: [{ field: none, type: string }]");
             String good = "types: [order.*], when: ['/text!=test'], deliver-to: nowhere";
             declare("orders", good);
@@ -178,18 +175,17 @@ class RollbackIntegrationTests {
             send("order.cancelled", "test");
             declare("orders", good);
 
-            String counts = "filtered 2 events and did not subscribe to 3 events";
-            await().atMost(PATIENCE).until(() -> log.getOut().contains("Revision 2 of orders " + counts));
             try (WebClient browser = new WebClient()) {
-                HtmlPage page = open(browser, "orders");
-                assertThat(page.asNormalizedText()).contains("Revision 2 " + counts);
+                HtmlPage page = count(browser, "orders");
+                assertThat(page.asNormalizedText())
+                        .containsSubsequence("6 events to replay", "5", "will be accepted", "1", "will be filtered");
 
-                HtmlButton deliver = page.querySelector("#skipped button");
+                HtmlButton deliver = page.querySelector("#count button");
                 var secondClick = deliver.getEnclosingForm().getWebRequest(deliver);
                 deliver.click();
                 browser.getPage(secondClick);
 
-                await().atMost(PATIENCE).until(() -> open(browser, "orders").getElementById("skipped") == null);
+                await().atMost(PATIENCE).until(() -> count(browser, "orders").querySelector("#count button") == null);
             }
             assertThat(countMessages("orders")).isEqualTo(2 + 5);
             await().atMost(PATIENCE)
@@ -201,73 +197,27 @@ class RollbackIntegrationTests {
         }
 
         @Test
-        void undoOffersTheSkippedEventsButNewSubscriptionDoesNot() throws IOException {
-            declare("notes", "types: [note.added]");
-            send("note.changed", "before the consumer subscribed to this type");
-            declare("notes", "types: [note.added, note.changed]");
-            ContractRegistry contracts = running.bean(ContractRegistry.class);
-            String narrow = "{ id: notes, types: [note.added] }";
-            contracts.apply(contracts.history("notes"), contracts.parse(narrow), narrow, "ada", "a mistake");
-            send("note.changed", "skipped");
-            contracts.undo(contracts.history("notes"), "ada", "undo");
+        void eventsThatTheFirstRevisionHasFilteredCanBeReplayed() throws IOException {
+            declare("notes", "types: [note.added], when: ['/text=wrong'], deliver-to: nowhere");
+            send("note.added", "right");
+            declare("notes", "types: [note.added], when: ['/text=right'], deliver-to: nowhere");
 
             try (WebClient browser = new WebClient()) {
-                assertThat(open(browser, "notes").asNormalizedText())
-                        .contains("Revision 3 did not subscribe to 1 event ")
-                        .doesNotContain("Revision 1 did not");
+                HtmlButton replay = count(browser, "notes").querySelector("#count button");
+                assertThat(replay.asNormalizedText()).isEqualTo("Replay 1 event");
+                URL progress = replay.<HtmlPage>click().getUrl();
+                await().atMost(PATIENCE)
+                        .untilAsserted(() -> assertThat(
+                                        browser.<HtmlPage>getPage(progress).asNormalizedText())
+                                .contains("Replay finished: 1 of 1 events accepted"));
             }
+            assertThat(countMessages("notes")).isOne();
         }
 
-        @Test
-        void skippedEventsAreAnIncidentUntilAPersonDecidesAgainstThem() throws IOException {
-            String title = "Events for unwanted may be missing";
-            declare("unwanted", "types: [note.unwanted]");
-            declare("unwanted", "types: [note.unwanted], when: ['/text!=spam']");
-            send("note.unwanted", "spam");
-            declare("unwanted", "types: [note.unwanted]");
-            await().atMost(PATIENCE).until(() -> incidents().contains(title));
-            String id = ada().get("/incidents")
-                    .body()
-                    .path("items")
-                    .valueStream()
-                    .filter(each -> each.path("title").asString().equals(title))
-                    .findFirst()
-                    .orElseThrow()
-                    .path("id")
-                    .asString();
-
-            try (WebClient browser = new WebClient()) {
-                open(browser, "unwanted");
-                HtmlPage page = browser.getPage("http://localhost:" + running.port() + "/console/incidents/" + id);
-                page.<HtmlInput>getElementByName("reason").setValue("the filter was right");
-                page.<HtmlButton>querySelector("main form button").click();
-            }
-
-            assertThat(incidents()).doesNotContain(title);
-            assertThat(running.consolePage("/console/activity"))
-                    .contains("decided not to deliver skipped events", "the filter was right");
-            var offers = running.bean(SkippedEvents.class).find("unwanted");
-            running.bean(SkippedEventTable.class).store("unwanted", 4, offers);
-            assertThat(incidents()).as("after the next release").doesNotContain(title);
-        }
-
-        @Test
-        void countThatHasStoppedIsShownAsLowerBound() throws IOException {
-            declare("late", "types: [note.late]");
-            remove("late");
-            IntStream.range(0, 12).forEach(i -> send("note.late", "x".repeat(30_000)));
-            declare("late", "types: [note.late]");
-            SkippedEvents skipped = running.bean(SkippedEvents.class);
-
-            assertThat(skipped.find("late", Duration.ZERO))
-                    .singleElement()
-                    .satisfies(offer -> assertThat(offer.summary()).startsWith("did not subscribe to at least "));
-            assertThat(skipped.find("late", PATIENCE).get(0).summary()).isEqualTo("did not subscribe to 12 events");
-
-            skipped.deliver("late", 2, "ada");
-
-            await().atMost(PATIENCE)
-                    .until(() -> skipped.find("late", Duration.ZERO).isEmpty());
+        private HtmlPage count(WebClient browser, String consumer) throws IOException {
+            return open(browser, consumer)
+                    .<HtmlButton>querySelector("#replay button")
+                    .click();
         }
 
         private HtmlPage open(WebClient browser, String consumer) throws IOException {

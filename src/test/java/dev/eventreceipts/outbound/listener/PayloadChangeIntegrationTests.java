@@ -362,13 +362,22 @@ class PayloadChangeIntegrationTests {
 
     @Test
     @Tag("slow")
-    void listenerThatRejectsWhatADeploymentReplaysGetsARejectionOfItsOwn() throws GeneralSecurityException {
+    void eventsOfAnAddedTypeRunOnlyIfAPersonReplaysThem() throws GeneralSecurityException {
         String database = PostgresServer.newDatabase();
         try (Deployment old = new Deployment(database, Before.class)) {
             old.send(subscription(CREATED, "sub_both", BASIL));
 
             try (Deployment next = new Deployment(database, Wider.class)) {
+                next.bean(DeploymentReplay.class).run();
+                assertThat(next.operator().get("/receipts").body().required("items"))
+                        .isEmpty();
+
+                post(next, "/replays", "{\"events\": {\"consumer\": \"greet\"}}");
                 eventually(() -> rows(next).contains("greet sub_both active"));
+                String replay = post(next, "/replays", "{\"events\": {\"consumer\": \"pause\"}}")
+                        .at("/id");
+                eventually(
+                        () -> next.operator().get("/replays/" + replay).state().equals("finished"));
                 old.bean(RejectionResolver.class).run();
 
                 JsonNode open =
@@ -398,16 +407,15 @@ class PayloadChangeIntegrationTests {
             off.bean(DeploymentReplay.class).run();
             assertThat(deploymentsInAuditLog(off)).isEmpty();
             assertThat(replayedEvents(off)).isZero();
-            assertThat(log).contains("The listener new could have 2 stored event(s)");
+            assertThat(log).contains("The consumer new is new");
         }
         try (Deployment next = new Deployment(database, After.class, "event-receipts.targets.renew.concurrency=1")) {
-            eventually(() -> rows(next).size() == IDS.size() + 2);
+            eventually(() -> rows(next).size() == IDS.size() + 1);
             assertThat(rows(next)).contains("greet sub_trial trialing");
             assertThat(rows(next))
                     .filteredOn(row -> row.startsWith("renew"))
                     .map(row -> row.split(" ", -1)[1])
-                    .startsWith(IDS.toArray(String[]::new))
-                    .endsWith("sub_created");
+                    .isEqualTo(IDS);
             assertThat(deploymentsInAuditLog(next)).contains("replay-start");
 
             next.bean(RejectionResolver.class).run();

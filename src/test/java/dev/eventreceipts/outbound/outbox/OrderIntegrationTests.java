@@ -12,7 +12,6 @@ import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebServer;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
-import dev.eventreceipts.operations.replay.SkippedEvents;
 import dev.eventreceipts.support.database.Database;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
@@ -596,7 +595,7 @@ class OrderIntegrationTests {
             postBatch(i -> event("added", "e" + i, 0, 1));
             declare("added", STRICT);
 
-            replayInSmallSteps("\"events\":{\"consumer\":\"added\"}, \"deliver\":true");
+            replayInSmallSteps("\"events\":{\"consumer\":\"added\"}");
 
             expectBatchInOrder();
         }
@@ -608,7 +607,7 @@ class OrderIntegrationTests {
             postBatch(i -> event("picky", "e" + i, 0, 1));
             declare("picky", STRICT);
 
-            replayInSmallSteps("\"events\":{\"consumer\":\"picky\", \"filtered\":true}, \"deliver\":true");
+            replayInSmallSteps("\"events\":{\"consumer\":\"picky\"}");
 
             expectBatchInOrder();
         }
@@ -627,7 +626,7 @@ class OrderIntegrationTests {
         /** The events are so large that the job needs several steps. */
         @Test
         @Tag("variant")
-        void skippedEventsKeepTheirOrderWhetherTheyWereRecordedOrRejected() throws InterruptedException {
+        void replayedEventsKeepTheirOrderWhetherTheyWereRecordedOrRejected() throws InterruptedException {
             contracts.write("witness", "{ id: witness, types: [seen] }");
             String good =
                     "{ id: returning, types: [seen, unseen], deliver-to: crm, order: { key: subject, mode: strict } }";
@@ -644,7 +643,7 @@ class OrderIntegrationTests {
             }
             release.accept(good);
 
-            running.bean(SkippedEvents.class).deliver("returning", 2, "ada");
+            replayInSmallSteps("\"events\":{\"consumer\":\"returning\"}");
 
             expectBatchInOrder();
             // The requests alone are also in order if the job has ended before the worker's next poll.

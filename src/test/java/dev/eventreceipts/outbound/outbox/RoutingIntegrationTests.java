@@ -85,12 +85,11 @@ class RoutingIntegrationTests {
             assertThat(receiver.get("/target-failures").text()).doesNotContain("gone@1");
         }
 
-        private void replay(Instant from, boolean deliver) {
+        private void replay(Instant from) {
             Response started = receiver.post(
                     "/replays",
                     Map.of("Content-Type", "application/json"),
-                    "{\"events\": {\"consumer\": \"billing@1\", \"from\": \"%s\"}, \"deliver\": %s}"
-                            .formatted(from, deliver));
+                    "{\"events\": {\"consumer\": \"billing@1\", \"from\": \"%s\"}}".formatted(from));
             await().until(() -> receiver.get(started.at("/href")).state().equals("finished"));
         }
 
@@ -104,10 +103,9 @@ class RoutingIntegrationTests {
                     "delete from event_receipts_outbox where receipt = ?",
                     UUID.fromString(message)); // as if there was no target
 
-            replay(start, false);
             assertThat(receiver.get("/outbox/" + message).status()).isEqualTo(404);
-            replay(start, true);
-            replay(start, true);
+            replay(start);
+            replay(start);
             awaitState(message, "confirmed");
             assertThat(REQUESTS.get(id)).hasSize(2);
         }
@@ -133,7 +131,7 @@ class RoutingIntegrationTests {
             String message = deliverUntil("confirmed", "billing", "200");
             leaveBehind(message, "target = 'renamed', state = '%s'".formatted(state));
 
-            replay(start, true);
+            replay(start);
 
             assertThat(receiver.get("/outbox/" + message).at("/target")).isEqualTo("renamed");
             leaveBehind(message, "state = 'confirmed'");

@@ -1,0 +1,78 @@
+package dev.eventreceipts.console;
+
+import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.operations.replay.ReplayJob;
+import dev.eventreceipts.operations.replay.ReplayJobs;
+import dev.eventreceipts.operations.replay.Selection;
+import dev.eventreceipts.operations.replay.Selection.EventFilter;
+import dev.eventreceipts.support.job.Job;
+import dev.eventreceipts.support.security.Operators;
+import dev.eventreceipts.support.web.ProblemException;
+import java.time.Instant;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Controller;
+import org.springframework.ui.Model;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+
+/** Counts the events of a period that a consumer has not processed, replays them, and shows the progress. */
+@Controller
+@RequestMapping("/console/replay")
+class ReplayPage {
+
+    private final ReplayJobs replays;
+    private final ContractRegistry contracts;
+
+    ReplayPage(ReplayJobs replays, ContractRegistry contracts) {
+        this.replays = replays;
+        this.contracts = contracts;
+    }
+
+    @GetMapping
+    String count(
+            @RequestParam String consumer,
+            @RequestParam(required = false) @Nullable Instant from,
+            @RequestParam(required = false) @Nullable Instant to,
+            Model model) {
+        Selection selection = Selection.ofPeriod(consumer, from, to);
+        return show(selection, model.addAttribute("preview", replays.preview(selection)));
+    }
+
+    @PostMapping
+    String start(
+            @RequestParam String consumer,
+            @RequestParam(required = false) @Nullable Instant from,
+            @RequestParam(required = false) @Nullable Instant to) {
+        ReplayJob replay = replays.start(
+                Selection.ofPeriod(consumer, from, to), ReplayJobs.DEFAULT_RATE, Operators.actingAs(null), null);
+        return "redirect:/console/replay/" + replay.id();
+    }
+
+    @GetMapping("/{id}")
+    String progress(@PathVariable UUID id, Model model) {
+        ReplayJob replay = replays.find(id).orElseThrow(() -> ProblemException.notFound("replay"));
+        return show(replay.selection(), model.addAttribute("replay", replay));
+    }
+
+    /** Pauses, resumes or cancels the replay. */
+    @PostMapping("/{id}")
+    String changeState(@PathVariable UUID id, @RequestParam Job.State state) {
+        replays.changeState(id, state, Operators.actingAs(null), null);
+        return "redirect:/console/replay/" + id;
+    }
+
+    private String show(Selection selection, Model model) {
+        EventFilter filter = selection.events();
+        if (filter != null) {
+            model.addAttribute("filter", filter)
+                    .addAttribute(
+                            "contract",
+                            contracts.current().find(filter.consumer()).orElse(null));
+        }
+        return "replay";
+    }
+}

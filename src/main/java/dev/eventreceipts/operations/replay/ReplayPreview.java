@@ -1,0 +1,21 @@
+package dev.eventreceipts.operations.replay;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.time.Instant;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a replay would process if it started now.
+ *
+ * @param total the number of events or rejections
+ * @param complete false if counting has stopped after two seconds, so that the numbers are lower bounds
+ * @param results the expected {@link ReplayJob#results}; empty for a selection of rejections
+ * @param oldest when the first of the events arrived; null if there is none, and for a selection of rejections
+ */
+@JsonInclude(JsonInclude.Include.NON_EMPTY)
+public record ReplayPreview(
+        long total,
+        boolean complete,
+        Map<String, Long> results,
+        @Nullable Instant oldest) {}
