@@ -24,9 +24,10 @@ const TOLERANCE_SECONDS = 300; // of Stripe's and Slack's packages; GitHub and S
 
 const handled = [];
 
+let stripeSecret = SECRET;
 const stripe = new Stripe('sk_test_unused');
 async function handleStripe(request, response) {
-  const event = stripe.webhooks.constructEvent(await buffer(request), request.headers['stripe-signature'], SECRET);
+  const event = stripe.webhooks.constructEvent(await buffer(request), request.headers['stripe-signature'], stripeSecret);
   handled.push(event.data.object.description);
   response.end();
 }
@@ -62,6 +63,7 @@ const routes = {
 };
 
 let downUntil = 0;
+let rejectedSignatures = 0;
 const service = createServer(async (request, response) => {
   if (Date.now() < downUntil) {
     response.writeHead(503, { 'Retry-After': Math.ceil((downUntil - Date.now()) / 1000) }).end();
@@ -70,6 +72,7 @@ const service = createServer(async (request, response) => {
   try {
     await routes[request.url](request, response);
   } catch {
+    rejectedSignatures++;
     response.writeHead(400).end();
   }
 });
@@ -168,6 +171,17 @@ test('unchanged handlers accept what is forwarded', async () => {
   await sendAll(0);
 
   assert.doesNotMatch(log, /WARN.*(contract|target|forward)/);
+});
+
+test('a handler that had another secret for a while gets the event without an operator', async () => {
+  handled.length = 0;
+  stripeSecret = 'whsec_another-secret';
+  assert.equal(await post(receiverUrl, await providers.stripe('rotated', Math.floor(Date.now() / 1000))), 200);
+  await until(() => rejectedSignatures > 0);
+
+  stripeSecret = SECRET;
+
+  await until(() => handled.includes('rotated'));
 });
 
 // The provider's signatures are almost five minutes old when the outage begins, so the test waits for eight seconds only.

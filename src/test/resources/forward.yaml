@@ -1,6 +1,5 @@
 # For ForwardIntegrationTests, which adds the secrets of github. The password is bob-password.
 event-receipts:
-  test-events: true
   producers:
     github: { forward-to: "${service}/github" }
     stripe: { secrets: [made-up-secret], forward-to: "${service}/stripe" }
@@ -9,6 +8,7 @@ event-receipts:
     square: { secrets: [made-up-secret], url: "https://hooks.example/webhooks/square", forward-to: "${service}/square" }
     accounts: { webhook: stripe, tenants: true, forward-to: "${service}/accounts/{tenant}" }
     once: { webhook: stripe, secrets: [made-up-secret], forward-to: "${service}/once" }
+    hubspot: { secrets: [made-up-secret], url: "https://hooks.example/webhooks/hubspot", forward-to: "${service}/hubspot" }
     zoom: { secrets: [made-up-secret] }
   targets:
     forward-github: { timeout: 30s }

@@ -278,14 +278,13 @@ class ConsoleBrowserTests {
     }
 
     @Test
-    void testEventAndListsWithLongIdsFitAPhone() throws IOException {
+    void listsWithLongIdsFitAPhone() throws IOException {
         browser.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", 375, "height", 800, "deviceScaleFactor", 1, "mobile", true));
         try (RunningReceiver secured = RunningReceiver.start(
                 OnH2.Database.newDatabase(),
                 "--spring.config.additional-location=classpath:secured.yaml",
-                "--event-receipts.test-events=true",
                 "--event-receipts.producers.crm.secrets=a-token-that-is-long-enough",
                 "--event-receipts.producers.crm.webhook.signature.header=X-Token",
                 "--event-receipts.producers.crm.webhook.signature.value={secret}",
@@ -300,7 +299,7 @@ class ConsoleBrowserTests {
             String console = "http://127.0.0.1:" + secured.port() + "/console";
             browser.get(console);
             typeLogin();
-            for (String page : List.of("", "/events", "/test-event")) {
+            for (String page : List.of("", "/events")) {
                 browser.get(console + page);
                 await().until(() -> browser.findElements(By.cssSelector("[hx-trigger=load]"))
                         .isEmpty());

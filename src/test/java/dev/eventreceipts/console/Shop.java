@@ -53,7 +53,6 @@ final class Shop implements AutoCloseable {
         running = RunningReceiver.start(
                 database,
                 "--event-receipts.contracts=" + contracts.path(),
-                "--event-receipts.test-events=true",
                 "--event-receipts.producers.stripe.secrets=" + SECRET,
                 "--event-receipts.producers.github.secrets=" + SECRET,
                 "--event-receipts.targets.billing.url=" + billing.url(),

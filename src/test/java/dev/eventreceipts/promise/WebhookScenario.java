@@ -85,7 +85,7 @@ final class WebhookScenario implements AutoCloseable {
         operator = running.client().as("Basic " + HttpHeaders.encodeBasicAuth("ada", "secret", UTF_8));
     }
 
-    /** The service rejects some events at first, so that an operator must send them again. */
+    /** The service rejects some events at first, with 401, which is retried, or with 422, which needs an operator. */
     private void book(HttpExchange exchange) throws IOException {
         byte[] body = exchange.getRequestBody().readAllBytes();
         String key = exchange.getRequestHeaders().getFirst("Idempotency-Key");
@@ -96,7 +96,8 @@ final class WebhookScenario implements AutoCloseable {
             boolean isSigned = STRIPE.verifier().verify(request, List.of(SECRET), Instant.now()) == null;
             bookings.add(new Booking(findMarker(text), key, text, isSigned));
         }
-        WebServer.answer(rejects ? 400 : 204).handle(exchange);
+        int errorStatus = key.hashCode() % 16 == 0 ? 401 : 422;
+        WebServer.answer(rejects ? errorStatus : 204).handle(exchange);
     }
 
     /** Delivers a few webhooks, does one random thing, and checks the promise. */

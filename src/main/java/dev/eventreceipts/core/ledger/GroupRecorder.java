@@ -357,7 +357,9 @@ final class GroupRecorder {
         for (KnownReceipt other : known.withContentOf(event)) {
             boolean isAvailable =
                     !other.dataRemoved() && Ids.timeOf(other.eventKey()).isAfter(shareAfter);
+            boolean wouldLoseRequest = event.delivery().request() != null && !other.hasRequest();
             if (isAvailable
+                    && !wouldLoseRequest
                     && Objects.equals(event.delivery().producer(), other.view().producer())) {
                 return other.eventKey();
             }

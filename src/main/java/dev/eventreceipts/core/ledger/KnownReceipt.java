@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param eventKey the key of the event's row, which contains a hash of its content
  * @param extensions the event's extensions as JSON; null if it has none
+ * @param hasRequest whether the event's row has the request for {@code forward-to}
  * @param dataRemoved whether retention or an erasure has removed the event's data
  * @param projectionHash null unless the projection was removed; see {@link #hashForRetention} and
  *     {@link WebhookRetries#hashForRetention}
@@ -26,6 +27,7 @@ record KnownReceipt(
         UUID eventKey,
         @Nullable String datacontenttype,
         @Nullable String extensions,
+        boolean hasRequest,
         boolean dataRemoved,
         @Nullable Long projectionHash) {
 

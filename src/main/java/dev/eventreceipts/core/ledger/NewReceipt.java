@@ -97,6 +97,7 @@ record NewReceipt(
                 0,
                 null,
                 false);
-        return new KnownReceipt(view, eventKey, event.datacontenttype(), extensionsAsJson(), false, null);
+        boolean hasRequest = candidate.delivery().request() != null;
+        return new KnownReceipt(view, eventKey, event.datacontenttype(), extensionsAsJson(), hasRequest, false, null);
     }
 }

@@ -56,7 +56,8 @@ class ReceiptTable {
         this.messages = messages;
         this.selectByIds =
                 """
-                select %s, r.event, r.projection_hash, e.data_removed, e.extensions, %s as message_state
+                select %s, r.event, r.projection_hash, e.data_removed, e.extensions, %s as message_state,
+                       e.request is not null as has_request
                 from event_receipts_receipt r join %s e on e.id = r.event
                 where r.id = any(?)""".formatted(VIEW_COLUMNS, messages.stateSql("r.id"), dialect.tableForJoin(EVENTS, "r.event"));
     }
@@ -314,6 +315,7 @@ class ReceiptTable {
                 row.getObject("event", UUID.class),
                 row.getString("datacontenttype"),
                 row.getString("extensions"),
+                row.getBoolean("has_request"),
                 row.getBoolean("data_removed"),
                 row.getObject("projection_hash", Long.class));
     }

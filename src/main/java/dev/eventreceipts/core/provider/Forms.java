@@ -1,17 +1,13 @@
 package dev.eventreceipts.core.provider;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.eventreceipts.core.cloudevent.StrictJson;
 import java.net.URLDecoder;
-import java.net.URLEncoder;
 import java.util.List;
 import java.util.Objects;
-import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.MultiValueMap;
 import org.springframework.util.StringUtils;
@@ -49,7 +45,7 @@ final class Forms {
     }
 
     /** Slack and GitHub put their JSON into the only field of a form. Returns null for any other form. */
-    static byte @Nullable [] findEmbeddedJson(byte[] form) {
+    private static byte @Nullable [] findEmbeddedJson(byte[] form) {
         List<String> values = fields(ByteStrings.of(form)).values().stream()
                 .flatMap(List::stream)
                 .toList();
@@ -73,23 +69,5 @@ final class Forms {
             }
         });
         return ByteStrings.toBytes(form.toString());
-    }
-
-    /** A form with a field for each member of an object. */
-    static byte[] fromJson(JsonNode json) {
-        StringJoiner form = new StringJoiner("&");
-        json.forEachEntry((name, values) -> (values.isArray() ? values.valueStream() : Stream.of(values))
-                .forEach(value ->
-                        form.add(URLEncoder.encode(name, UTF_8) + "=" + URLEncoder.encode(value.asString(""), UTF_8))));
-        return form.toString().getBytes(UTF_8);
-    }
-
-    /** The reverse of {@link #toJson(byte[])}: the JSON is embedded if the original form has embedded JSON. */
-    static byte[] fromJsonLike(byte[] original, JsonNode json) {
-        String name = new String(original, UTF_8).split("=", 2)[0];
-        return fromJson(
-                findEmbeddedJson(original) == null
-                        ? json
-                        : JsonNodeFactory.instance.objectNode().put(name, json.toString()));
     }
 }

@@ -64,7 +64,7 @@ public final class IncomingWebhook {
         this(headers, query, url, body, Map.of());
     }
 
-    IncomingWebhook(
+    private IncomingWebhook(
             Function<String, @Nullable String> headers,
             @Nullable String query,
             @Nullable String url,
@@ -113,11 +113,6 @@ public final class IncomingWebhook {
     @Nullable
     String query() {
         return query;
-    }
-
-    @Nullable
-    String header(String name) {
-        return headers.apply(name);
     }
 
     /**

@@ -106,6 +106,10 @@ final class OddItems {
                         .getBytes(ISO_8859_1);
     }
 
+    static boolean areIn(JsonNode json) {
+        return findIn(json).findAny().isPresent();
+    }
+
     private static Stream<JsonNode> findIn(JsonNode node) {
         return node.isBinary() ? Stream.of(node) : node.valueStream().flatMap(OddItems::findIn);
     }

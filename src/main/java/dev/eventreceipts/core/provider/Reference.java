@@ -39,8 +39,6 @@ record Reference(
         FIELDS
     }
 
-    static final String SIGNED_QUERY = "signed query";
-
     static Reference parse(String name) {
         Kind kind = kindOf(name);
         JsonPointer none = JsonPointer.empty();
@@ -72,7 +70,7 @@ record Reference(
             case "body" -> Kind.BODY;
             case "hash" -> Kind.HASH;
             case "url" -> Kind.URL;
-            case SIGNED_QUERY -> Kind.SIGNED_QUERY;
+            case "signed query" -> Kind.SIGNED_QUERY;
             case "fields" -> Kind.FIELDS;
             default -> name.startsWith("'") ? Kind.CONSTANT : Kind.HEADER;
         };

@@ -14,6 +14,13 @@ public interface ContractSource {
     List<Declaration> declarations();
 
     /**
+     * Checks a contract of any source against this source's own contracts.
+     *
+     * @throws InvalidContractException if they cannot work together
+     */
+    default void checkCompatible(Declaration declaration) {}
+
+    /**
      * Checks for changes. It is called every second.
      *
      * @return whether {@link #declarations} may now return something else

@@ -92,6 +92,7 @@ class OwnContracts implements MeterBinder {
                 origins.add(source.origin());
             }
             for (Declaration declaration : declared) {
+                sources.forEach(each -> each.checkCompatible(declaration));
                 String id = declaration.contract().id();
                 Declaration other = byId.put(id, declaration);
                 if (other != null) {

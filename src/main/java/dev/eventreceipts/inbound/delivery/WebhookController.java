@@ -17,11 +17,14 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.time.Clock;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
+import org.springframework.util.LinkedCaseInsensitiveMap;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestMethod;
@@ -126,12 +129,7 @@ class WebhookController {
                 "This verification request has a wrong token, or lacks a value that its answer needs.");
         bodies.checkNumberOfEvents(webhook.splitter().countEvents(received));
         List<Outcome> outcomes = webhooks.receive(
-                provider,
-                tenant,
-                secrets,
-                received,
-                Collections.list(request.getHeaderNames()),
-                TraceContext.read(request::getHeader));
+                provider, tenant, secrets, received, readHeaders(request), TraceContext.read(request::getHeader));
         ProviderDefinition.Answer expected = webhook.findAnswer(received);
         if (expected == null || Preferences.from(request).wantsFullResponse()) {
             return DeliveryResponses.respondToWebhook(outcomes);
@@ -139,5 +137,13 @@ class WebhookController {
         return ResponseEntity.ok()
                 .contentType(MediaType.valueOf(expected.contentType()))
                 .body(expected.body().getBytes(UTF_8));
+    }
+
+    private static Map<String, List<String>> readHeaders(HttpServletRequest request) {
+        Map<String, List<String>> headers = new LinkedCaseInsensitiveMap<>(Locale.ROOT);
+        for (String name : Collections.list(request.getHeaderNames())) {
+            headers.put(name, Collections.list(request.getHeaders(name)));
+        }
+        return headers;
     }
 }

@@ -3,6 +3,7 @@ package dev.eventreceipts.outbound.outbox;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,9 +32,12 @@ public record Attempt(
 
     /**
      * After this many attempts, a message with an unknown outcome becomes uncertain even if the target is idempotent. A
-     * message that is answered 404 fails, because that answer may be the target's own, and final.
+     * message that is answered with one of the {@link #POSSIBLY_FINAL_STATUSES} fails.
      */
     private static final int MAX_ATTEMPTS = 75;
+
+    /** A deployment or the rotation of a secret may cause these statuses, but they may also be the final answer. */
+    private static final Set<Integer> POSSIBLY_FINAL_STATUSES = Set.of(400, 401, 403, 404);
 
     /** The backoff: seconds until the next attempt, by the number of attempts so far. The last value repeats. */
     private static final List<Integer> DELAY_SECONDS = List.of(1, 5, 30, 120, 600, 1800, 3600);
@@ -83,6 +87,10 @@ public record Attempt(
         return new Attempt(outcome, availability, result, status, beginning, retryAfter);
     }
 
+    public Attempt withOutcome(Outcome other) {
+        return new Attempt(other, availability, result, status, answer, retryAfter);
+    }
+
     /** The same attempt, if its failure says nothing about the target's other messages. */
     public Attempt withTargetAvailable() {
         return new Attempt(outcome, Availability.AVAILABLE, result, status, answer, retryAfter);
@@ -109,10 +117,10 @@ public record Attempt(
      * @param isIdempotent whether the target may get the message again after an unknown outcome
      */
     public MessageState nextState(int attempts, boolean isIdempotent) {
+        boolean mayBeFinal = status != null && POSSIBLY_FINAL_STATUSES.contains(status);
         return switch (outcome) {
             case CONFIRMED -> MessageState.CONFIRMED;
-            case NOT_PROCESSED ->
-                Objects.equals(status, 404) && attempts >= MAX_ATTEMPTS ? MessageState.FAILED : MessageState.PENDING;
+            case NOT_PROCESSED -> mayBeFinal && attempts >= MAX_ATTEMPTS ? MessageState.FAILED : MessageState.PENDING;
             case PERMANENT_FAILURE -> MessageState.FAILED;
             case UNKNOWN -> isIdempotent && attempts < MAX_ATTEMPTS ? MessageState.PENDING : MessageState.UNCERTAIN;
         };

@@ -15,7 +15,7 @@ enum AttemptResult {
     ANSWER_TIMED_OUT("No answer within %s", Outcome.UNKNOWN, Availability.UNAVAILABLE),
 
     // for URLs
-    NOT_FORWARDED("not sent: the provider's request cannot be made", Outcome.PERMANENT_FAILURE, Availability.AVAILABLE),
+    NOT_FORWARDED("not sent: the event cannot be forwarded", Outcome.PERMANENT_FAILURE, Availability.AVAILABLE),
     TENANT_UNAVAILABLE("not sent: the tenant's URL is unavailable", Outcome.NOT_PROCESSED, Availability.AVAILABLE),
     UNKNOWN_HOST("not sent: unknown host", Outcome.NOT_PROCESSED, Availability.UNAVAILABLE),
     NO_CONNECTION("not sent: no connection", Outcome.NOT_PROCESSED, Availability.UNAVAILABLE),

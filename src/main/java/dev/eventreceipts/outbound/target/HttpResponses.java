@@ -17,6 +17,9 @@ final class HttpResponses {
     /** These statuses are about the target or the way to it, not about one event. */
     private static final Set<Integer> UNAVAILABLE_STATUSES = Set.of(407, 429, 502, 503, 504);
 
+    /** With these statuses, webhook handlers reject a signature. */
+    private static final Set<Integer> SIGNATURE_STATUSES = Set.of(400, 401, 403);
+
     private HttpResponses() {}
 
     /**
@@ -37,6 +40,11 @@ final class HttpResponses {
         var availability = UNAVAILABLE_STATUSES.contains(status) ? Availability.UNAVAILABLE : Availability.AVAILABLE;
         long seconds = retryAfter == null ? 0 : parseRetryAfter(retryAfter, now);
         return new Attempt(outcome, availability, "status " + status, status, "", Duration.ofSeconds(seconds));
+    }
+
+    /** For {@code forward-to}: a handler rejects signatures while its secret is rotated, and relies on a retry. */
+    static Attempt retryRejectedSignature(Attempt attempt) {
+        return SIGNATURE_STATUSES.contains(attempt.status()) ? attempt.withOutcome(Outcome.NOT_PROCESSED) : attempt;
     }
 
     /** The header has seconds or a date (RFC 9110 section 10.2.3). Returns seconds, and 0 if the value is invalid. */

@@ -44,6 +44,7 @@ import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.HttpEntity;
 import org.apache.hc.core5.http.HttpHeaders;
 import org.apache.hc.core5.http.HttpResponse;
+import org.apache.hc.core5.http.config.CharCodingConfig;
 import org.apache.hc.core5.http.impl.io.DefaultClassicHttpResponseFactory;
 import org.apache.hc.core5.http.io.entity.EntityTemplate;
 import org.apache.hc.core5.reactor.ssl.SSLBufferMode;
@@ -67,6 +68,10 @@ final class HttpSender implements Sender {
 
     /** Only a new connection looks up the target's name. The JVM caches an address for another 30 seconds. */
     private static final TimeValue CONNECTION_LIFETIME = TimeValue.ofSeconds(10);
+
+    /** By default, the client replaces some bytes of a header that is not ASCII with question marks. */
+    private static final CharCodingConfig UNCHANGED_BYTES =
+            CharCodingConfig.custom().setCharset(StandardCharsets.ISO_8859_1).build();
 
     /** The response to this thread's request, as far as it has been read. */
     private static final ThreadLocal<HttpResponse> RESPONSE = new ThreadLocal<>();
@@ -116,6 +121,7 @@ final class HttpSender implements Sender {
                 .setConnectionManager(PoolingHttpClientConnectionManagerBuilder.create()
                         .setTlsSocketStrategy(tls(target.sslBundle(), sslBundles))
                         .setConnectionFactory(ManagedHttpClientConnectionFactory.builder()
+                                .charCodingConfig(forwarder == null ? CharCodingConfig.DEFAULT : UNCHANGED_BYTES)
                                 .responseParserFactory(new DefaultHttpResponseParserFactory(new StatusCapture()))
                                 .build())
                         .setDefaultConnectionConfig(ConnectionConfig.custom()
@@ -179,7 +185,7 @@ final class HttpSender implements Sender {
                     .toAttempt()
                     .withAnswer("The address is not a valid URL: " + e.getReason());
         }
-        webhook.headers().forEach(request::addHeader);
+        webhook.allHeaders().forEach(header -> request.addHeader(header.name(), header.value()));
         return send(request, webhook.body(), message, span);
     }
 
@@ -265,8 +271,9 @@ final class HttpSender implements Sender {
 
     private Attempt toAttempt(HttpResponse response) {
         var retryAfter = response.getFirstHeader(HttpHeaders.RETRY_AFTER);
-        return HttpResponses.toAttempt(
+        Attempt attempt = HttpResponses.toAttempt(
                 response.getCode(), retryAfter == null ? null : retryAfter.getValue(), clock.instant());
+        return forwarder == null ? attempt : HttpResponses.retryRejectedSignature(attempt);
     }
 
     private Delivery toDelivery(OutboxMessage message) {

@@ -3,7 +3,7 @@
  * creates a {@link dev.eventreceipts.outbound.outbox.Sender} for each of them:
  *
  * <ul>
- *   <li>{@link HttpSender} posts to a URL. For {@code forward-to}, a {@link Forwarder} builds the provider's request.
+ *   <li>{@link HttpSender} posts to a URL. For {@code forward-to}, a {@link Forwarder} re-signs the stored request.
  *   <li>{@link TopicSender} writes to a Kafka topic.
  *   <li>{@link HandlerSender} calls a {@link Handler}: a listener or an {@link dev.eventreceipts.EventHandler}. It
  *       confirms the message in the handler's own transaction, so that the handler's changes happen exactly once.

@@ -16,7 +16,7 @@ class DeliveryTests {
                     WebhookContext.of(Map.of("../live", "true", "signed query", "order=7")))
             .withTenant("acme")
             .withRequest("{}")
-            .asTest();
+            .asWholeBatch();
 
     @Test
     void webhookContextIsReadAsItWasStored() {

@@ -7,13 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.eventreceipts.autoconfigure.Settings;
 import dev.eventreceipts.core.producer.ProducerProperties.Entry;
 import dev.eventreceipts.core.producer.ProducerProperties.Topic;
-import dev.eventreceipts.core.provider.ProviderDefinition;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
@@ -84,26 +82,14 @@ class ProducerPropertiesTests {
         assertThat(producers.get("shop").signingKeys()).containsExactly(key);
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            webhook | sendgrid | forward-to cannot forward this provider's requests
-            sources | urn:a    | forward-to is for providers' webhooks
-            """)
-    void whatCannotBeForwardedFailsStartupWithTheFix(String key, String value, String message) {
+    @Test
+    void whatCannotBeForwardedFailsStartupWithTheFix() {
         var settings = new MapConfigurationPropertySource(
-                Map.of("p.name", "a", "p.forward-to", "http://a", "p." + key, value));
-        if (key.equals("webhook")) {
-            settings.put(
-                    "p.secrets",
-                    ProviderDefinition.valueOf(value)
-                            .generateSigningKey()
-                            .orElseThrow()
-                            .secret());
-        }
+                Map.of("p.name", "a", "p.forward-to", "http://a", "p.sources", "urn:a"));
 
         assertThatThrownBy(() -> new Binder(settings).bind("p", Entry.class))
                 .rootCause()
-                .hasMessageStartingWith(message)
+                .hasMessageStartingWith("forward-to is for providers' webhooks")
                 .hasMessageContaining("a contract with deliver-to");
     }
 

@@ -3,6 +3,8 @@ package dev.eventreceipts.core.provider;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.Headers;
@@ -12,14 +14,19 @@ import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebServer;
+import dev.eventreceipts.core.contract.ContractYaml;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.core.revision.Declaration;
+import dev.eventreceipts.core.revision.ForwardContracts;
 import dev.eventreceipts.operations.compatibility.ContractDraft;
 import dev.eventreceipts.operations.retention.ManualRetention;
 import dev.eventreceipts.outbound.outbox.Sender;
 import dev.eventreceipts.outbound.outbox.Target;
 import dev.eventreceipts.outbound.outbox.TargetReports;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -31,12 +38,15 @@ import org.htmlunit.html.HtmlButton;
 import org.htmlunit.html.HtmlElement;
 import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
-import org.htmlunit.html.HtmlTextArea;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** A service behind {@code forward-to} gets the provider's requests. */
@@ -44,6 +54,8 @@ class ForwardIntegrationTests {
 
     private static final String SECRET = "made-up-secret";
     private static final String ADYEN_KEY = "ABCDEF0123456789";
+    private static final String LINE = "--event-receipts.producers.line.secrets=" + SECRET;
+    private static final String FORWARD_LINE = "--event-receipts.producers.line.forward-to=${service}";
     private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
     private static final ContractDirectory CONTRACTS = new ContractDirectory();
     private static final List<Request> REQUESTS = new CopyOnWriteArrayList<>();
@@ -72,7 +84,7 @@ class ForwardIntegrationTests {
             String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
             REQUESTS.add(new Request(exchange.getRequestURI().toString(), exchange.getRequestHeaders(), body));
             String credentials = exchange.getRequestHeaders().getFirst("Authorization");
-            if (answer == 401) {
+            if (answer == 422) {
                 byte[] echo = ("Unknown: " + credentials.replace("/", "\\/")).getBytes(UTF_8);
                 exchange.sendResponseHeaders(answer, echo.length);
                 exchange.getResponseBody().write(echo);
@@ -83,7 +95,8 @@ class ForwardIntegrationTests {
             }
         });
         CONTRACTS.write(
-                "second", "{ id: second, types: [com.github.issues.*], reads: [{ field: number, type: number }] }");
+                "second",
+                "{ id: second, from: [github], types: [com.github.issues.*], reads: [{ field: number, type: number }] }");
         CONTRACTS.write(
                 "stranger",
                 "{ id: stranger, from: [stripe], types: [foreign], reads: [], deliver-to: forward-github }");
@@ -147,7 +160,6 @@ class ForwardIntegrationTests {
                 "X-GitHub-Hook-ID", "hook-of-" + id,
                 "Content-Type", "application/json; charset=utf-8",
                 "Cookie", "session=private",
-                "Event-Receipts-Test", "true",
                 "traceparent", "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01");
         return send(to, "github", "github", secret, headers, body);
     }
@@ -181,9 +193,7 @@ class ForwardIntegrationTests {
         assertThat(request.headers.get("Content-Type")).containsExactly("application/json; charset=utf-8");
         assertThat(request.headers.getFirst("X-GitHub-Hook-ID")).isEqualTo("hook-of-" + id);
         assertThat(request.headers.getFirst("traceparent")).contains("0af7651916cd43dd8448eb211c80319c");
-        assertThat(request.headers)
-                .containsKey("Idempotency-key")
-                .doesNotContainKeys("Cookie", "Ce-id", "Event-receipts-test");
+        assertThat(request.headers).containsKey("Idempotency-key").doesNotContainKeys("Cookie", "Ce-id");
         assertThat(sendIssue(running, SECRET, body).state()).isEqualTo("duplicate-or-replay-suppressed");
     }
 
@@ -229,7 +239,7 @@ class ForwardIntegrationTests {
 
     @Test
     void configuredHeadersAreSentAndHiddenInAnAnswerThatQuotesThem() {
-        status = 401;
+        status = 422;
 
         sendStripeEvent("once", SECRET, id);
 
@@ -304,7 +314,7 @@ class ForwardIntegrationTests {
                 .at("/rejection");
         String ownId = ada.post(conflict + "/record-as-new", JSON, "{\"reason\":\"another event\"}")
                 .at("/event/id");
-        CONTRACTS.write("third", "{ id: third, types: [com.github.issues.*], reads: [] }");
+        CONTRACTS.write("third", "{ id: third, from: [github], types: [com.github.issues.*], reads: [] }");
         ContractDirectory.reload(running.bean(ContractRegistry.class));
         try {
             for (String consumer : List.of("second", "third")) {
@@ -319,7 +329,7 @@ class ForwardIntegrationTests {
             assertThat(ada.get("/receipts?id=" + id).body().findValuesAsString("consumer"))
                     .containsExactlyInAnyOrder("forward-github", "second", "third");
         } finally {
-            CONTRACTS.write("third", "{ id: third, types: [none], reads: [] }");
+            CONTRACTS.write("third", "{ id: third, from: [github], types: [none], reads: [] }");
             ContractDirectory.reload(running.bean(ContractRegistry.class));
         }
     }
@@ -333,28 +343,163 @@ class ForwardIntegrationTests {
                 .isEmpty();
     }
 
+    /** Adyen sends one item per request. Anybody who has captured items can make a list of them. */
     @Test
-    void eachEventOfAListIsForwardedOnceInItsWrapper() {
+    void adyensItemIsForwardedOnceAndNeverInAListOfSeveral() {
         String item = """
                 {"NotificationRequestItem":{"pspReference":"%s-%d","eventCode":"CAPTURE","success":"true"}}""";
-        String list = "{\"live\":\"false\",\"notificationItems\":[%s,%s]}";
+        String list = "{\"live\":\"false\",\"notificationItems\":[%s]}";
 
-        for (int first = 0; first < 2; first++) {
-            send(
-                    running,
-                    "adyen",
-                    "adyen",
-                    ADYEN_KEY,
-                    Map.of(),
-                    list.formatted(item.formatted(id, first), item.formatted(id, first + 1)));
+        for (String items : List.of(item.formatted(id, 0), item.formatted(id, 0) + "," + item.formatted(id, 1))) {
+            send(running, "adyen", "adyen", ADYEN_KEY, Map.of(), list.formatted(items));
         }
 
-        assertThat(forwarded(3)).allSatisfy(request -> {
-            assertThat(request.body)
-                    .startsWith("{\"live\":\"false\",\"notificationItems\":[{")
-                    .containsOnlyOnce(id);
-            assertThat(request.isSigned("adyen", ADYEN_KEY)).isTrue();
-        });
+        awaitFailureWithoutRequest(ada, "forward-adyen");
+        Request request = forwarded(1).get(0);
+        assertThat(request.body)
+                .startsWith("{\"live\":\"false\",\"notificationItems\":[{")
+                .containsOnlyOnce(id);
+        assertThat(request.isSigned("adyen", ADYEN_KEY)).isTrue();
+    }
+
+    private static void awaitFailureWithoutRequest(Receiver operator, String target) {
+        await().untilAsserted(() -> assertThat(
+                        operator.get("/outbox?state=failed&target=" + target).text())
+                .contains("No request is stored for this event", "dismiss the message."));
+    }
+
+    @Test
+    void batchIsForwardedWholeAndItsRetryIsADuplicate() {
+        String batch = """
+                [ {"eventId": 1, "objectId": "%1$s", "attemptNumber": %2$d},
+                  {"eventId": 2, "objectId": "%1$s", "attemptNumber": %2$d} ]""";
+
+        assertThat(send("hubspot", batch.formatted(id, 0)).at("/event/type")).isEqualTo("batch");
+        assertThat(send("hubspot", batch.formatted(id, 1)).state()).isEqualTo("duplicate-or-replay-suppressed");
+
+        Request request = forwarded(1).get(0);
+        assertThat(request.body).isEqualTo(batch.formatted(id, 0));
+        assertThat(request.isSigned("hubspot", SECRET)).isTrue();
+    }
+
+    @Test
+    void itemThatIsNotStrictJsonDoesNotHoldBackItsBatch() {
+        String batch = "[{\"objectId\": \"" + id + "\"}, {\"twice\": 1, \"twice\": 2}]";
+
+        assertThat(send("hubspot", batch).state()).isEqualTo("effect-recorded");
+
+        assertThat(forwarded(1).get(0).body).isEqualTo(batch);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            id: crm, from: [hubspot], types: [contact.creation]                  | Configure two producers
+            id: crm, types: ['*']                                                | Configure two producers
+            id: forward-hubspot, types: [contact.*], deliver-to: forward-hubspot | select the types at the provider
+            id: crm, from: [stripe], types: ['*']                                |
+            id: crm, from: [adyen], types: [CAPTURE]                             |
+            id: crm, from: [hubspot], types: [batch]                             |
+            """)
+    void consumerIsRejectedOnlyIfWholeBatchesChangeWhatItGets(String members, @Nullable String fix) {
+        String text = "{ reads: [], " + members + " }";
+        var contract = new ContractYaml("crm.yaml", text).read(name -> fail("The contract has no schema."));
+
+        Throwable failure = catchThrowable(() -> running.bean(ForwardContracts.class)
+                .checkCompatible(new Declaration(contract, text, "crm.yaml", false)));
+
+        if (fix == null) {
+            assertThat(failure).isNull();
+        } else {
+            assertThat(failure).hasMessageContainingAll("crm.yaml", fix);
+        }
+    }
+
+    @Test
+    void startupFailsIfAnotherConsumerNeedsTheSingleEventsOfABatch() {
+        var contracts = new ContractDirectory();
+        contracts.write("chat", "{ id: chat, from: [line], types: [message], reads: [] }");
+
+        assertThatException()
+                .isThrownBy(() -> start(
+                        OnH2.Database.newDatabase(),
+                        "--event-receipts.contracts=" + contracts.path(),
+                        LINE,
+                        FORWARD_LINE))
+                .withStackTraceContaining("the consumer chat would not get the single events of line")
+                .withStackTraceContaining("Configure two producers");
+    }
+
+    /** Uses a socket, because HTTP clients change such headers. */
+    @Test
+    void repeatedEmptyAndNonAsciiHeadersArriveAsTheyCameAndNoContentTypeIsGuessed() throws IOException {
+        ProviderDefinition github = ProviderDefinition.valueOf("github");
+        var signed = new OutgoingWebhook(github, "", Map.of(), "{}".getBytes(UTF_8));
+        signed.sign(github.keys().findSigningKey(SECRET).orElseThrow(), Instant.now());
+        String request = """
+                POST /webhooks/github HTTP/1.1
+                Host: localhost
+                Connection: close
+                Connection: X-Hop
+                X-Hop: private
+                X-GitHub-Event: push
+                X-GitHub-Delivery: %s
+                X-Hub-Signature-256: %s
+                X-Tag: b
+                X-Empty:
+                x-tag: a, c
+                X-Tag: b
+                X-Price: 5 € each
+                Content-Length: 2
+
+                {}""".formatted(id, signed.headers().get("X-Hub-Signature-256"));
+
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), running.port())) {
+            socket.getOutputStream().write(request.replace("\n", "\r\n").getBytes(UTF_8));
+            assertThat(socket.getInputStream()).asString(UTF_8).startsWith("HTTP/1.1 200");
+        }
+
+        Headers headers = forwarded(1).get(0).headers;
+        assertThat(headers.get("X-Tag")).containsExactly("b", "a, c", "b");
+        assertThat(headers.get("X-Empty")).containsExactly("");
+        assertThat(headers).doesNotContainKeys("Content-type", "X-hop");
+        assertThat(headers.get("X-Price")).containsExactly(ByteStrings.encode("5 € each"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {400, 401, 403})
+    void handlerThatRejectsTheSignatureGetsARetry(int rejection) {
+        status = rejection;
+        sendStripeEvent("stripe", SECRET, id);
+        forwarded(1);
+
+        status = 204;
+
+        awaitMessage("confirmed");
+    }
+
+    @Test
+    void filteredEventKeepsItsRequestThroughARejectedReplay() {
+        changeSquareContract("when: ['/wanted=true'], reads: []");
+        String body = "{ \"event_id\": \"" + id + "\", \"type\": \"filtered\" }";
+        send(running, "square", "square", SECRET, Map.of("X-Tag", "original"), body);
+        changeSquareContract("reads: [{ field: missing, type: string }]");
+        String replay = ada.post("/replays", JSON, """
+                {"events": {"consumer": "forward-square", "filtered": true}, "deliver": true, "reason": "wanted"}""").at("/href");
+        await().until(() -> ada.get(replay).state().equals("finished"));
+        changeSquareContract("reads: []");
+
+        ada.post(ada.get("/rejections?id=" + id).at("/items/0/href") + "/replay", JSON, "{}");
+
+        Request request = forwarded(1).get(0);
+        assertThat(request.body).isEqualTo(body);
+        assertThat(request.headers.get("X-Tag")).containsExactly("original");
+    }
+
+    private static void changeSquareContract(String members) {
+        CONTRACTS.write(
+                "square",
+                "{ id: forward-square, from: [square], types: ['*'], deliver-to: forward-square, " + members + " }");
+        ContractDirectory.reload(running.bean(ContractRegistry.class));
     }
 
     @Test
@@ -379,7 +524,7 @@ class ForwardIntegrationTests {
 
         await().untilAsserted(() -> assertThat(
                         ada.get("/outbox?state=failed&id=" + id).text())
-                .contains("the provider's request cannot be made"));
+                .contains("accepts only the events of github"));
         assertThat(forwarded(1).get(0).path).isEqualTo("/stripe");
     }
 
@@ -422,36 +567,7 @@ class ForwardIntegrationTests {
     }
 
     @Test
-    void operatorSendsATestEventWhichIsMarkedAndAudited() throws IOException {
-        try (WebClient browser = new WebClient()) {
-            HtmlPage page = signIn(browser, "ada", "/console/events")
-                    .getAnchorByText("Send a test event")
-                    .click();
-            page = page.getAnchorByText("github").click();
-            page.<HtmlInput>getElementByName("type").setValue("star");
-            page.<HtmlTextArea>getElementByName("body").setText("{\"note\": \"" + id + "\"");
-            page = page.<HtmlButton>querySelector("button.primary").click();
-            assertThat(page.asNormalizedText()).contains("The body must be JSON", id);
-
-            page.<HtmlTextArea>getElementByName("body").setText("{\"action\": \"created\", \"note\": \"" + id + "\"}");
-            page = page.<HtmlButton>querySelector("button.primary").click();
-
-            Request request = forwarded(1).get(0);
-            String eventId = request.headers.getFirst("X-GitHub-Delivery");
-            assertThat(eventId).startsWith("test-");
-            assertThat(request.isSigned("github", SECRET)).isTrue();
-            assertThat(request.headers.get("Event-Receipts-Test")).containsExactly("true");
-            assertThat(page.asNormalizedText())
-                    .contains(eventId, "com.github.star.created", "test\ttrue")
-                    .contains("Somebody sent it as a test, in the name of github");
-            assertThat(browser.<HtmlPage>getPage(page.getFullyQualifiedUrl("/console/activity"))
-                            .asNormalizedText())
-                    .contains("ada sent a test event", eventId);
-        }
-    }
-
-    @Test
-    void viewerCanCopyThePayloadSeesNoSignatureAndCannotSendTestEvents() throws IOException {
+    void viewerCanCopyThePayloadAndSeesNoSignature() throws IOException {
         String signature = "sha1=0123456789012345678901234567890123456789";
         var headers = Map.of("X-GitHub-Event", "star", "X-GitHub-Delivery", id, "X-Hub-Signature", signature);
         send(running, "github", "github", SECRET, headers, "{\"action\":\"created\"}");
@@ -464,9 +580,6 @@ class ForwardIntegrationTests {
             HtmlElement copied = page.getFirstByXPath("//section[.//button[@data-copy and .='Copy payload']]//pre");
             assertThat(copied.getTextContent()).isEqualToIgnoringWhitespace("{\"action\":\"created\"}");
             assertThat(page.asNormalizedText()).doesNotContain(SECRET, signature);
-            Receiver bob = running.client()
-                    .as("Basic " + Base64.getEncoder().encodeToString("bob:bob-password".getBytes(UTF_8)));
-            assertThat(bob.post("/console/test-event", Map.of(), "").status()).isEqualTo(403);
         }
     }
 
@@ -488,11 +601,14 @@ class ForwardIntegrationTests {
     @Tag("slow")
     void instanceWithoutForwardToStoresTheRequestDuringARollout() {
         String database = PostgresServer.newDatabase();
-        try (RunningReceiver old = start(database)) {
+        var contracts = new ContractDirectory();
+        contracts.write("chat", "{ id: chat, from: [github], types: [message], reads: [] }");
+        try (RunningReceiver old = start(database, LINE, "--event-receipts.contracts=" + contracts.path())) {
             String earlier = send(
                             old, "github", "github", SECRET, Map.of("X-GitHub-Event", "push"), "{\"a\":\"" + id + "\"}")
                     .at("/rejection");
-            try (RunningReceiver newer = start(database, "--event-receipts.producers.github.forward-to=${service}")) {
+            try (RunningReceiver newer =
+                    start(database, LINE, FORWARD_LINE, "--event-receipts.producers.github.forward-to=${service}")) {
                 await().until(() -> old.bean(ContractRegistry.class)
                         .current()
                         .find("forward-github")
@@ -502,9 +618,20 @@ class ForwardIntegrationTests {
                 assertThat(forwarded(1).get(0).headers).containsKey("X-github-hook-id");
 
                 operator(newer).post(earlier + "/replay", JSON, "{}");
-                Request replayed = forwarded(2).get(1);
-                assertThat(replayed.headers.get("X-GitHub-Event")).containsExactly("push");
-                assertThat(replayed.isSigned("github", SECRET)).isTrue();
+                awaitFailureWithoutRequest(operator(newer), "forward-github");
+
+                String batch = "{\"events\": [{\"text\": \"" + id + "\"}, {}]}";
+                send(old, "line", "line", SECRET, Map.of(), batch);
+                assertThat(forwarded(2).get(1).body).isEqualTo(batch);
+
+                contracts.write("chat", "{ id: chat, from: [line], types: [message], reads: [] }");
+                ContractDirectory.reload(old.bean(ContractRegistry.class));
+                Response split = send(old, "line", "line", SECRET, Map.of(), """
+                        {"events": [{"webhookEventId": "1", "type": "message"}, {"webhookEventId": "2", "type": "message"}]}""");
+                assertThat(split.body().findValuesAsString("consumer"))
+                        .filteredOn("chat"::equals)
+                        .hasSize(2);
+                awaitFailureWithoutRequest(operator(newer), "forward-line");
             }
             await().untilAsserted(() -> {
                 send(old, "github", "github", SECRET, Map.of("X-GitHub-Event", "push"), "{}");
@@ -516,19 +643,25 @@ class ForwardIntegrationTests {
 
     @Test
     @Tag("slow")
-    void eventsThatWereRecordedEarlierCanBeReplayedToTheService() {
+    void eventFromBeforeForwardToIsForwardedOnlyIfTheProviderSendsItAgain() {
         String database = OnH2.Database.newDatabase();
         var contracts = new ContractDirectory();
         contracts.write("archive", "{ id: archive, types: ['*'], reads: [] }");
         try (RunningReceiver before = start(database, "--event-receipts.contracts=" + contracts.path())) {
             sendIssue(before, SECRET, "{ \"action\": \"opened\" }");
+            send(before, "github", "github", SECRET, Map.of("X-GitHub-Event", "push"), "{\"a\":\"" + id + "\"}");
         }
-        try (RunningReceiver after = start(database, "--event-receipts.producers.github.forward-to=${service}")) {
+        try (RunningReceiver after = start(
+                database,
+                "--event-receipts.contracts=" + contracts.path(),
+                "--event-receipts.producers.github.forward-to=${service}")) {
             assertThat(after.bean(ContractRegistry.class).isSample()).isFalse();
+            sendIssue(after, SECRET, "{ \"action\": \"opened\" }");
             Response replay = operator(after).post("/replays", JSON, """
                     {"events": {"consumer": "forward-github"}, "deliver": true, "reason": "new service"}""");
 
             assertThat(replay.status()).as(replay.text()).isEqualTo(202);
+            awaitFailureWithoutRequest(operator(after), "forward-github");
             Request request = forwarded(1).get(0);
             assertThat(request.body).isEqualTo("{ \"action\": \"opened\" }");
             assertThat(request.headers.get("X-GitHub-Event")).containsExactly("issues");

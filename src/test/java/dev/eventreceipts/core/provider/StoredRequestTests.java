@@ -2,18 +2,14 @@ package dev.eventreceipts.core.provider;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.eventreceipts.core.cloudevent.Delivery;
-import dev.eventreceipts.core.cloudevent.StrictJson;
-import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.provider.KnownProvidersTests.Sample;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,7 +19,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -44,9 +39,12 @@ class StoredRequestTests {
      */
     private static final Set<String> SIGNED_IN_ANOTHER_WAY = Set.of("box", "pagerduty", "plain", "revolut");
 
+    /** Adyen's list of several items is not forwarded, and has a test of its own. */
     static Stream<Sample> withSharedSecret() throws IOException {
         return KnownProvidersTests.events()
                 .filter(sample -> !sample.events().isEmpty())
+                .filter(sample ->
+                        !sample.provider().equals("adyen") || sample.events().size() == 1)
                 .filter(sample -> !ProviderDefinition.valueOf(sample.provider())
                         .keys()
                         .hasOnlyPublicKeys(List.of(sample.secret())));
@@ -62,7 +60,17 @@ class StoredRequestTests {
     private static List<Delivery> receive(
             ProviderDefinition webhook, IncomingWebhook request, Set<String> names, String secret) {
         return StoredRequest.addTo(
-                webhook.splitter().toDeliveries("producer", request, names), webhook, request, names, List.of(secret));
+                webhook.splitter().toWholeDeliveries("producer", request, names),
+                webhook,
+                request,
+                headersOf(request, names),
+                List.of(secret));
+    }
+
+    private static Map<String, List<String>> headersOf(IncomingWebhook request, Set<String> names) {
+        Map<String, List<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        names.forEach(name -> headers.put(name, List.of(request.value(Reference.parse(name)))));
+        return headers;
     }
 
     private static List<Delivery> receive(Sample sample) {
@@ -81,33 +89,18 @@ class StoredRequestTests {
                 webhook, new IncomingWebhook(byName::get, query, URL, body.getBytes(UTF_8)), headers.keySet(), SECRET);
     }
 
-    /** The request of the event that a delivery becomes. */
-    private static StoredRequest requestOf(ProviderDefinition webhook, Delivery delivery) {
-        Map<String, Object> all = webhook.attributes("urn:test", delivery);
-        var event = new ValidEvent(
-                (String) all.get("id"),
-                "urn:test",
-                (String) all.get("type"),
-                (String) all.get("subject"),
-                (String) all.get("time"),
-                null,
-                null,
-                all,
-                delivery.body(),
-                StrictJson.parse(delivery.body()),
-                null,
-                null);
-        return StoredRequest.of(webhook, event, delivery.request());
+    private static StoredRequest requestOf(Delivery delivery) {
+        return StoredRequest.parse(Objects.requireNonNull(delivery.request()), delivery.body());
     }
 
     private static OutgoingWebhook forward(ProviderDefinition webhook, Delivery delivery) {
-        return requestOf(webhook, delivery).sign(webhook, URL, List.of(SECRET), NOW);
+        return requestOf(delivery).sign(webhook, URL, List.of(SECRET), NOW);
     }
 
     /** The attributes of the only event in a request. The time is left out: it may be that of signing. */
     private static Map<String, Object> attributes(ProviderDefinition webhook, OutgoingWebhook request) {
         List<Delivery> events = webhook.splitter()
-                .toDeliveries("producer", request.read(), request.headers().keySet());
+                .toWholeDeliveries("producer", request.read(), request.headers().keySet());
         assertThat(events).hasSize(1);
         return attributes(webhook, events.get(0));
     }
@@ -131,7 +124,7 @@ class StoredRequestTests {
         Instant later = Instant.ofEpochSecond(sample.now()).plus(Duration.ofDays(10));
 
         for (Delivery delivery : receive(sample)) {
-            OutgoingWebhook request = requestOf(webhook, delivery).sign(webhook, URL, secrets, later);
+            OutgoingWebhook request = requestOf(delivery).sign(webhook, URL, secrets, later);
 
             assertThat(delivery.request()).isNotNull().doesNotContain(sample.secret());
             assertThat(webhook.verifier().verify(request.read(), secrets, later))
@@ -139,7 +132,7 @@ class StoredRequestTests {
             if (!sample.provider().equals("infisical")) { // Its id is the hash of a body with the time.
                 assertThat(attributes(webhook, request)).isEqualTo(attributes(webhook, delivery));
             }
-            if (sample.events().size() == 1 && !WITH_TIME_IN_BODY.contains(sample.provider())) {
+            if (!WITH_TIME_IN_BODY.contains(sample.provider())) {
                 assertThat(request.body()).asString(UTF_8).isEqualTo(sample.body());
             }
         }
@@ -151,115 +144,26 @@ class StoredRequestTests {
         ProviderDefinition webhook = ProviderDefinition.valueOf(sample.provider());
         String url = sample.url() == null ? URL : sample.url();
 
-        OutgoingWebhook request = requestOf(webhook, receive(sample).get(0))
+        OutgoingWebhook request = requestOf(receive(sample).get(0))
                 .sign(webhook, url, List.of(sample.secret()), Instant.ofEpochSecond(sample.now()));
 
-        assertThat(request.headers())
-                .containsKeys(sample.headers().keySet().stream()
-                        .filter(name -> !name.equals("Idempotency-Key"))
-                        .toArray(String[]::new));
-        if (sample.events().size() == 1 && !SIGNED_IN_ANOTHER_WAY.contains(sample.provider())) {
+        assertThat(request.headers()).containsKeys(sample.headers().keySet().toArray(String[]::new));
+        if (!SIGNED_IN_ANOTHER_WAY.contains(sample.provider())) {
             assertThat(request.body()).asString(UTF_8).isEqualTo(sample.body());
             assertThat(request.headers()).containsAllEntriesOf(sample.headers());
         }
     }
 
     @ParameterizedTest
-    @MethodSource("withSharedSecret")
-    void eventWithoutItsRequestIsRebuiltFromItsAttributes(Sample sample) {
-        ProviderDefinition webhook = ProviderDefinition.valueOf(sample.provider());
-        List<String> secrets = List.of(sample.secret());
-        Instant now = Instant.ofEpochSecond(sample.now());
-        Delivery delivery = receive(sample).get(0).withRequest(null);
-
-        OutgoingWebhook request = requestOf(webhook, delivery).sign(webhook, URL, secrets, now);
-
-        assertThat(webhook.verifier().verify(request.read(), secrets, now)).isNull();
-        assertThat(attributes(webhook, request)).isEqualTo(attributes(webhook, delivery));
-    }
-
-    @ParameterizedTest
     @MethodSource("withPublicKey")
-    void signatureForAPublicKeyIsSentOnUnlessTheRequestIsAList(Sample sample) {
+    void signatureForAPublicKeyIsSentOn(Sample sample) {
         ProviderDefinition webhook = ProviderDefinition.valueOf(sample.provider());
         List<String> keys = List.of(sample.secret());
         Instant now = Instant.ofEpochSecond(sample.now());
 
-        assertThat(webhook.canForward(keys)).isEqualTo(!sample.provider().equals("sendgrid"));
-        if (webhook.canForward(keys)) {
-            OutgoingWebhook request = requestOf(webhook, receive(sample).get(0)).sign(webhook, URL, keys, now);
-            assertThat(webhook.verifier().verify(request.read(), keys, now)).isNull();
-            assertThat(webhook.findLimitOfForwarding(keys).orElseThrow()).contains("raise its tolerance");
-        }
-    }
-
-    @ParameterizedTest
-    @MethodSource("withSharedSecret")
-    void emptyTestEventIsAuthenticAndHasANewId(Sample sample) {
-        ProviderDefinition webhook = ProviderDefinition.valueOf(sample.provider());
-        List<String> secrets = List.of(sample.secret());
-        Set<Object> ids = new HashSet<>();
-
-        for (int i = 0; i < 2; i++) {
-            OutgoingWebhook request = OutgoingWebhook.makeTest(webhook, "chosen", Map.of(), "{}".getBytes(UTF_8))
-                    .sign(webhook, URL, secrets, NOW);
-
-            assertThat(webhook.verifier().verify(request.read(), secrets, NOW)).isNull();
-            Map<String, Object> attributes = attributes(webhook, request);
-            assertThat(ids.add(attributes.get("id"))).isTrue();
-            assertThat((String) attributes.get("type"))
-                    .contains(webhook.placeOfType().isEmpty() ? "" : "chosen");
-        }
-    }
-
-    static List<String> knownProviders() {
-        return ProviderDefinition.knownProviders();
-    }
-
-    private static OutgoingWebhook sendTest(ProviderDefinition webhook, @Nullable String type, String body) {
-        Map<String, String> headers = new HashMap<>();
-        webhook.contextHeaders().forEach(name -> headers.put(name, "test"));
-        List<String> secrets =
-                webhook.generateSigningKey().stream().map(SigningKey::secret).toList();
-        return OutgoingWebhook.makeTest(webhook, type, headers, body.getBytes(UTF_8))
-                .sign(webhook, URL, secrets, NOW);
-    }
-
-    @ParameterizedTest
-    @MethodSource("knownProviders")
-    void untouchedTestFormMakesAnEventAndAnOddBodyAtWorstAMessage(String provider) {
-        ProviderDefinition webhook = ProviderDefinition.valueOf(provider);
-
-        assertThat(attributes(webhook, sendTest(webhook, null, "{}"))).containsKeys("id", "type");
-        assertThat(attributes(webhook, sendTest(webhook, "", "{}"))).containsKeys("id", "type");
-        assertThat(List.of(
-                        "",
-                        "1",
-                        "null",
-                        "[]",
-                        "[1]",
-                        "a=1",
-                        "a=[1]",
-                        "{\"entry\":[1],\"events\":1,\"event\":[],\"data\":1,\"signature\":1}",
-                        "{\"notificationItems\":[{\"NotificationRequestItem\":3}]}"))
-                .map(body -> catchThrowable(() -> sendTest(webhook, "chosen", body)))
-                .allMatch(failure -> failure == null || failure instanceof IllegalArgumentException);
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "twilio, MessageSid=SM1&MessageStatus=sent, MessageSid=SM1",
-        "slack, command=%2Fx&text=b, command=%2Fx",
-        "slack, payload=%7B%22a%22%3A1%7D, payload=%7B%22a%22%3A1"
-    })
-    void testEventInAFormGetsItsTypeAndANewId(String provider, String form, String kept) {
-        ProviderDefinition webhook = ProviderDefinition.valueOf(provider);
-
-        OutgoingWebhook request = sendTest(webhook, "chosen", form);
-
-        assertThat(request.body()).asString(UTF_8).contains(kept);
-        assertThat(attributes(webhook, request)).containsEntry("type", "chosen");
-        assertThat((String) attributes(webhook, request).get("id")).startsWith("test-");
+        OutgoingWebhook request = requestOf(receive(sample).get(0)).sign(webhook, URL, keys, now);
+        assertThat(webhook.verifier().verify(request.read(), keys, now)).isNull();
+        assertThat(webhook.findLimitOfForwarding(keys).orElseThrow()).contains("raise its tolerance");
     }
 
     @Test
@@ -289,7 +193,7 @@ class StoredRequestTests {
 
         assertThat(delivery.request()).doesNotContain("private", "body");
         assertThat(forward(github, delivery).headers())
-                .containsOnlyKeys("Content-Type", "User-Agent", "X-GitHub-Event", "X-Hub-Signature-256");
+                .containsOnlyKeys("User-Agent", "X-GitHub-Event", "X-Hub-Signature-256");
     }
 
     @Test
@@ -340,7 +244,7 @@ class StoredRequestTests {
         ProviderDefinition github = ProviderDefinition.valueOf("github");
         Delivery delivery = receive(github, Map.of(), "sho%70=theirs&a=1", "{}").get(0);
 
-        OutgoingWebhook request = requestOf(github, delivery).sign(github, URL + "?shop=ours", List.of(SECRET), NOW);
+        OutgoingWebhook request = requestOf(delivery).sign(github, URL + "?shop=ours", List.of(SECRET), NOW);
 
         assertThat(request.address()).isEqualTo(URL + "?shop=ours&a=1");
     }
@@ -354,7 +258,7 @@ class StoredRequestTests {
         Delivery delivery =
                 receive(github, Map.of(), name + "=theirs&a=1;2&;", "{}").get(0);
 
-        OutgoingWebhook request = requestOf(github, delivery).sign(github, URL + "?shop_id=ours", List.of(SECRET), NOW);
+        OutgoingWebhook request = requestOf(delivery).sign(github, URL + "?shop_id=ours", List.of(SECRET), NOW);
 
         assertThat(request.address()).isEqualTo(URL + "?shop_id=ours&a=1;2&;");
     }
@@ -391,7 +295,7 @@ class StoredRequestTests {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void adyensSignatureIsNotStoredButIsForwarded(int items) {
+    void adyensSignatureIsNotStoredAndOnlyASingleItemIsForwarded(int items) {
         ProviderDefinition adyen = ProviderDefinition.valueOf("adyen");
         List<String> keys = List.of("ABCDEF0123456789");
         String item = """
@@ -404,8 +308,12 @@ class StoredRequestTests {
 
         Delivery delivery = receive(adyen, sent.read(), Set.of(), keys.get(0)).get(0);
 
-        assertThat(delivery.request()).isNotNull();
-        StoredRequest stored = requestOf(adyen, delivery);
+        assertThat(delivery.body()).asString(UTF_8).doesNotContain(signature);
+        if (items > 1) {
+            assertThat(delivery.request()).isNull();
+            return;
+        }
+        StoredRequest stored = requestOf(delivery);
         assertThat(new String(Objects.requireNonNull(stored.body()), UTF_8)).doesNotContain(signature);
         assertThat(adyen.verifier().verify(stored.sign(adyen, URL, keys, NOW).read(), keys, NOW))
                 .isNull();
@@ -431,9 +339,7 @@ class StoredRequestTests {
                     .get(0);
             assertThat(attributes(adyen, stored))
                     .containsAllEntriesOf(Map.of("id", "A:CAPTURE:true", "type", "CAPTURE", "subject", "A"));
-            assertThat(List.of(stored, stored.withRequest(null)))
-                    .map(each -> requestOf(adyen, each).sign(adyen, URL, keys, NOW))
-                    .noneMatch(each -> each.headers().containsKey("HmacSignature"));
+            assertThat(requestOf(stored).sign(adyen, URL, keys, NOW).headers()).doesNotContainKey("HmacSignature");
         }
     }
 
@@ -450,20 +356,15 @@ class StoredRequestTests {
         }
         Set<String> names = sent.headers().keySet();
         Delivery delivery = StoredRequest.addTo(
-                        gitlab.splitter().toDeliveries("producer", sent.read(), names),
+                        gitlab.splitter().toWholeDeliveries("producer", sent.read(), names),
                         gitlab,
                         sent.read(),
-                        names,
+                        headersOf(sent.read(), names),
                         secrets)
                 .get(0);
-        StoredRequest stored = requestOf(gitlab, delivery);
+        StoredRequest stored = requestOf(delivery);
 
-        assertThat(List.of(
-                        stored,
-                        requestOf(gitlab, delivery.withRequest(null)),
-                        OutgoingWebhook.makeTest(gitlab, null, Map.of(), body)))
-                .map(each -> each.sign(gitlab, URL, secrets, NOW).headers().get("X-Gitlab-Token"))
-                .containsOnly(SECRET);
+        assertThat(stored.sign(gitlab, URL, secrets, NOW).headers()).containsEntry("X-Gitlab-Token", SECRET);
         assertThat(stored.sign(gitlab, URL, secrets, NOW).headers().get("webhook-signature"))
                 .isEqualTo(sent.headers().get("webhook-signature"));
         assertThat(stored.sign(gitlab, URL, List.of(key.secret()), NOW).headers())
@@ -471,27 +372,49 @@ class StoredRequestTests {
     }
 
     @Test
-    void eachEventOfAListHasTheWrapperToItself() {
-        ProviderDefinition line = ProviderDefinition.valueOf("line");
-        String body = """
-                {"destination": "Käse", "events": [{"n": 12345678901234567890.10}, {"n": 2}], "z": 1}""";
+    void equalBatchesWithDifferentKeysAreDifferentEvents() {
+        ProviderDefinition attio = ProviderDefinition.valueOf("attio");
 
-        List<Delivery> events = receive(line, Map.of("Idempotency-Key", "of-both"), null, body);
+        List<Object> ids = Stream.of("a", "a", "b")
+                .flatMap(key -> receive(attio, Map.of("Idempotency-Key", key), null, "{\"events\":[{},{}]}").stream())
+                .map(batch -> attributes(attio, batch).get("id"))
+                .toList();
 
-        assertThat(events.stream().map(event -> new String(forward(line, event).body(), UTF_8)))
-                .containsExactly(
-                        "{\"destination\":\"Käse\",\"events\":[{\"n\":12345678901234567890.10}],\"z\":1}",
-                        "{\"destination\":\"Käse\",\"events\":[{\"n\":2}],\"z\":1}");
-        assertThat(forward(line, events.get(0)).headers()).doesNotContainKey("Idempotency-Key");
+        assertThat(ids.get(0)).isEqualTo(ids.get(1)).isNotEqualTo(ids.get(2));
     }
 
     @Test
-    void largeWrapperIsNotCopiedForEachOfManyEvents() {
+    void emptyBatchIsNoEvent() {
+        assertThat(receive(ProviderDefinition.valueOf("line"), Map.of(), null, "{\"events\":[]}"))
+                .isEmpty();
+    }
+
+    @Test
+    void unverifiedRepetitionOfASignedHeaderIsNotForwarded() {
+        ProviderDefinition svix = ProviderDefinition.valueOf("svix");
+        SigningKey key = svix.generateSigningKey().orElseThrow();
+        List<String> secrets = List.of(key.secret());
+        var sent = new OutgoingWebhook(svix, URL, Map.of(), "{}".getBytes(UTF_8));
+        sent.sign(key, NOW);
+        Map<String, List<String>> headers =
+                headersOf(sent.read(), sent.headers().keySet());
+        headers.replaceAll((name, values) -> name.startsWith("webhook-") ? List.of(values.get(0), "forged") : values);
+        List<Delivery> events = svix.splitter().toDeliveries("producer", sent.read(), headers.keySet());
+
+        Delivery delivery =
+                StoredRequest.addTo(events, svix, sent.read(), headers, secrets).get(0);
+
+        assertThat(requestOf(delivery).sign(svix, URL, secrets, NOW).allHeaders())
+                .isEqualTo(sent.allHeaders());
+    }
+
+    @Test
+    void largeBatchIsStoredOnce() {
         String body = "{\"large\": \"%s\", \"events\": [%s{}]}".formatted("x".repeat(200_000), "{},".repeat(200));
 
         assertThat(receive(ProviderDefinition.valueOf("line"), Map.of(), null, body))
-                .hasSize(201)
-                .allMatch(event -> event.request() == null);
+                .singleElement()
+                .satisfies(batch -> assertThat(batch.request()).hasSizeLessThan(100));
     }
 
     @Test
@@ -516,7 +439,7 @@ class StoredRequestTests {
         Delivery json = receive(acme, Map.of(), null, body).get(0);
         Delivery form = receive(acme, Map.of(), null, "type=a&token=" + SECRET).get(0);
 
-        assertThat(requestOf(acme, json).body()).asString(UTF_8).doesNotContain(SECRET);
+        assertThat(requestOf(json).body()).asString(UTF_8).doesNotContain(SECRET);
         assertThat(forward(acme, json).body()).asString(UTF_8).isEqualTo(body);
         assertThat(form.request()).isNull();
     }

@@ -36,6 +36,15 @@ class HttpResponsesTests {
         assertThat(attempt.nextState(1, false)).hasToString(other);
     }
 
+    @ParameterizedTest
+    @CsvSource({"400, pending", "401, pending", "403, pending", "410, failed", "422, failed"})
+    void forwardedRequestIsRetriedForALimitedTimeIfItsSignatureMayBeTheCause(int status, String state) {
+        Attempt attempt = HttpResponses.retryRejectedSignature(HttpResponses.toAttempt(status, null, NOW));
+
+        assertThat(attempt.nextState(74, false)).hasToString(state);
+        assertThat(attempt.nextState(75, true)).hasToString("failed");
+    }
+
     @Test
     void notFoundIsNotRetriedForever() {
         assertThat(HttpResponses.toAttempt(404, null, NOW).nextState(75, true)).hasToString("failed");

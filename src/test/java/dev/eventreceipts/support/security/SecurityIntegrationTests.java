@@ -418,28 +418,6 @@ class SecurityIntegrationTests {
         }
 
         @Test
-        void testEventsAreOffByDefault() throws IOException {
-            try (WebClient browser = new WebClient()) {
-                browser.getOptions().setThrowExceptionOnFailingStatusCode(false);
-                browser.getOptions().setJavaScriptEnabled(false);
-                browser.getOptions().setCssEnabled(false);
-                String console = "http://localhost:" + running.port() + "/console";
-                HtmlPage events = (HtmlPage) login(browser.getPage(console + "/events"), "ada-password");
-                assertThat(events.asXml()).doesNotContain("test-event");
-                // The logout form has a valid CSRF token.
-                HtmlForm form = events.querySelector("form[action$=logout]");
-                form.setActionAttribute(console + "/test-event");
-
-                Page sent = form.getElementsByTagName("button").get(0).click();
-
-                for (Page page : List.of(sent, browser.<Page>getPage(console + "/test-event"))) {
-                    assertThat(page.getWebResponse().getStatusCode()).isEqualTo(403);
-                    assertThat(page.getWebResponse().getContentAsString()).contains("event-receipts.test-events");
-                }
-            }
-        }
-
-        @Test
         void loginLeadsBackToThePageThatWasAskedFor() throws IOException {
             try (WebClient browser = new WebClient()) {
                 browser.getOptions().setThrowExceptionOnFailingStatusCode(false);
