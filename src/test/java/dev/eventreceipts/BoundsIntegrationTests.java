@@ -28,7 +28,6 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.TestPropertySource;
-import tools.jackson.databind.JsonNode;
 
 /** Whatever producers and operators send, what is loaded and shown stays small. On both databases. */
 class BoundsIntegrationTests {
@@ -160,20 +159,6 @@ class BoundsIntegrationTests {
         }
 
         @Test
-        void typeLeavesOutFieldsWithLongPointers() {
-            assertThat(receiver.structured(id, deepData(2)).status()).isEqualTo(201);
-
-            JsonNode versions =
-                    receiver.get("/types/versions?type=" + Receiver.TYPE).body().path("items");
-            JsonNode version = versions.get(versions.size() - 1);
-
-            assertThat(version.path("fields").propertyNames())
-                    .contains("/orderId", "/deep")
-                    .allMatch(pointer -> pointer.length() <= 500);
-            assertThat(version.path("exact").booleanValue()).isFalse();
-        }
-
-        @Test
         void pagesOfADeepRejectedEventStaySmall() {
             String data = deepData(5);
             String rejection = receiver.structured(id, data).at("/rejection");
@@ -183,7 +168,7 @@ class BoundsIntegrationTests {
             // The page has the input twice: to read, and in the command that sends it again.
             assertThat(receiver.get("/console" + rejection).text()).hasSizeBetween(data.length(), 4 * data.length());
             assertThat(receiver.get(incident).text())
-                    .contains("Newest rejected")
+                    .contains("Newest rejected", "The sample is built in")
                     .hasSizeLessThan(30_000);
         }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.Receiver.Response;
 import java.io.IOException;
-import java.net.URLEncoder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -19,9 +18,6 @@ public final class LargeDatabase {
 
     public static final String CHECK =
             "POST /contracts/check { id: new, types: ['*'], result-version: 1, accepts: [{ version: 1 }, { version: 2 }], reads: [{ field: currency, type: string }] }";
-
-    /** The same contract in a form of the console. */
-    public static final String CONTRACT_FIELD = "yaml=" + URLEncoder.encode(CHECK.split(" ", 3)[2], UTF_8);
 
     private LargeDatabase() {}
 
@@ -51,7 +47,6 @@ public final class LargeDatabase {
                                 CHECK.replace(
                                         "/check", "/check?from=" + Instant.now().minus(Duration.ofDays(2))),
                                 CHECK.replace("*", "unknown.*"),
-                                "POST " + incident.replace("?", "/check?") + " " + CONTRACT_FIELD,
                                 incident),
                         """
                 /receipts
@@ -98,7 +93,6 @@ public final class LargeDatabase {
                 /console/chart?hours=24&consumer=orders-projection@1
                 /console/types?type=com.example.order.status.changed
                 /types
-                /types/versions?type=com.example.order.status.changed
                 /console/event?source=urn:checkout:orders&id=old-77
                 /console/consumer?id=orders-projection@1&usage=true
                 /console/outbox

@@ -3,7 +3,6 @@ package dev.eventreceipts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.LargeDatabase.Form;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
@@ -213,31 +212,16 @@ class LargeDatabaseIntegrationTests {
         }
 
         @Test
-        void checkThatCannotReadItsSamplesIsAnswered503() {
-            Form form = Form.of(receiver);
+        void incidentPageThatCannotReadItsSamplesIsAnswered503() {
             jdbc.sql("alter table event_receipts_event rename column data to hidden")
                     .update();
             try {
-                String action = "/console/incident/check" + LARGEST_INCIDENT;
-                assertThat(form.send(receiver, action, LargeDatabase.CONTRACT_FIELD)
-                                .status())
+                assertThat(receiver.get("/console/incident" + LARGEST_INCIDENT).status())
                         .isEqualTo(503);
             } finally {
                 jdbc.sql("alter table event_receipts_event rename column hidden to data")
                         .update();
             }
-        }
-
-        @Test
-        void catalogueCountsTheEventsThatHaveAField() {
-            int ofVersion1 = EVENTS / 2;
-            int withoutCurrency = EVENTS / 300;
-
-            JsonNode versions =
-                    receiver.get("/types/versions?type=" + Receiver.TYPE).body();
-
-            assertThat(versions.at("/items/0/fields/~1currency/events").intValue())
-                    .isEqualTo(ofVersion1 - withoutCurrency);
         }
 
         @Test

@@ -1,7 +1,6 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.core.revision.ContractRegistry;
-import dev.eventreceipts.operations.compatibility.LosingChangeException;
 import dev.eventreceipts.operations.search.ExportAudit;
 import dev.eventreceipts.support.security.Operators;
 import dev.eventreceipts.support.web.OperatorTexts;
@@ -10,9 +9,6 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.beans.PropertyEditorSupport;
 import java.util.Collections;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.TypeMismatchException;
@@ -24,7 +20,6 @@ import org.springframework.http.CacheControl;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.transaction.TransactionException;
-import org.springframework.ui.ExtendedModelMap;
 import org.springframework.ui.Model;
 import org.springframework.util.StringUtils;
 import org.springframework.util.function.ThrowingSupplier;
@@ -42,7 +37,6 @@ import org.springframework.web.servlet.config.annotation.ResourceHandlerRegistry
 import org.springframework.web.servlet.config.annotation.ViewControllerRegistration;
 import org.springframework.web.servlet.config.annotation.ViewControllerRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
-import org.springframework.web.util.UrlPathHelper;
 import tools.jackson.databind.json.JsonMapper;
 
 /** What all pages have in common: assets, the signed-in operator, form binding, exports and error pages. */
@@ -128,19 +122,6 @@ class ConsoleModel implements WebMvcConfigurer, HandlerInterceptor {
                 setValue(StringUtils.hasLength(text) ? text : null);
             }
         });
-    }
-
-    /** Asks before any change of a contract that loses events. The answer repeats the request. */
-    @ExceptionHandler
-    ModelAndView ask(LosingChangeException change, HttpServletRequest request) {
-        Map<String, String[]> fields = new LinkedHashMap<>(request.getParameterMap());
-        fields.keySet().removeAll(List.of("_csrf", "force"));
-        Model model = new ExtendedModelMap();
-        addAttributes(model);
-        model.addAttribute("change", change)
-                .addAttribute("fields", fields)
-                .addAttribute("path", UrlPathHelper.defaultInstance.getPathWithinApplication(request));
-        return new ModelAndView("losing-change", model.asMap());
     }
 
     @ExceptionHandler

@@ -6,9 +6,7 @@ import dev.eventreceipts.core.contract.AcceptedVersion;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Field;
 import dev.eventreceipts.core.ledger.StoredReceipt;
-import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.compatibility.ContractDraft;
-import dev.eventreceipts.operations.compatibility.ContractDraft.AvailableField;
 import dev.eventreceipts.operations.compatibility.ContractDraft.MissingField;
 import dev.eventreceipts.operations.compatibility.Proposals;
 import dev.eventreceipts.operations.search.EventTypes;
@@ -17,7 +15,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
@@ -26,66 +23,32 @@ import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
-/**
- * Adds the proposed contract to an incident's page, with the questions that the operator has to answer for it. The
- * answers are parameters: {@code at.<field>} (a suggestion) or {@code or.<field>} (typed) is the new pointer of a
- * field. For a new consumer, {@code read.<pointer>} selects a field, and {@code target} its target.
- */
+/** Adds the proposed fix and the difference of the payloads to an incident's page. */
 @Component
 class ContractProposal {
 
-    private final ContractRegistry contracts;
     private final ContractDraft draft;
     private final Proposals proposals;
     private final CloudEventReader reader;
 
-    ContractProposal(ContractRegistry contracts, ContractDraft draft, Proposals proposals, CloudEventReader reader) {
-        this.contracts = contracts;
+    ContractProposal(ContractDraft draft, Proposals proposals, CloudEventReader reader) {
         this.draft = draft;
         this.proposals = proposals;
         this.reader = reader;
     }
 
     /** Proposes a change of the contract, and returns the fields that the samples lack. */
-    List<MissingField> proposeChange(
-            ConsumerContract contract, List<ValidEvent> samples, Map<String, String> parameters, Model model) {
+    List<MissingField> proposeChange(ConsumerContract contract, List<ValidEvent> samples, Model model) {
         ValidEvent event = samples.get(0);
-        Map<String, JsonPointer> pointers = new LinkedHashMap<>();
-        parameters.forEach((name, value) -> {
-            if (name.matches("(at|or)\\..+") && value.matches("/.*[^/]")) {
-                pointers.put(name.substring(3), JsonPointer.compile(value));
-            }
-        });
         List<MissingField> missingFields = draft.findMissingFields(contract, samples);
-        model.addAttribute("missingFields", missingFields)
-                .addAttribute("pointers", pointers)
-                .addAttribute("activeYaml", contracts.text(contract))
-                .addAttribute("yaml", draft.extend(contract, event, missingFields, pointers));
-        if (contracts.findListener(contract.id()).isPresent()) {
-            model.addAttribute("proposal", proposals.proposeAnnotations(contract, event, missingFields, pointers));
-        }
+        model.addAttribute("missingFields", missingFields);
+        proposals.proposeChange(contract, event, missingFields).ifPresent(fix -> model.addAttribute("fix", fix));
         addDifference(contract, event, missingFields, model);
         return missingFields;
     }
 
-    void proposeConsumer(
-            List<ValidEvent> samples, @Nullable String producer, Map<String, String> parameters, Model model) {
-        List<AvailableField> availableFields = draft.findAvailableFields(samples);
-        List<AvailableField> picked = availableFields.stream()
-                .filter(field -> parameters.containsKey("read." + field.pointer()))
-                .toList();
-        List<String> pointers = picked.stream().map(AvailableField::pointer).toList();
-        List<String> targets = draft.targets();
-        String target = Optional.ofNullable(parameters.get("target"))
-                .or(() -> draft.proposeTarget(producer))
-                .filter(targets::contains)
-                .orElse(null);
-        model.addAttribute("availableFields", availableFields)
-                .addAttribute("picked", pointers)
-                .addAttribute("targets", targets)
-                .addAttribute("target", target)
-                .addAttribute("yaml", draft.create(samples, producer, picked, target));
-        proposals.proposeListener(samples, producer).ifPresent(code -> model.addAttribute("newListener", code));
+    void proposeConsumer(ValidEvent event, @Nullable String producer, Model model) {
+        model.addAttribute("fix", proposals.proposeConsumer(event, producer));
     }
 
     private void addDifference(

@@ -4,25 +4,21 @@ import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.Resolution;
 import dev.eventreceipts.core.revision.ContractRegistry;
-import dev.eventreceipts.operations.compatibility.CompatibilityCheck;
 import dev.eventreceipts.operations.compatibility.ContractDraft.MissingField;
-import dev.eventreceipts.operations.compatibility.ContractEditor;
 import dev.eventreceipts.operations.incident.RejectionGroups;
 import dev.eventreceipts.operations.incident.RejectionGroups.Group;
 import dev.eventreceipts.operations.replay.ReplayJobs;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.bind.annotation.RequestParam;
 
 /** The page of an incident about rejected events: why they were rejected, who can fix it, and their replay. */
 @Controller
@@ -33,7 +29,6 @@ class IncidentPage {
     private final RejectionDiagnosis diagnosis;
     private final ContractProposal proposal;
     private final ContractRegistry contracts;
-    private final CompatibilityCheck check;
     private final ReplayJobs replays;
     private final Texts texts;
 
@@ -43,7 +38,6 @@ class IncidentPage {
             RejectionDiagnosis diagnosis,
             ContractProposal proposal,
             ContractRegistry contracts,
-            CompatibilityCheck check,
             ReplayJobs replays,
             Texts texts) {
         this.incidents = incidents;
@@ -51,14 +45,12 @@ class IncidentPage {
         this.diagnosis = diagnosis;
         this.proposal = proposal;
         this.contracts = contracts;
-        this.check = check;
         this.replays = replays;
         this.texts = texts;
     }
 
-    /** @param parameters the operator's answers to the questions of {@link ContractProposal} */
     @GetMapping("/console/incident")
-    String show(IncidentCause cause, @RequestParam Map<String, String> parameters, Model model) {
+    String show(IncidentCause cause, Model model) {
         Group incident = incidents
                 .find(cause.toRejectionCause(), Resolution.OPEN)
                 .or(() -> incidents.find(cause.toRejectionCause(), Resolution.RESOLVED, Resolution.DISMISSED))
@@ -71,18 +63,10 @@ class IncidentPage {
                 .addAttribute("incident", incident)
                 .addAttribute("otherTypes", incidents.findOtherTypes(cause.toRejectionCause()))
                 .addAttribute("byProducer", incident.fixedBy().equals("producer"))
-                .addAttribute("shown", contract == null ? "none" : contracts.hash(contract))
                 .addAttribute("contract", contract)
                 .addAttribute("tried", incident.count() > IncidentEvents.MAX_PREVIEW ? "oldest " : "")
                 .addAttribute("isOpen", !newest.isEmpty()) // A replay may just have closed the last one.
                 .addAttribute("isFixed", isFixed);
-        if (contract != null) {
-            model.addAttribute(
-                            "listener", ListenerView.find(contract, contracts).orElse(null))
-                    .addAttribute(
-                            "change",
-                            contracts.history(contract.id()).findChange().orElse(null));
-        }
         replays.findLatest().stream()
                 .filter(replay -> cause.filter().equals(replay.selection().rejections()))
                 .findFirst()
@@ -94,14 +78,6 @@ class IncidentPage {
         boolean isConflict = cause.reason().equals(Reason.IDENTITY_CONFLICT.code());
         if (isFixed) {
             model.addAttribute("forecast", diagnosis.forecast(events.oldest(cause)));
-            if (contract != null
-                    && !isConflict
-                    && !events.readEvents(cause, newest.stream()).isEmpty()) {
-                model.addAttribute(
-                        "undo",
-                        ContractEditor.findUndo(contracts.history(contract.id()))
-                                .orElse(null));
-            }
             return "incident";
         }
         model.addAttribute("ids", events.findIds(cause))
@@ -109,9 +85,9 @@ class IncidentPage {
                 .addAttribute("isBatch", events.isBatch(newest.get(0)));
         List<ValidEvent> samples = isConflict ? List.of() : events.readSamples(cause, incident, newest.get(0));
         if (!samples.isEmpty() && contract == null) {
-            proposal.proposeConsumer(samples, incident.producer(), parameters, model);
+            proposal.proposeConsumer(samples.get(0), incident.producer(), model);
         } else if (!samples.isEmpty() && contract != null) {
-            explain(cause, contract, newest, samples, parameters, model);
+            explain(cause, contract, newest, samples, model);
         }
         return "incident";
     }
@@ -132,19 +108,16 @@ class IncidentPage {
             ConsumerContract contract,
             List<Rejection> newest,
             List<ValidEvent> samples,
-            Map<String, String> parameters,
             Model model) {
         Violation obstacle = contract.findObstacle(samples.get(0));
-        if (obstacle != null) { // No change in the console would help.
-            model.addAttribute("why", obstacle).addAttribute("needsDeployment", true);
+        if (obstacle != null) { // The violation names the fix.
+            model.addAttribute("why", obstacle);
             return;
         }
-        List<MissingField> missingFields = proposal.proposeChange(contract, samples, parameters, model);
-        Violation why = check.check(contract, newest.stream()).stillRejected().samples().stream()
-                .flatMap(sample -> Stream.ofNullable(sample.violations()))
-                .findFirst()
-                .map(violations -> violations.get(0))
-                .orElse(texts.firstViolation(newest.get(0)));
+        List<MissingField> missingFields = proposal.proposeChange(contract, samples, model);
+        Violation why = contract.verdict(samples.get(0)) instanceof Verdict.Rejected rejected
+                ? rejected.violations().get(0)
+                : texts.firstViolation(newest.get(0));
         boolean byProducer = List.of(Reason.MISSING_DATA_FIELD, Reason.INVALID_DATA_FIELD, Reason.MISSING_KEY)
                         .contains(why.kind())
                 && !incidents.isProvider(cause.producer())

@@ -23,7 +23,7 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.support.ServletUriComponentsBuilder;
 import org.springframework.web.util.UriComponents;
 
-/** A producer with its URL and its event types, and the fields of one type. */
+/** A producer with its URL and its event types, and the senders of one type. */
 @Controller
 class ProducerPages {
 
@@ -104,9 +104,7 @@ class ProducerPages {
 
     @GetMapping("/console/types")
     String type(@RequestParam String type, Model model) {
-        model.addAttribute("name", type)
-                .addAttribute("types", types.find(type))
-                .addAttribute("versions", types.findVersions(type));
+        model.addAttribute("name", type).addAttribute("types", types.find(type));
         return "type";
     }
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.eventreceipts.OnH2;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.outbound.listener.StripeEvents;
 import java.io.File;
 import java.io.IOException;
@@ -246,29 +247,23 @@ class ConsoleBrowserTests {
             browser.get("http://127.0.0.1:" + secured.port() + "/console");
             typeLogin();
             tabTo("a.row", Keys.ENTER);
-            awaitText("#check", "0\nof 1 rejected");
-            tabTo("#apply button", Keys.ENTER);
-            awaitText("main", "Apply it anyway", "0\nof 1 rejected");
+            awaitText("#fix", "pointer: /payer/id");
             assertThat(axeFindings(browser)).isEmpty();
-            Files.write(SCREENSHOTS.resolve("incident-asks.png"), wholePage(browser));
 
             browser.manage().deleteCookieNamed("EVENT-RECEIPTS-SESSION");
-            tabTo("[type=radio]", Keys.SPACE);
+            tabTo("details:has([name=why]) summary", Keys.ENTER);
+            tabTo("[name=why]", "payer is new", Keys.ENTER);
             typeLogin();
-            awaitText("main", "Your session had expired", "1\nof 1 rejected");
+            awaitText("main", "Your session had expired");
+            assertThat(browser.findElement(By.name("why")).getDomProperty("value"))
+                    .isEqualTo("payer is new");
 
-            browser.manage().deleteCookieNamed("EVENT-RECEIPTS-SESSION");
-            tabTo("#apply input", "payer is new", Keys.ENTER);
-            typeLogin();
-            awaitText("main", "Your session had expired", "1\nof 1 rejected");
-            tabTo("#apply button", Keys.ENTER);
-            awaitText("main", "will be accepted");
-            assertThat(axeFindings(browser)).isEmpty();
-            tabTo("button.primary", Keys.ENTER);
+            replaceAccepts(own.resolve("payments.yaml"), text("#fix pre"));
+            tabTo("[action*=replay] button", Keys.ENTER);
             awaitText("main", "Replay finished: 1 of 1");
             assertThat(axeFindings(browser)).isEmpty();
             tabTo("[href$=activity]", Keys.ENTER);
-            awaitText("main", "ada applied a contract: “payer is new”");
+            awaitText("main", "ada started a replay");
             assertThat(axeFindings(browser)).isEmpty();
             tabTo("[type=search]", "order-104", Keys.ENTER);
             awaitText("#searched", "order-104");
@@ -340,62 +335,6 @@ class ConsoleBrowserTests {
     }
 
     @Test
-    void checkThatIsOvertakenIsDropped() {
-        running.client().binary("overtaken", "{\"schemaVersion\":4,\"orderId\":\"o\",\"state\":\"paid\"}");
-        browser.executeCdpCommand("Fetch.enable", Map.of("patterns", List.of(Map.of("urlPattern", "*/check?*"))));
-        try { // the browser holds all checks back
-            open(
-                    "/console/incident?reason=schema-version-not-accepted&consumer=orders-projection%401&schemaVersion=4&type="
-                            + Receiver.TYPE);
-            awaitText("#contract:has(.htmx-request) pre", "Where is status");
-            browser.executeScript("""
-                    document.getElementById('yaml').addEventListener('htmx:afterRequest', () => document.querySelector('footer').append('answered'));
-                    window.shown = [];
-                    addEventListener('htmx:afterSwap', () => shown.push(document.getElementById('check').innerText));""");
-            tabTo("[type=radio]", Keys.SPACE);
-            // The first contract names /state too, in a comment. Only the second has lost the question.
-            await().untilAsserted(() -> assertThat(text("#contract:has(.htmx-request) pre"))
-                    .contains("/state")
-                    .doesNotContain("Where is status"));
-        } finally {
-            browser.executeCdpCommand("Fetch.disable", Map.of());
-        }
-        awaitText("main", "would accept 1 of the 1", "1\nof 1 rejected");
-        awaitText("footer", "answered");
-        assertThat(browser.executeScript("return shown.join()")).asString().doesNotContain("0\nof 1 rejected");
-    }
-
-    @Test
-    void runningCheckHidesThePreviousVerdict() {
-        running.client().binary("checked-again", "{\"schemaVersion\":5,\"orderId\":\"o\",\"state\":\"paid\"}");
-        open("/console/incident?reason=schema-version-not-accepted&consumer=orders-projection%401&schemaVersion=5&type="
-                + Receiver.TYPE);
-        awaitText("#answer", "would accept 0 of the 1", "Say where status is now");
-
-        assertNoVerdictAfter(() -> assertThat(browser.executeScript("""
-                        document.querySelector('[type=radio]').click();
-                        return document.querySelector('#apply button').disabled"""))
-                .as("applying is disabled until the contract contains the answer")
-                .isEqualTo(true));
-        awaitText("main", "would accept 1 of the 1", "1\nof 1 rejected");
-
-        assertNoVerdictAfter(() -> browser.findElement(By.id("yaml")).sendKeys("\nreeds: []"));
-        awaitText("#check", "reeds");
-        assertThat(text("main")).doesNotContain("Checking", "would accept");
-    }
-
-    private static void assertNoVerdictAfter(Runnable change) {
-        browser.executeCdpCommand("Fetch.enable", Map.of("patterns", List.of(Map.of("urlPattern", "*/check?*"))));
-        try { // the browser holds all checks back
-            change.run();
-            assertThat(text("#check")).contains("Checking").doesNotContain("of 1 rejected");
-            assertThat(text("#answer")).doesNotContain("would accept");
-        } finally {
-            browser.executeCdpCommand("Fetch.disable", Map.of());
-        }
-    }
-
-    @Test
     void timesAreInTheTimeZoneOfTheReader() {
         browser.executeCdpCommand("Emulation.setTimezoneOverride", Map.of("timezoneId", "Asia/Kathmandu"));
         open("/console/events?from=2026-01-15T10:00:00Z");
@@ -428,9 +367,9 @@ class ConsoleBrowserTests {
         assertThat(browser.getCurrentUrl()).contains("/console/events?", "from=", "to=");
     }
 
-    /** The story that the console is for, with three clicks and one field. */
+    /** The story that the console is for. */
     @Test
-    void renamedFieldIsFoundInTheContractAndItsEventsAreReplayed() {
+    void renamedFieldIsFoundInTheContractAndItsEventsAreReplayed() throws IOException {
         pay("""
                 {"schemaVersion":1,"amount":64.90,"customer":{"id":"cus_2071"}}""", 201);
         for (int i = 0; i < 3; i++) {
@@ -441,15 +380,14 @@ class ConsoleBrowserTests {
         browser.findElement(By.linkText("payments@1 does not accept schema version 2"))
                 .click();
         awaitText(".diff .missing", "customerId is missing here");
-        awaitText("#check", "0\nof 3 rejected events would be accepted");
+        Files.write(SCREENSHOTS.resolve("incident-with-fix.png"), wholePage(browser));
 
-        browser.findElement(By.name("or.customerId")).sendKeys("/payer/reference");
-        awaitText("#check", "3\nof 3 rejected events would be accepted");
-        click("Apply contract");
+        replaceAccepts(contracts.resolve("payments.yaml"), text("#fix pre").replace("# adapt", "adapt"));
+        running.bean(ContractRegistry.class).reload();
+        browser.navigate().refresh();
         awaitText("#incident", "3\nof 3 rejected events will be accepted");
 
         assertThat(text("h1")).contains("waiting for a replay").doesNotContain("fixed");
-        assertThat(text("#incident")).containsSubsequence("Replay 3 events", "Put this into your repository");
 
         click("Replay 3 events");
         awaitText("#incident", "closed", "Replay finished: 3 of 3 events accepted");
@@ -458,7 +396,7 @@ class ConsoleBrowserTests {
     }
 
     @Test
-    void fieldsOfALargePayloadAreFoldedFoundAndPicked() throws IOException {
+    void fieldsOfALargePayloadAreFoldedAndFound() throws IOException {
         String invoice = "{\"schemaVersion\":1,"
                 + StripeEvents.invoice("in_1", StripeEvents.BASIL, "sub_1").substring(1);
         Map<String, String> headers = Receiver.headers(Receiver.newId());
@@ -466,25 +404,25 @@ class ConsoleBrowserTests {
         running.client().post("/events", headers, invoice);
         open("/console/incident?reason=type-not-in-contract&schemaVersion=1&type=invoice.paid");
 
-        browser.findElement(By.cssSelector(".filter input")).sendKeys("sub_1", Keys.ENTER);
-        assertThat(text(".long")).contains("/subscription_details/subscription").doesNotContain("/amount_paid");
-        tabTo("[type=checkbox]", Keys.SPACE);
-        awaitText("#contract pre", "deliver-to: billing", "pointer: /data/object/parent");
-        tabTo("[name=target]", Keys.ARROW_DOWN);
-        awaitText("#check", "recorded, but not sent anywhere");
         assertThat(axeFindings(browser)).isEmpty();
-        tabTo("#apply input", "for the books", Keys.ENTER);
-        awaitText("#incident", "will be accepted");
+        Files.writeString(contracts.resolve("invoices.yaml"), text("#fix pre"));
         click("Replay 1 event");
         awaitText("#incident", "1 of 1 events accepted", "recorded, but not sent anywhere");
 
-        open("/console/types?type=invoice.paid");
+        headers.put("ce-id", Receiver.newId());
+        running.client().post("/events", headers, invoice.replace("\"schemaVersion\":1", "\"schemaVersion\":2"));
+        open(
+                "/console/incident?reason=schema-version-not-accepted&consumer=invoice-paid&schemaVersion=2&type=invoice.paid");
         assertThat((Long) browser.executeScript("return document.querySelectorAll('.more [data-row]').length"))
                 .isGreaterThan(100);
         assertThat(text("main")).doesNotContain("method_39/network");
         browser.findElement(By.cssSelector(".filter input")).sendKeys("method_39");
         assertThat(text("main")).contains("method_39/network").doesNotContain("/schemaVersion");
         assertThat(axeFindings(browser)).isEmpty();
+    }
+
+    private static void replaceAccepts(Path file, String lines) throws IOException {
+        Files.writeString(file, Files.readString(file).replace("accepts:\n  - { version: 1 }", lines));
     }
 
     private static void pay(String data, int status) {

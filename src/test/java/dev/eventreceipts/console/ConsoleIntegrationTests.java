@@ -7,7 +7,6 @@ import dev.eventreceipts.OnH2;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebServer;
-import dev.eventreceipts.core.cloudevent.OwnEvents;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.outbound.listener.StripeEvents;
 import java.io.IOException;
@@ -28,7 +27,6 @@ import org.htmlunit.html.HtmlAnchor;
 import org.htmlunit.html.HtmlButton;
 import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
-import org.htmlunit.html.HtmlTextArea;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +34,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The pages as a browser without scripts sees them. */
 class ConsoleIntegrationTests {
@@ -63,8 +60,6 @@ class ConsoleIntegrationTests {
     static void start() throws IOException {
         declare("orders@1", Receiver.TYPE, 1);
         declare("refunds@1", REFUND, 1);
-        declare("seats@1", "seat.booked", 1);
-        declare("rooms@1", "room.booked", 1);
         for (String consumer : List.of("fares@1", "trips@1")) {
             Files.writeString(
                     contracts.resolve(consumer + ".yaml"),
@@ -80,8 +75,6 @@ class ConsoleIntegrationTests {
                 OnH2.Database.newDatabase(),
                 "--event-receipts.targets.parcels.url=" + target.url(),
                 "--event-receipts.targets.parcels.idempotent=true",
-                "--event-receipts.targets.chat.url=" + target.url(),
-                "--event-receipts.targets.chat.idempotent=true",
                 "--event-receipts.contracts=" + contracts,
                 "--server.servlet.context-path=/shop");
         receiver = running.client();
@@ -95,6 +88,11 @@ class ConsoleIntegrationTests {
 
     private static void declare(String consumer, String type, int version) throws IOException {
         Files.writeString(contracts.resolve(consumer + ".yaml"), CONTRACT.formatted(consumer, type, version));
+    }
+
+    private static void deploy(String consumer, String yaml) throws IOException {
+        Files.writeString(contracts.resolve(consumer + ".yaml"), yaml);
+        running.bean(ContractRegistry.class).reload();
     }
 
     private static WebClient browser() {
@@ -181,34 +179,12 @@ class ConsoleIntegrationTests {
         }
     }
 
-    @ParameterizedTest
-    @Tag("variant")
-    @ValueSource(ints = {120, 600})
-    void newConsumerIsOfferedTheFieldsOfAllEventsAndTheOnlyTarget(int count) throws IOException {
-        String type = "crate.packed" + count;
-        put(
-                "/shop/consumers/chat?reason=test",
-                "{ id: chat, types: ['%s*'], deliver-to: chat }".formatted(OwnEvents.TYPE_PREFIX));
-        deliverAll(type, count, n -> "{\"schemaVersion\":1,\"a\":1%s}".formatted(n < 100 ? ",\"early\":1" : ""));
-        try (WebClient browser = browser()) {
-            HtmlPage page = incident(browser, type, "type-not-in-contract", "", 1);
-            assertThat(texts(page, "#yaml").get(0)).contains("\ndeliver-to: parcels\n", "reads: []");
-
-            page.<HtmlInput>getElementByName("read./early").setChecked(true);
-            HtmlPage picked = button(page, "Show the contract").click();
-            assertThat(texts(picked, "#yaml").get(0))
-                    .endsWith("reads:\n  - { field: early, type: number, default: null }\n");
-            assertThat(button(picked, "Check").<HtmlPage>click().asNormalizedText())
-                    .contains("would accept %d of the %1$d".formatted(count), "Accepted events go to parcels.");
-        }
-    }
-
     /** The newest invoice has no subscription, and a default would hide that it has moved. */
     @ParameterizedTest
     @CsvSource({"required, ''", "optional, ', default: null'"})
     void movedFieldOfALargeInvoiceIsShownAndOfferedFirst(String name, String orElse) throws IOException {
         String type = "invoice." + name;
-        put("/shop/consumers/" + name + "?reason=test", """
+        deploy(name, """
                 id: %s
                 types: [%s]
                 deliver-to: parcels
@@ -219,19 +195,20 @@ class ConsoleIntegrationTests {
         deliver(type, Receiver.newId(), invoice(2, StripeEvents.BASIL, ""), 422);
         try (WebClient browser = browser()) {
             HtmlPage page = incident(browser, type, "schema-version-not-accepted", name, 2);
-            assertThat(texts(page, ".choice code").get(0))
+            assertThat(texts(page, ".candidates code").get(0))
                     .isEqualTo("/data/object/parent/subscription_details/subscription");
             assertThat(texts(page, "div > .diff tbody th"))
                     .startsWith("/data/object/subscription")
                     .hasSizeLessThan(9);
             assertThat(texts(page, ".more .diff th")).hasSizeGreaterThan(100);
-            assertThat(texts(page, "#yaml").get(0)).contains("deliver-to: parcels");
 
-            HtmlPage fields = open(browser, "/console/types?type=" + type);
-            assertThat(texts(fields, "section > .fields b")).hasSize(12).contains("/data/object/subscription");
-            assertThat(fields.asNormalizedText().replaceAll("\\s+", " "))
-                    .contains("/schemaVersion number always 1 " + name, "sent to parcels", "version 2 0 2")
-                    .doesNotContain("no contract");
+            Files.writeString(
+                    contracts.resolve(name + ".yaml"), texts(page, "#fix pre").get(0), StandardOpenOption.APPEND);
+            button(page, "Replay 2 events").click();
+            await().untilAsserted(() -> assertThat(receiver.get("/shop/receipts?consumer=" + name)
+                            .body()
+                            .findValuesAsString("subscription"))
+                    .contains("sub_2"));
         }
     }
 
@@ -282,54 +259,26 @@ class ConsoleIntegrationTests {
     }
 
     @Test
-    void contractIsCheckedAndChangedOnItsPage() throws IOException {
-        declare("weights@1", "parcel.weighed", 1);
-        await().until(() -> open(browser(), "/console").asNormalizedText(), text -> text.contains("weights@1"));
-        deliver("parcel.weighed", Receiver.newId(), Receiver.data(2, "paid"), 422);
-        try (WebClient browser = browser()) {
-            HtmlPage page = open(browser, "/console/consumer?id=weights%401");
-            assertThat(page.getAnchorByText("See what changed")).isNotNull();
-            HtmlTextArea text = page.getElementByName("yaml");
-            text.setText(text.getText().replace("version: 1 }", "version: 2 }"));
-            HtmlPage checked = button(page, "Check it on real events").click();
-            assertThat(checked.asNormalizedText()).contains("Of 1 rejected events, 1 would be accepted");
-
-            ((HtmlInput) checked.getElementByName("why")).setValue("version 2 has come");
-            HtmlPage applied = button(checked, "Apply contract").click();
-
-            assertThat(applied.asNormalizedText()).contains("version: 2 }");
-            assertThat(open(browser, "/console/activity").asNormalizedText()).contains("version 2 has come");
-        }
-    }
-
-    @Test
     void newTypeGetsAContractFromItsEventsAndThenAReplay() throws IOException {
         deliver("invoice.sent", Receiver.newId(), "{\"schemaVersion\":1,\"number\":\"2026-1\"}", 422);
         try (WebClient browser = browser()) {
             HtmlPage incident = open(browser, "/console")
                     .getAnchorByText("No consumer subscribes to invoice.sent")
                     .click();
-            incident.<HtmlInput>getElementByName("read./number").setChecked(true);
-            incident.<HtmlInput>querySelector("[name=target][value='-']").setChecked(true);
-            HtmlPage proposed = button(incident, "Show the contract").click();
-            HtmlPage checked = button(proposed, "Check").click();
-            assertThat(checked.asNormalizedText()).contains("of 1 rejected events would be accepted", NO_TARGET);
-            HtmlInput reason = checked.getElementByName("why");
-            reason.type("billing wants them");
-            HtmlPage applied = button(checked, "Apply contract").click();
-            assertThat(applied.asNormalizedText()).contains("of 1 rejected events will be accepted", NO_TARGET);
-            assertThat(textInForce("invoice-sent@1")).contains("\n  - { field: number");
-            assertThat(open(browser, "/console/consumer?id=invoice-sent@1").asNormalizedText())
+            deploy("invoice-sent", texts(incident, "#fix pre").get(0));
+            HtmlPage fixed = browser.getPage(incident.getUrl());
+            assertThat(fixed.asNormalizedText()).contains("of 1 rejected events will be accepted", NO_TARGET);
+            assertThat(open(browser, "/console/consumer?id=invoice-sent").asNormalizedText())
                     .contains(NO_TARGET);
 
-            HtmlPage replaying = button(applied, "Replay 1 event").click();
+            HtmlPage replaying = button(fixed, "Replay 1 event").click();
             await().until(
                             () -> browser.<HtmlPage>getPage(replaying.getUrl()).asNormalizedText(),
                             text -> text.contains("Replay finished: 1 of 1 events accepted")
                                     && text.contains(NO_TARGET));
             assertThat(open(browser, "/console/activity").asNormalizedText())
                     .contains(
-                            "anonymous applied a contract: “billing wants them”",
+                            "deployment declared a contract",
                             ": active",
                             "started a replay",
                             "finished: 1 of 1 accepted");
@@ -338,25 +287,13 @@ class ConsoleIntegrationTests {
     }
 
     @Test
-    void changedContractIsUndoneAndTheIncidentDismissed() throws IOException {
-        String before = Files.readString(contracts.resolve("letters@1.yaml"));
+    void incidentIsDismissedWithAReason() throws IOException {
         deliver("letter.sent", Receiver.newId(), Receiver.data(2, "sent"), 422);
         try (WebClient browser = browser()) {
             HtmlPage incident = open(browser, "/console")
                     .getAnchorByText("letters@1 does not accept schema version 2")
                     .click();
-            HtmlInput reason = incident.getElementByName("why");
-            reason.setValue("the post sends version 2");
-            HtmlPage applied = button(incident, "Apply contract").click();
-            assertThat(textInForce("letters@1")).contains("version: 2");
-
-            HtmlButton undo = button(applied, "Undo: restore revision 1");
-            var twice = undo.getEnclosingForm().getWebRequest(undo);
-            undo.click();
-            HtmlPage undone = browser.getPage(twice);
-            assertThat(textInForce("letters@1")).isEqualTo(before);
-
-            HtmlButton dismiss = button(undone, "Dismiss 1 event");
+            HtmlButton dismiss = button(incident, "Dismiss 1 event");
             HtmlInput why = dismiss.getEnclosingForm().getInputByName("why");
             why.type("nobody reads letters");
             assertThat(dismiss.<HtmlPage>click().asNormalizedText())
@@ -413,7 +350,7 @@ class ConsoleIntegrationTests {
             HtmlPage incident = open(browser, "/console")
                     .getAnchorByText("orders@1 does not accept schema version " + version)
                     .click();
-            assertThat(incident.asNormalizedText()).contains("Adapt the contract");
+            assertThat(incident.asNormalizedText()).contains("Change the consumer");
         }
     }
 
@@ -438,18 +375,16 @@ class ConsoleIntegrationTests {
     }
 
     @Test
-    void contractIsAppliedOverTheApiAndThePreviousRevisionIsStored() throws IOException {
+    void contractChangesOnlyInItsFileAndThePreviousRevisionIsStored() throws IOException {
         declare("mail@1", "mail.sent", 1);
         running.bean(ContractRegistry.class).reload();
         String before = Files.readString(contracts.resolve("mail@1.yaml"));
         String after = before.replace("version: 1 }", "version: 2 }");
 
-        assertThat(put("/shop/consumers/other?reason=test", after).line()).isEqualTo("400  invalid-contract");
-        assertThat(put("/shop/consumers/mail@1?reason=test", after + "x: 1").line())
-                .isEqualTo("400  invalid-contract");
+        assertThat(put("/shop/consumers/mail@1", after).status()).isEqualTo(405);
         assertThat(textInForce("mail@1")).isEqualTo(before);
 
-        assertThat(put("/shop/consumers/mail@1?reason=test", after).status()).isEqualTo(200);
+        deploy("mail@1", after);
         assertThat(receiver.get("/shop/consumers/mail@1").at("/accepts/0/version"))
                 .isEqualTo("2");
         assertThat(receiver.get("/shop/consumers/mail@1/revisions").body().findValuesAsString("text"))
@@ -697,7 +632,7 @@ class ConsoleIntegrationTests {
     }
 
     @Test
-    void typeShowsItsSendersFieldsAndChanges() throws IOException {
+    void typeShowsWhoSendsWhichVersion() throws IOException {
         for (String data : List.of(
                 "1,\"fare\":5",
                 "1,\"fare\":5",
@@ -709,24 +644,12 @@ class ConsoleIntegrationTests {
 
         var type = receiver.get("/shop/types?type=trip.ended");
         assertThat(type.body().findValuesAsString("events")).containsExactly("5", "4", "1");
-        assertThat(receiver.get("/shop/types/versions?type=trip.ended")
-                        .body()
-                        .at("/items/1/fields")
-                        .path("/stops/*/at"))
-                .hasToString(
-                        "{\"types\":[\"null\",\"string\"],\"events\":1,\"example\":\"\\\"Ulm\\\"\",\"readBy\":[]}");
         try (WebClient browser = browser()) {
             HtmlPage page = open(browser, "/console/producer")
                     .getAnchorByText("trip.ended")
                     .click();
             assertThat(page.asNormalizedText().replaceAll("\\s+", " "))
-                    .contains(
-                            Receiver.SOURCE + " version 1 4",
-                            "/tip number in 25 % 1 no contract",
-                            "/status string always \"paid\" fares@1, trips@1",
-                            "/fare changed its type, /stops was added",
-                            "/tip was removed.")
-                    .doesNotContain("Estimated");
+                    .contains(Receiver.SOURCE + " version 1 4", Receiver.SOURCE + " version 2 1", "fares@1, trips@1");
         }
     }
 
@@ -756,37 +679,23 @@ class ConsoleIntegrationTests {
     }
 
     @Test
-    void contractThatAcceptsNothingIsAppliedOnlyWhenConfirmed() throws IOException {
+    void locationWithAnotherNameIsOnlyProposedInAComment() throws IOException {
+        String contract = "id: seats\ntypes: [seat.booked]\nreads: [{ field: status, type: string }]\n";
+        deploy("seats", contract);
         deliver("seat.booked", Receiver.newId(), "{\"schemaVersion\":2,\"state\":\"paid\"}", 422);
         try (WebClient browser = browser()) {
-            HtmlPage incident = open(browser, "/console")
-                    .getAnchorByText("seats@1 does not accept schema version 2")
-                    .click();
-            HtmlPage question = button(incident, "Apply contract").click();
-            assertThat(question.asNormalizedText()).contains("accepts none of the rejected events");
-            assertThat(textInForce("seats@1")).doesNotContain("version: 2");
+            HtmlPage page = incident(browser, "seat.booked", "schema-version-not-accepted", "seats", 2);
+            assertThat(page.asNormalizedText())
+                    .containsSubsequence(
+                            "See what changed",
+                            "seats.yaml",
+                            "# adapt: [{ field: status, pointer: /state }]",
+                            "Replay 1 event");
 
-            button(question, "Apply it anyway").click();
-            assertThat(textInForce("seats@1")).contains("version: 2");
-        }
-    }
+            deploy("seats", contract + texts(page, "#fix pre").get(0).replace("# adapt", "adapt"));
 
-    @Test
-    void secondApplySaysWhoWasFirstAndKeepsThePreviousVersion() throws IOException {
-        String before = Files.readString(contracts.resolve("rooms@1.yaml"));
-        deliver("room.booked", Receiver.newId(), Receiver.data(2, "paid"), 422);
-        try (WebClient one = browser();
-                WebClient other = browser()) {
-            HtmlPage first = open(one, "/console")
-                    .getAnchorByText("rooms@1 does not accept schema version 2")
-                    .click();
-            HtmlPage second = other.getPage(first.getUrl());
-            button(first, "Apply contract").click();
-            HtmlPage late = button(second, "Apply contract").click();
-            assertThat(late.asNormalizedText()).contains("anonymous applied this contract at 20");
-
-            button(late, "Undo: restore revision 1").click();
-            assertThat(textInForce("rooms@1")).isEqualTo(before);
+            assertThat(browser.<HtmlPage>getPage(page.getUrl()).asNormalizedText())
+                    .containsPattern("1\\s*of 1 rejected events will be accepted");
         }
     }
 

@@ -8,6 +8,7 @@ import dev.eventreceipts.OnH2;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebServer;
+import dev.eventreceipts.core.revision.ContractRegistry;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -89,8 +90,11 @@ class NightBrowserTests {
         }
     }
 
+    @TempDir
+    private Path contracts;
+
     @BeforeEach
-    void start(@TempDir Path contracts) throws IOException {
+    void start() throws IOException {
         billing = new WebServer(this::book);
         Files.copy(Path.of("src/test/resources/outbox-contracts/billing.yaml"), contracts.resolve("billing.yaml"));
         running = RunningReceiver.start(
@@ -148,10 +152,15 @@ class NightBrowserTests {
         click("These 2 arrived", "billing has no open incident");
 
         click("Overview", "1 open incident");
-        click("does not accept schema version 2", "would accept 0 of the 150");
-        click("/orderNumber", "would accept 150 of the 150");
-        click("Apply contract", "will be accepted");
-        inspect("applied");
+        click("does not accept schema version 2", "orderId may have moved to /orderNumber");
+        String lines = browser.findElement(By.cssSelector("#fix pre"))
+                .getText()
+                .replaceFirst("# adapt(?=.*/orderNumber)", "adapt");
+        Path file = contracts.resolve("billing.yaml");
+        Files.writeString(file, Files.readString(file).replaceFirst("accepts:.*(\n .*)*", lines));
+        running.bean(ContractRegistry.class).reload();
+        browser.navigate().refresh();
+        inspect("fixed");
         assertThat(browser.executeScript(
                         "return document.querySelector('.primary').getBoundingClientRect().bottom < innerHeight"))
                 .as("the next step is visible without scrolling")

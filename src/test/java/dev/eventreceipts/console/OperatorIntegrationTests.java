@@ -12,7 +12,6 @@ import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import java.io.IOException;
 import java.net.URL;
-import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -22,14 +21,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.htmlunit.Page;
 import org.htmlunit.WebClient;
 import org.htmlunit.html.DomAttr;
 import org.htmlunit.html.HtmlElement;
 import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
-import org.htmlunit.html.HtmlTextArea;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -38,7 +35,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.springframework.jdbc.core.JdbcTemplate;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Unusual texts, failing audit entries and concurrent edits, through the API and the console. */
+/** Unusual texts, failing audit entries and stale pages, through the API and the console. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OperatorIntegrationTests {
 
@@ -123,21 +120,13 @@ class OperatorIntegrationTests {
                     CONTRACT.formatted("a", "a") + "deliver-to: " + quote(text),
                     CONTRACT.formatted("a", "a") + "reads: [{ field: a, type: string, default: " + quote(text)
                             + " }]")) {
-                assertThat(put("a", yaml).status()).isEqualTo(400);
                 assertThat(receiver.post("/contracts/check", Map.of(), yaml).status())
                         .isEqualTo(400);
             }
         }
-        String longId = "x".repeat(3_000);
-        assertThat(put(longId, CONTRACT.formatted(longId, "a")).line()).isEqualTo("400  invalid-contract");
-        for (String reason : List.of("a%00b", "%ED%A0%80", "+", "x".repeat(2_001))) {
-            assertThat(put("a?reason=" + reason, CONTRACT.formatted("a", "a")).status())
-                    .isEqualTo(400);
-        }
         byte[] latin1 = CONTRACT.formatted("größe", "a").getBytes(StandardCharsets.ISO_8859_1);
         assertThat(receiver.post("/contracts/check", Map.of(), latin1).at("/detail"))
                 .contains("UTF-8");
-        assertThat(receiver.get("/consumers/a").status()).isEqualTo(404);
     }
 
     @Test
@@ -186,9 +175,7 @@ class OperatorIntegrationTests {
         String rejection = newRejection();
         String message = newRejectedMessage();
         String replay = newPausedReplay();
-        String yaml = CONTRACT.formatted("audited", "a");
-        put("audited", yaml);
-        List<String> subjects = List.of(rejection, message, replay, "/consumers/audited");
+        List<String> subjects = List.of(rejection, message, replay);
         List<String> before =
                 subjects.stream().map(path -> receiver.get(path).text()).toList();
         running.bean(JdbcTemplate.class)
@@ -207,110 +194,15 @@ class OperatorIntegrationTests {
         assertThat(receiver.post("/replays", JSON, "{\"rejections\": {}, \"reason\": \"rejected\"}")
                         .status())
                 .isEqualTo(500);
-        assertThat(put("audited?reason=rejected", yaml.replace("[a]", "[b]")).status())
-                .isEqualTo(500);
 
         assertThat(subjects.stream().map(path -> receiver.get(path).text())).isEqualTo(before);
         assertThat(receiver.get("/replays").at("/items/0/href")).isEqualTo(replay);
-        assertThat(textInForce("audited")).isEqualTo(yaml);
-    }
-
-    private String textInForce(String consumer) {
-        return running.bean(ContractRegistry.class)
-                .findDeclaration(consumer)
-                .orElseThrow()
-                .text();
     }
 
     @Test
-    void changeOfAContractThatHasChangedMeanwhileIsRejectedWith412() {
-        String yaml = CONTRACT.formatted("shared", "a");
-        assertThat(put("shared", yaml, "If-Match", "*").status()).isEqualTo(412);
-        assertThat(put("shared", yaml, "If-None-Match", "*").status()).isEqualTo(200);
-        assertThat(put("shared", yaml + "# bob", "If-None-Match", "*").status()).isEqualTo(412);
-        String read = receiver.get("/consumers/shared").headers().getOrDefault("ETag", "");
-
-        assertThat(put("shared", yaml + "# ada", "If-Match", "W/" + read).status())
-                .isEqualTo(412);
-        assertThat(put("shared", yaml + "# ada", "If-Match", "\"other\", " + read)
-                        .status())
-                .isEqualTo(200);
-        assertThat(put("shared", yaml + "# bob", "If-Match", read).line()).isEqualTo("412  contract-changed");
-
-        String readAgain = receiver.get("/consumers/shared").headers().getOrDefault("ETag", "");
-        contracts.write("shared", yaml + "# by hand");
-        assertThat(put("shared", yaml + "# bob", "If-Match", readAgain).status())
-                .isEqualTo(412);
-    }
-
-    @Test
-    void consumerPageKeepsTheTextAndShowsTheChangeOfAnotherOperator() throws IOException {
-        String yaml = CONTRACT.formatted("edited", "a");
-        put("edited", yaml);
-        HtmlPage page = open("/console/consumer?id=edited");
-        put("edited", yaml + "# ada");
-
-        page.<HtmlTextArea>getElementByName("yaml").setText(yaml + "# bob");
-        HtmlPage conflict = apply(click(page, "Check it on real events"));
-
-        assertThat(conflict.asNormalizedText()).contains("Nothing was changed", "# ada", "# bob");
-        assertThat(textInForce("edited")).contains("# ada");
-        apply(conflict);
-        assertThat(textInForce("edited")).contains("# bob");
-    }
-
-    @Test
-    void incidentPageDoesNotOverwriteTheChangeOfAnotherOperator() throws IOException {
-        String yaml = CONTRACT.formatted("rooms", "room.booked");
-        put("rooms", yaml);
-        deliver(Receiver.SOURCE, Receiver.newId(), "room.booked", "2");
-        HtmlPage page = open("/console/consumer?id=rooms")
-                .getAnchorByText("See what changed")
-                .click();
-        put("rooms", yaml.replace("room.booked", "room.booked, room.left"));
-
-        HtmlPage conflict = apply(click(page, "Check"));
-
-        assertThat(conflict.asNormalizedText()).contains("Nothing was changed");
-        assertThat(textInForce("rooms")).doesNotContain("version: 2");
-        apply(conflict.getAnchorByText("Start again from the active contract").click());
-        assertThat(textInForce("rooms")).contains("room.left", "version: 2");
-    }
-
-    @Test
-    void wrongFilterIsAppliedOnlyWhenConfirmedAndItsEventsAreDeliveredAfterTheUndo() throws IOException {
-        String yaml = CONTRACT.formatted("payments", "paid") + "deliver-to: parcels\n";
-        put("payments", yaml);
-        deliverNew("paid", "1");
-        deliverNew("paid", "1");
-        HtmlPage page = open("/console/consumer?id=payments");
-        page.<HtmlTextArea>getElementByName("yaml").setText(yaml + "when: [/live=true]");
-
-        HtmlPage question = apply(page);
-        assertThat(question.asNormalizedText())
-                .contains("2 of 2 events that are accepted today would no longer reach parcels: 2 would be filtered.")
-                .contains("+ when: [/live=true]");
-        assertThat(textInForce("payments")).isEqualTo(yaml);
-
-        HtmlPage applied = click(question, "Change it anyway");
-        assertThat(applied.asNormalizedText()).contains("- when: [/live=true]");
-        deliverNew("paid", "1");
-        HtmlPage undone = click(applied, "Undo: restore revision 1");
-        assertThat(undone.asNormalizedText()).contains("Revision 2 filtered 1 event ");
-
-        click(undone, "Deliver them");
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> open("/console/consumer?id=payments").getElementById("skipped") == null);
-        assertThat(running.bean(JdbcTemplate.class)
-                        .queryForObject(
-                                "select count(*) from event_receipts_outbox where consumer = 'payments'", Long.class))
-                .isEqualTo(3);
-    }
-
-    @Test
-    void apiRejectsEveryChangeThatLosesEventsUnlessItIsForced() {
+    void checkNamesEveryChangeThatLosesEvents() {
         String yaml = CONTRACT.formatted("fees", "fee.due") + "deliver-to: parcels\n";
-        put("fees", yaml);
+        declare("fees", yaml);
         deliverNew("fee.due", "1");
 
         Map.of(
@@ -323,87 +215,14 @@ class OperatorIntegrationTests {
                         yaml.replace("deliver-to: parcels", ""),
                         "would go nowhere")
                 .forEach((changed, cause) -> {
-                    Response response = put("fees", changed);
-                    assertThat(response.line()).isEqualTo("409  breaking-contract");
-                    assertThat(response.at("/detail")).contains("1 of 1", cause, "force=true");
+                    Response response = receiver.post("/contracts/check", Map.of(), changed);
+                    assertThat(response.at("/summary")).contains("1 of 1", "no longer reach parcels: 1 " + cause);
                 });
-        assertThat(undo("fees", "revision=1").line()).isEqualTo("409  breaking-contract");
-        assertThat(textInForce("fees")).isEqualTo(yaml);
-
-        assertThat(put("fees?reason=test&force=true", yaml + "when: [/live=true]")
-                        .status())
-                .isEqualTo(200);
-    }
-
-    @Test
-    void repeatedUndoGoesBackOnlyOneChange() {
-        String yaml = CONTRACT.formatted("repeated", "a");
-        Stream.of("", "# x", "# y", "# z", "# x").forEach(comment -> put("repeated", yaml + comment));
-
-        assertThat(undo("repeated", "revision=5").status()).isEqualTo(200);
-        assertThat(undo("repeated", "revision=5").status()).isEqualTo(200);
-
-        assertThat(textInForce("repeated")).endsWith("# z");
-        assertThat(undo("repeated", "revision=4").line()).isEqualTo("412  contract-changed");
-        assertThat(undo("repeated", "").status()).isEqualTo(400);
-    }
-
-    @Test
-    void undoOnAStalePageChangesNothingEvenIfTheSameTextIsActiveAgain() throws IOException {
-        String yaml = CONTRACT.formatted("stale", "a");
-        put("stale", yaml);
-        put("stale", yaml + "# ada");
-        HtmlPage page = open("/console/consumer?id=stale");
-        put("stale", yaml + "# bob");
-        put("stale", yaml + "# ada");
-
-        HtmlPage answer = page.<HtmlElement>querySelector("#revisions button").click();
-
-        assertThat(answer.asNormalizedText()).contains("Nothing was changed");
-        assertThat(textInForce("stale")).endsWith("# ada");
-    }
-
-    @Test
-    void undoOfAFixThatEventsNeedAsksFirst() throws IOException {
-        String yaml = CONTRACT.formatted("fixed", "fix.needed");
-        put("fixed", yaml);
-        put("fixed", yaml.replace("version: 1 }", "version: 1 }, { version: 2 }"));
-        deliverNew("fix.needed", "1");
-        deliverNew("fix.needed", "2");
-
-        HtmlPage question = open("/console/consumer?id=fixed")
-                .<HtmlElement>querySelector("#revisions button")
-                .click();
-
-        assertThat(question.asNormalizedText()).contains("1 of 2 events", "1 would be rejected");
-        assertThat(textInForce("fixed")).contains("version: 2");
-        click(question, "Change it anyway");
-        assertThat(textInForce("fixed")).isEqualTo(yaml);
-    }
-
-    @Test
-    void fixOnTheIncidentPageAsksAboutOtherTypesAndItsUndoOffersTheirEvents() throws IOException {
-        put("tickets", CONTRACT.formatted("tickets", "ticket.sold, ticket.used") + "deliver-to: parcels");
-        deliverNew("ticket.used", "1");
-        deliverNew("ticket.sold", "2");
-        HtmlPage page = open("/console/consumer?id=tickets")
-                .getAnchorByText("See what changed")
-                .click();
-        HtmlTextArea text = page.getElementByName("yaml");
-        text.setText(text.getText() + "\nwhen: [type=ticket.sold]");
-
-        HtmlPage question = apply(page);
-        assertThat(question.asNormalizedText()).contains("1 of 1 events", "would no longer reach parcels");
-        HtmlPage applied = click(question, "Change it anyway");
-        deliverNew("ticket.used", "1");
-
-        assertThat(click(applied, "Undo: restore revision 1").asNormalizedText())
-                .contains("Revision 2 filtered 1 event ", "Deliver them");
     }
 
     @Test
     void dismissOnAStalePageLeavesNewerEventsOpen() throws IOException {
-        put("spam", CONTRACT.formatted("spam", "spam.sent"));
+        declare("spam", CONTRACT.formatted("spam", "spam.sent"));
         String shown = deliverNew("spam.sent", "2").at("/rejection");
         HtmlPage page = open("/console/consumer?id=spam")
                 .getAnchorByText("See what changed")
@@ -419,10 +238,6 @@ class OperatorIntegrationTests {
 
     private Response deliverNew(String type, String schemaVersion) {
         return deliver(Receiver.SOURCE, Receiver.newId(), type, schemaVersion);
-    }
-
-    private Response undo(String consumer, String query) {
-        return receiver.post("/consumers/" + consumer + "/undo?reason=test&" + query, Map.of(), "");
     }
 
     @Test
@@ -456,7 +271,7 @@ class OperatorIntegrationTests {
         }
     }
 
-    /** Follows every link, and every address that htmx loads. Checks the proposed contract of each incident. */
+    /** Follows every link, and every address that htmx loads. */
     private List<String> findBrokenLinks() throws IOException {
         List<String> broken = new ArrayList<>();
         Set<String> seen = new HashSet<>();
@@ -475,9 +290,6 @@ class OperatorIntegrationTests {
                     if (seen.add(kind)) {
                         links.add(next);
                     }
-                }
-                if (html.getElementById("check") != null) {
-                    page = click(html, "Check");
                 }
             }
             if (page.getWebResponse().getStatusCode() != 200) {
@@ -504,11 +316,6 @@ class OperatorIntegrationTests {
         return browser.getPage("http://127.0.0.1:" + running.port() + path);
     }
 
-    private HtmlPage apply(HtmlPage page) throws IOException {
-        page.<HtmlInput>getElementByName("why").setValue("a test");
-        return click(page, "Apply contract");
-    }
-
     private String newRejection() {
         return deliver(Receiver.SOURCE, Receiver.newId(), "parcel.sent", "2").at("/rejection");
     }
@@ -531,12 +338,9 @@ class OperatorIntegrationTests {
         return replay;
     }
 
-    /** @param address below {@code /consumers/}; gets a reason if it has no query */
-    private Response put(String address, String yaml, String... header) {
-        HttpRequest.Builder request = receiver.request(
-                        "/consumers/" + address + (address.contains("?") ? "" : "?reason=test"))
-                .PUT(HttpRequest.BodyPublishers.ofString(yaml));
-        return receiver.send((header.length == 0 ? request : request.headers(header)).build());
+    private void declare(String consumer, String yaml) {
+        contracts.write(consumer, yaml);
+        running.bean(ContractRegistry.class).reload();
     }
 
     private static HtmlPage click(HtmlPage page, String button) throws IOException {

@@ -183,10 +183,11 @@ class OverviewIntegrationTests {
             Set<String> ofViewer = crawl(bob, true);
 
             assertThat(countAuditEntries()).isEqualTo(changes);
-            assertThat(ofAdmin).contains("POST /console/outbox", "POST /console/consumer", "GET /console/test-event");
+            assertThat(ofAdmin)
+                    .contains("POST /console/outbox", "POST /console/incident/replay", "GET /console/test-event");
             // The form of a test event shows nothing, and can only send.
-            ofAdmin.removeIf(offer -> offer.matches("POST .*(?<!/check|/preview)|GET /console/test-event"));
-            assertThat(ofViewer).isEqualTo(ofAdmin).contains("POST /console/consumer/check");
+            ofAdmin.removeIf(offer -> offer.matches("POST .*(?<!/preview)|GET /console/test-event"));
+            assertThat(ofViewer).isEqualTo(ofAdmin);
         }
     }
 

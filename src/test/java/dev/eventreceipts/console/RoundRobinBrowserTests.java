@@ -32,8 +32,11 @@ class RoundRobinBrowserTests {
     private RoundRobin balancer;
     private ChromeDriver browser;
 
+    @TempDir
+    private Path contracts;
+
     @BeforeEach
-    void start(@TempDir Path contracts) throws IOException {
+    void start() throws IOException {
         Files.writeString(contracts.resolve("billing.yaml"), """
                 id: billing@1
                 types: [billing]
@@ -60,20 +63,23 @@ class RoundRobinBrowserTests {
     }
 
     @Test
-    void operatorSignsOnAppliesAContractAndReplays() {
+    void operatorSignsOnCopiesTheFixAndReplays() throws IOException {
         send(4, USUAL, 201);
         send(20, RENAMED, 422);
         provider.willLogIn("grace", "on-call");
 
         browser.get(balancer.url() + "/console");
         click("Sign in with single sign-on", "Signed in as grace");
-        click("does not accept schema version 2", "would accept 0 of the 20");
-        click("/orderNumber", "would accept 20 of the 20");
-        click("Apply contract", "will be accepted");
+        click("does not accept schema version 2", "orderId may have moved to /orderNumber");
+        String lines = browser.findElement(By.cssSelector("#fix pre"))
+                .getText()
+                .replaceFirst("# adapt(?=.*/orderNumber)", "adapt");
+        Path file = contracts.resolve("billing.yaml");
+        Files.writeString(file, Files.readString(file) + lines);
         click("Replay 20 events", "20 of 20 events accepted");
         send(4, RENAMED, 201);
 
-        click("Activity", "grace applied a contract", "grace started a replay");
+        click("Activity", "deployment declared a contract", "grace started a replay");
         click("Sign out", "You are signed out");
     }
 

@@ -11,8 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.springframework.stereotype.Component;
 
 /** The active contracts, which are the same on all instances. Other packages get them as snapshots. */
@@ -22,19 +20,12 @@ public class ContractRegistry {
     private final OwnContracts own;
     private final ContractFiles files;
     private final SharedRevisions shared;
-    private final RevisionChanges changes;
     private final Instances instances;
 
-    ContractRegistry(
-            OwnContracts own,
-            ContractFiles files,
-            SharedRevisions shared,
-            RevisionChanges changes,
-            Instances instances) {
+    ContractRegistry(OwnContracts own, ContractFiles files, SharedRevisions shared, Instances instances) {
         this.own = own;
         this.files = files;
         this.shared = shared;
-        this.changes = changes;
         this.instances = instances;
     }
 
@@ -82,7 +73,7 @@ public class ContractRegistry {
         return shared.lastKnown().listeners;
     }
 
-    /** One of the {@link #listeners}, without an operator's change; empty if the consumer is not a listener. */
+    /** One of the {@link #listeners}; empty if the consumer is not a listener. */
     public Optional<Declaration> findListener(String consumer) {
         return listeners().stream()
                 .map(DeployedListener::declaration)
@@ -100,18 +91,10 @@ public class ContractRegistry {
 
     /** The text of a contract as its author wrote it. If the contract is no longer active, its text is generated. */
     public String text(ConsumerContract contract) {
-        return declarationOf(contract).text();
-    }
-
-    /** See {@link Declaration#hash}. */
-    public String hash(ConsumerContract contract) {
-        return declarationOf(contract).hash();
-    }
-
-    private Declaration declarationOf(ConsumerContract contract) {
         return findDeclaration(contract.id())
                 .filter(declaration -> declaration.contract().equals(contract))
-                .orElseGet(() -> new Declaration(contract, contract.toYaml(), "an earlier snapshot"));
+                .map(Declaration::text)
+                .orElseGet(contract::toYaml);
     }
 
     /** Where this instance's own contracts come from, for the log and the console. */
@@ -130,13 +113,16 @@ public class ContractRegistry {
         return own.problem();
     }
 
-    /** Activates changed contract files now, instead of within two seconds. */
+    /**
+     * Activates changed contract files now, instead of within two seconds, because a person who asks for a replay has
+     * often just saved one. Call it outside a transaction: it may wait for the other instances.
+     */
     public void reload() {
         shared.reloadNow();
     }
 
     /**
-     * Reads a contract that an operator has written. It may refer to whatever the active contract refers to, the
+     * Reads a contract that is submitted for a check. It may refer to whatever the active contract refers to, the
      * schemas in this instance's directory, and the targets and producers of any running instance.
      *
      * @throws InvalidContractException if it is invalid
@@ -163,53 +149,10 @@ public class ContractRegistry {
         return contract;
     }
 
-    /** The contract of an earlier revision that did not end its consumer, with the schemas that it had then. */
-    public ConsumerContract read(Revision revision) {
-        String consumer = revision.consumer();
-        var then =
-                new ActiveRevisions(Map.of(consumer, history(consumer).until(revision.number())), own.declarations());
-        return then.snapshot.find(consumer).orElseThrow();
-    }
-
     /** The names of the targets, handlers and listeners of all running instances, sorted. */
-    public Set<String> targets() {
+    private Set<String> targets() {
         Set<String> targets = new TreeSet<>();
         instances.list().forEach(instance -> targets.addAll(instance.metadata().targets()));
         return targets;
-    }
-
-    /**
-     * Activates an operator's contract on all instances.
-     *
-     * @param seen the history on which the operator has based the change
-     * @return false if another change has come first
-     */
-    public boolean apply(History seen, ConsumerContract contract, String text, String operator, String reason) {
-        return changeIfSame(seen, history -> changes.apply(history, text, contract.schemas(), operator, reason));
-    }
-
-    /**
-     * Undoes {@linkplain History#findChange an operator's last change}. If that change added the consumer, the consumer
-     * ends.
-     *
-     * @return false if another change has come first
-     */
-    public boolean undo(History seen, String operator, String reason) {
-        Optional<Revision> before = seen.findBeforeChange();
-        String text = before.map(Revision::text).orElse("");
-        Map<String, String> schemas = before.map(Revision::schemas).orElse(Map.of());
-        return changeIfSame(seen, history -> changes.apply(history, text, schemas, operator, reason));
-    }
-
-    private boolean changeIfSame(History seen, Consumer<History> change) {
-        AtomicBoolean isSame = new AtomicBoolean();
-        shared.change(histories -> {
-            History now = histories.getOrDefault(seen.consumer(), seen);
-            isSame.set(now.revisions().size() == seen.revisions().size());
-            if (isSame.get()) {
-                change.accept(now);
-            }
-        });
-        return isSame.get();
     }
 }

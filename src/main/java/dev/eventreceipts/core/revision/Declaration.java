@@ -2,6 +2,7 @@ package dev.eventreceipts.core.revision;
 
 import dev.eventreceipts.core.cloudevent.Fingerprint;
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.ContractYaml;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -10,7 +11,7 @@ import java.nio.charset.StandardCharsets;
  * @param text the contract in YAML, with its author's comments
  * @param origin where it is declared, such as the path of a file
  * @param isListener whether a method declares it, which is then the origin
- * @param hash of the contract, its text and its schemas. Instances and editors compare contracts by it
+ * @param hash of the contract and its schemas, but not of a file's comments. Instances compare contracts by it
  */
 public record Declaration(ConsumerContract contract, String text, String origin, boolean isListener, String hash) {
 
@@ -25,7 +26,7 @@ public record Declaration(ConsumerContract contract, String text, String origin,
     private static final String READS_BODY = "# The method reads the body itself.\n";
 
     public Declaration(ConsumerContract contract, String text, String origin, boolean isListener) {
-        this(contract, text, origin, isListener, hash(contract, text));
+        this(contract, text, origin, isListener, hash(contract, isListener ? text : ContractYaml.toJson(text)));
     }
 
     /** The declaration of a consumer that is not a listener. */

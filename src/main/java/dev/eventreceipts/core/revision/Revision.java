@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param at when it became active
  * @param text the contract in YAML; empty if the consumer ends here
  * @param schemas the texts of the schemas that it names
- * @param source the declaration that this revision is, or that it changes
- * @param operator who has applied it; null if it came from a file or a deployment
+ * @param source where the contract is declared
  * @param undeclaredSince since when no running instance declares the consumer; null while one does
  */
 public record Revision(
@@ -23,8 +22,7 @@ public record Revision(
         String text,
         @JsonIgnore Map<String, String> schemas,
         Source source,
-        @Nullable String operator,
-        @Nullable String reason,
+        String reason,
         @Nullable Instant undeclaredSince) {
 
     /** The operator's name in the audit log for changes by files and deployments. */
@@ -33,7 +31,7 @@ public record Revision(
     /**
      * Where a contract is declared.
      *
-     * @param declaration see {@link Declaration#hash}; empty if nothing declares the consumer
+     * @param declaration see {@link Declaration#hash}; empty if the consumer ends here
      * @param origin a file, or a class and method
      * @param host of the instance that has declared it
      */
@@ -49,11 +47,5 @@ public record Revision(
     @JsonIgnore
     public boolean isEnd() {
         return text.isEmpty();
-    }
-
-    /** Whether it is based on a declaration, and not only on an operator's text. */
-    @JsonIgnore
-    public boolean isDeclared() {
-        return !source.declaration().isEmpty();
     }
 }

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
-/** Writes the changes that {@link RevisionRules} and operators ask for, each with its audit entry. */
+/** Writes the changes that {@link RevisionRules} asks for, each with its audit entry. */
 @Component
 class RevisionChanges {
 
@@ -75,36 +75,21 @@ class RevisionChanges {
             revisions.setUndeclared(history.active().orElseThrow(), false);
         } else {
             String reason = "no running instance declares it";
-            revisions.add(history, "", Map.of(), Source.NONE, null, reason);
-            audit(history, Revision.DEPLOYMENT, "end-consumer", reason, "ended");
+            revisions.add(history, "", Map.of(), Source.NONE, reason);
+            audit(history, "end-consumer", reason, "ended");
         }
     }
 
     private void activate(History history, Activate next, boolean isFirstStartup) {
         Source source = next.source();
-        revisions.add(history, next.text(), next.schemas(), source, null, next.reason());
+        revisions.add(history, next.text(), next.schemas(), source, next.reason());
         if (!isFirstStartup) { // The first contracts on an empty database change nothing, so they are not audited.
             String reason = "%s: %s on %s".formatted(next.reason(), source.origin(), source.host());
-            audit(history, Revision.DEPLOYMENT, "declare-contract", reason, "active");
+            audit(history, "declare-contract", reason, "active");
         }
-        history.findChange()
-                .filter(change -> !change.text().equals(next.text()))
-                .ifPresent(change -> {
-                    String reason = "%s declares another contract now".formatted(source.origin());
-                    String outcome = "the change by %s has ended".formatted(change.operator());
-                    audit(history, Revision.DEPLOYMENT, "end-contract-change", reason, outcome);
-                    log.info("The consumer {}: {}, because {}", history.consumer(), outcome, reason);
-                });
     }
 
-    /** Adds an operator's change on top of the active declaration. An empty text ends the consumer. */
-    void apply(History history, String text, Map<String, String> schemas, String operator, String reason) {
-        Source source = history.active().map(Revision::source).orElse(Source.NONE);
-        revisions.add(history, text, schemas, source, operator, reason);
-        audit(history, operator, "apply-contract", reason, text.isEmpty() ? "ended" : "active");
-    }
-
-    private void audit(History history, String operator, String action, String reason, String outcome) {
-        audit.add(operator, action, "/consumers/" + history.consumer(), reason, outcome);
+    private void audit(History history, String action, String reason, String outcome) {
+        audit.add(Revision.DEPLOYMENT, action, "/consumers/" + history.consumer(), reason, outcome);
     }
 }

@@ -13,8 +13,7 @@ import java.util.Optional;
 
 /**
  * Decides which revision of a consumer comes next, from what one instance knows at one moment. The newest declaration
- * of any running instance is active. An operator's change stays active until another declaration replaces the one that
- * it changes.
+ * of any running instance is active.
  *
  * @param own what this instance declares, by consumer
  * @param running all running instances, including this one
@@ -62,9 +61,7 @@ record RevisionRules(
                 declaredRevisions.stream().flatMap(Optional::stream).max(Comparator.comparingLong(Revision::number));
         return newest.isPresent()
                 ? follow(history, newest.get())
-                : history.active()
-                        .filter(active -> active.isDeclared() && seesAllInstances)
-                        .flatMap(this::expire);
+                : history.active().filter(active -> seesAllInstances).flatMap(this::expire);
     }
 
     /** Makes the newest declaration of the running instances active, unless it is active already. */

@@ -9,7 +9,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
@@ -19,14 +18,14 @@ import tools.jackson.databind.json.JsonMapper;
 class Revisions {
 
     private static final String SELECT = """
-            select consumer, number, created_at, contract, schemas, declaration, origin, is_listener, host,
-                operator, reason, undeclared_since
+            select consumer, number, created_at, contract, schemas, declaration, origin, is_listener, host, reason,
+                undeclared_since
             from event_receipts_revision order by number""";
 
     private static final String INSERT = """
             insert into event_receipts_revision (consumer, number, created_at, contract, schemas,
-                declaration, origin, is_listener, host, operator, reason)
-            values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)""";
+                declaration, origin, is_listener, host, reason)
+            values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)""";
 
     private final Database database;
     private final DatabaseClock clock;
@@ -59,7 +58,6 @@ class Revisions {
                         row.getString("origin"),
                         row.getBoolean("is_listener"),
                         row.getString("host")),
-                row.getString("operator"),
                 row.getString("reason"),
                 row.getObject("undeclared_since") == null ? null : SqlValues.readInstant(row, "undeclared_since"));
     }
@@ -72,13 +70,7 @@ class Revisions {
     }
 
     /** Adds a consumer's next revision, in the caller's transaction. */
-    void add(
-            History history,
-            String text,
-            Map<String, String> schemas,
-            Source source,
-            @Nullable String operator,
-            String reason) {
+    void add(History history, String text, Map<String, String> schemas, Source source, String reason) {
         database.shared()
                 .jdbc()
                 .update(
@@ -92,7 +84,6 @@ class Revisions {
                         source.origin(),
                         source.isListener(),
                         source.host(),
-                        operator,
                         reason);
     }
 

@@ -14,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
@@ -247,7 +246,7 @@ class SharedRevisions implements SmartLifecycle {
     private List<Instance> synchronize() {
         List<Instance> running = heartbeat(false);
         if (!findDueChanges(cache.histories, running).isEmpty()) {
-            change(histories -> findDueChanges(histories, instances.list()).forEach(Runnable::run));
+            writeDueChanges();
         }
         return running;
     }
@@ -268,8 +267,7 @@ class SharedRevisions implements SmartLifecycle {
             if (!usesCache) {
                 leaseEnd = start;
             }
-            // An operator may change a contract on an instance that is not ready yet, or that has stopped.
-            instances.sendHeartbeat(isRunning ? own.hashes() : Map.of(), usesCache, wantsChange);
+            instances.sendHeartbeat(own.hashes(), usesCache, wantsChange);
             List<Instance> running = instances.list();
             detectOutage();
             anyInstanceWantsChange = running.stream().anyMatch(Instance::wantsChange);
@@ -296,29 +294,24 @@ class SharedRevisions implements SmartLifecycle {
     }
 
     /**
-     * Runs work that adds revisions, in a write transaction, once no instance has a lease. That takes a second at most,
-     * or the timeout of an instance that was just killed.
-     *
-     * @param work receives the history of each consumer
+     * Adds the revisions that are due, in a write transaction, once no instance has a lease. That takes a second at
+     * most, or the timeout of an instance that was just killed.
      */
-    synchronized void change(Consumer<Map<String, History>> work) {
+    private void writeDueChanges() {
         try {
-            while (hasLeases(heartbeat(true)) || !database.inWriteTransaction(() -> tryChange(work))) {
+            while (hasLeases(heartbeat(true)) || !database.inWriteTransaction(this::tryChange)) {
                 pause();
             }
         } finally {
             heartbeat(false);
-            if (!isRunning) {
-                stop();
-            }
         }
     }
 
-    private boolean tryChange(Consumer<Map<String, History>> work) {
+    private boolean tryChange() {
         instances.lock();
         boolean mayChange = !hasLeases(instances.list());
         if (mayChange) {
-            work.accept(revisions.readAll());
+            findDueChanges(revisions.readAll(), instances.list()).forEach(Runnable::run);
         }
         return mayChange;
     }

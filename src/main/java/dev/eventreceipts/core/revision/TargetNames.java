@@ -7,9 +7,4 @@ import java.util.Set;
 public interface TargetNames {
 
     Set<String> names();
-
-    /** Whether a target gets only the values that its contract reads, and not the event's data. */
-    default boolean getsReceipts(String target) {
-        return false;
-    }
 }

@@ -107,7 +107,7 @@ final class Comparison {
     }
 
     /** Says which of the events that are accepted today would lose their effect; empty if none would. */
-    Optional<String> describeLoss() {
+    private Optional<String> describeLoss() {
         List<String> sentences = new ArrayList<>();
         if (current != null && !lost.isEmpty()) {
             sentences.add("%,d of %,d events that are accepted today would no longer reach %s: %s."
@@ -127,7 +127,7 @@ final class Comparison {
     }
 
     /** The sentence, with a leading space, that says that only some accepted events were tried; otherwise empty. */
-    String describeSample() {
+    private String describeSample() {
         long tried = countAccepted();
         if (sampledFrom > tried) {
             return " The check tried %,d of about %,d accepted events.".formatted(tried, sampledFrom);

@@ -26,10 +26,8 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.Limit;
 import org.springframework.data.jpa.domain.Specification;
@@ -39,7 +37,7 @@ import org.springframework.stereotype.Component;
  * Tries a candidate contract on recorded events and open rejections, or on a sample if there are many. Changes nothing.
  */
 @Component
-public class CompatibilityCheck {
+class CompatibilityCheck {
 
     private static final Limit MAX_TYPES = Limit.of(1_000);
     private static final int MAX_REJECTIONS = 1_000;
@@ -73,21 +71,13 @@ public class CompatibilityCheck {
     }
 
     /** Reports what the candidate would change. */
-    public CompatibilityReport check(ConsumerContract candidate, Filter filter) {
+    CompatibilityReport check(ConsumerContract candidate, Filter filter) {
         Contracts active = contracts.current();
         ConsumerContract current = active.find(candidate.id()).orElse(null);
         Comparison comparison = new Comparison(candidate, current);
         addRecorded(filter, comparison);
         addRejections(filter.rejections().and(solvableBy(current)), active.with(candidate), comparison);
         return comparison.report();
-    }
-
-    /** Says which of the events that are accepted today would lose their effect; empty if none would. */
-    Optional<String> describeLoss(ConsumerContract candidate) {
-        Comparison comparison = new Comparison(
-                candidate, contracts.current().find(candidate.id()).orElse(null));
-        addRecorded(Filter.ALL, comparison);
-        return comparison.describeLoss().map(loss -> loss + comparison.describeSample());
     }
 
     private void addRecorded(Filter filter, Comparison comparison) {
@@ -159,15 +149,6 @@ public class CompatibilityCheck {
         }
     }
 
-    /** Reports a contract's verdicts on rejected inputs, such as those that a replay would process. */
-    public CompatibilityReport check(ConsumerContract candidate, Stream<Rejection> rejected) {
-        Contracts next = contracts.current().with(candidate);
-        Comparison comparison = new Comparison(candidate, null);
-        rejected.forEach(rejection ->
-                comparison.addRejected(rejection.read(reader, next), rejection.producer(), rejection.href()));
-        return comparison.report();
-    }
-
     /**
      * Leaves out rejections of other types, which would use up the limit. The types are listed, because no index serves
      * a contract's patterns.
@@ -206,8 +187,6 @@ public class CompatibilityCheck {
             @Nullable String schemaVersion,
             @Nullable Instant from,
             @Nullable Instant to) {
-
-        public static final Filter ALL = new Filter(null, null, null, null, null);
 
         private boolean matches(StoredReceipt receipt) {
             return (source == null || source.equals(receipt.event().source()))

@@ -1,7 +1,6 @@
 package dev.eventreceipts.operations.compatibility;
 
 import dev.eventreceipts.core.cloudevent.CloudEventReader;
-import dev.eventreceipts.core.cloudevent.OwnEvents;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.AcceptedVersion;
@@ -13,8 +12,6 @@ import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.ReceiptQueries;
 import dev.eventreceipts.core.ledger.Receipts;
 import dev.eventreceipts.core.ledger.StoredReceipt;
-import dev.eventreceipts.core.revision.ContractRegistry;
-import dev.eventreceipts.core.revision.ForwardContracts;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.support.web.Position;
 import java.util.ArrayList;
@@ -27,30 +24,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
-import org.springframework.util.MultiValueMap;
 import org.springframework.util.StringUtils;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.StringNode;
 
-/**
- * Drafts contract files from sample events. A draft contains no guesses: possible locations of a missing field are
- * written as comments.
- */
+/** Finds the fields that rejected events lack, and drafts a contract that reads them from their new locations. */
 @Component
 public class ContractDraft {
-
-    /** The payloads of providers have several hundred values. */
-    private static final int MAX_FIELDS = 1_000;
 
     private static final int MAX_POINTER_LENGTH = 500;
     private static final int MAX_CANDIDATES = 4;
@@ -66,30 +51,13 @@ public class ContractDraft {
     /** Stripe's monthly versions are compatible as long as they have the same name, as in 2025-03-31.basil. */
     private static final Pattern DATE_BEFORE_NAME = Pattern.compile("^\\d{4}-\\d\\d-\\d\\d(?=\\.[a-z]+$)");
 
-    /** Names of fields in which providers count their deliveries. They say nothing about the event. */
-    private static final Pattern DELIVERY_COUNTER =
-            Pattern.compile("(?i)pending_webhooks|attempt_?number|delivery_?attempt|retry_?count|redelivery");
-
-    private static final String BY_NAME = " # no number: this version is matched by its name";
-
-    /** The list of accepted versions in block style, and the indentation of its items. */
-    private static final Pattern ACCEPTS =
-            Pattern.compile("(?m)^accepts:[^\\S\\n]*(#.*)?\\n( *)- .*\\n(( +| *- |#).*\\n)*");
-
     private final CloudEventReader reader;
-    private final ContractRegistry contracts;
     private final Receipts receipts;
     private final Traffic traffic;
     private final ReceiptQueries queries;
 
-    ContractDraft(
-            CloudEventReader reader,
-            ContractRegistry contracts,
-            Receipts receipts,
-            Traffic traffic,
-            ReceiptQueries queries) {
+    ContractDraft(CloudEventReader reader, Receipts receipts, Traffic traffic, ReceiptQueries queries) {
         this.reader = reader;
-        this.contracts = contracts;
         this.receipts = receipts;
         this.traffic = traffic;
         this.queries = queries;
@@ -109,125 +77,6 @@ public class ContractDraft {
                     .filter(pointer -> isSimilar(pointer, field))
                     .findFirst();
         }
-    }
-
-    /**
-     * A value in sample events that a new consumer could read.
-     *
-     * @param isAlwaysPresent whether it is present and not null in every sample
-     */
-    public record AvailableField(String pointer, Field.Type type, boolean isAlwaysPresent, String example) {
-
-        private static AvailableField fromValues(JsonPointer pointer, List<JsonNode> found, int samples) {
-            List<JsonNode> values =
-                    found.stream().filter(value -> !value.isNull()).toList();
-            Field.Type type = Stream.of(Field.Type.values())
-                    .filter(each -> each != Field.Type.INTEGER) // the next amount may have a fraction
-                    .filter(each -> !values.isEmpty() && values.stream().allMatch(each::includes))
-                    .findFirst()
-                    .orElse(Field.Type.ANY);
-            String example = values.isEmpty() ? "null" : show(values.get(0));
-            return new AvailableField(pointer.toString(), type, values.size() == samples, example);
-        }
-
-        private String toYaml() {
-            String name = name(JsonPointer.compile(pointer));
-            String location = pointer.equals("/" + name) ? "" : ", pointer: " + quote(pointer);
-            return "- { field: %s, type: %s%s%s }"
-                    .formatted(quote(name), type, location, isAlwaysPresent ? "" : ", default: null");
-        }
-    }
-
-    /** Finds the values that occur in any of these events, except those that change in a retry. */
-    public List<AvailableField> findAvailableFields(List<ValidEvent> samples) {
-        MultiValueMap<JsonPointer, JsonNode> pointers = MultiValueMap.fromMultiValue(new LinkedHashMap<>());
-        for (ValidEvent event : samples) {
-            values(event, false).forEach((pointer, value) -> {
-                if (pointers.size() < MAX_FIELDS || pointers.containsKey(pointer)) {
-                    pointers.add(pointer, value);
-                }
-            });
-        }
-        return pointers.entrySet().stream()
-                .filter(pointer ->
-                        !DELIVERY_COUNTER.matcher(name(pointer.getKey())).find())
-                .map(pointer -> AvailableField.fromValues(pointer.getKey(), pointer.getValue(), samples.size()))
-                .toList();
-    }
-
-    /**
-     * The targets that a new consumer can deliver to. Listeners and {@code forward-to} targets are excluded, because
-     * each belongs to its own consumer.
-     */
-    public List<String> targets() {
-        Set<String> targets = contracts.targets();
-        targets.removeIf(target -> contracts.findListener(target).isPresent());
-        contracts.current().all().stream()
-                .flatMap(contract -> contract.from().stream())
-                .forEach(producer -> targets.remove(ForwardContracts.idOf(producer)));
-        return List.copyOf(targets);
-    }
-
-    /**
-     * Proposes the only target that exists, or else the only target that receives this producer's events. A target of
-     * notifications, such as a chat, is not considered.
-     */
-    public Optional<String> proposeTarget(@Nullable String producer) {
-        List<String> likely = new ArrayList<>(targets());
-        likely.removeIf(target -> isUsedBy(target, each -> each.types().stream().allMatch(OwnEvents::isOwnType)));
-        if (likely.size() > 1) {
-            likely.removeIf(target ->
-                    producer == null || !isUsedBy(target, each -> each.from().contains(producer)));
-        }
-        return likely.size() == 1 ? Optional.of(likely.get(0)) : Optional.empty();
-    }
-
-    private boolean isUsedBy(String target, Predicate<ConsumerContract> consumer) {
-        return contracts.current().all().stream().anyMatch(consumer.and(each -> target.equals(each.deliverTo())));
-    }
-
-    /**
-     * Drafts the contract file for a new consumer of these events.
-     *
-     * @param producer the producer of the events; null if it is not known
-     * @param fields only the fields that the operator has picked, because samples cannot show what later events lack
-     * @param target null if the events are only to be recorded
-     */
-    public String create(
-            List<ValidEvent> samples, @Nullable String producer, List<AvailableField> fields, @Nullable String target) {
-        Map<String, ValidEvent> versions =
-                new TreeMap<>(Comparator.comparing(String::length).thenComparing(Comparator.naturalOrder()));
-        for (ValidEvent event : samples) {
-            versions.putIfAbsent(Objects.toString(proposeVersion(event), event.dataschema()), event);
-        }
-        List<String> types = samples.stream().map(ValidEvent::type).distinct().toList();
-        StringBuilder yaml = new StringBuilder("# Choose the id now: it is a part of every receipt.\nid: ")
-                .append(quote(types.get(0)
-                                .replaceFirst("^.*\\.(?=[^.]+\\.[^.]+$)", "")
-                                .replaceAll("[./ ]", "-") + "@1"))
-                .append(producer == null ? "" : "\nfrom: [" + quote(producer) + "]")
-                .append("\ntypes: [")
-                .append(types.stream().map(ContractDraft::quote).collect(Collectors.joining(", ")))
-                .append("]\n")
-                .append(deliverTo(target))
-                .append("result-version: 1\naccepts:\n");
-        long number = 0;
-        for (ValidEvent event : versions.values()) {
-            yaml.append("  - ").append(version(event, ++number)).append('\n');
-        }
-        yaml.append(fields.isEmpty() ? "reads: []\n" : "reads:\n");
-        fields.forEach(field -> yaml.append("  ").append(field.toYaml()).append('\n'));
-        return yaml.toString();
-    }
-
-    private String deliverTo(@Nullable String target) {
-        if (target != null) {
-            return "deliver-to: " + quote(target) + "\n";
-        }
-        return "# Without deliver-to, the events are recorded and go nowhere.\n"
-                + targets().stream()
-                        .map(each -> "# deliver-to: " + quote(each) + "\n")
-                        .collect(Collectors.joining());
     }
 
     private static String show(JsonNode value) {
@@ -300,7 +149,7 @@ public class ContractDraft {
         FieldSimilarity similarity = new FieldSimilarity(field.name(), oldPointer, before.at(oldPointer));
         Map<JsonPointer, Candidate> found = new LinkedHashMap<>();
         for (ValidEvent event : samples) {
-            values(event, true).forEach((pointer, value) -> {
+            values(event).forEach((pointer, value) -> {
                 boolean isPossible = before.at(pointer).isMissingNode()
                         || (hadMovedBefore ? isSimilar(pointer, field) : similarity.isOldValue(before.at(pointer)));
                 if (isPossible && field.type().includes(value) && found.size() < MAX_LOCATIONS) {
@@ -340,60 +189,6 @@ public class ContractDraft {
                 || rejected.violations().stream()
                         .noneMatch(violation -> violation.reason().equals(Reason.MISSING_DATA_FIELD.code(field.name()))
                                 || violation.reason().equals(Reason.INVALID_DATA_FIELD.code(field.name())));
-    }
-
-    /**
-     * Drafts the contract's file with the event's schema version added. Each missing field without a new location
-     * becomes a comment.
-     *
-     * @param pointers the new locations that the operator has chosen, by field name
-     */
-    public String extend(
-            ConsumerContract contract,
-            ValidEvent event,
-            List<MissingField> missingFields,
-            Map<String, JsonPointer> pointers) {
-        String text = contracts.text(contract);
-        if (contract.findVersion(event) != null) {
-            return pointers.isEmpty() ? text : toShortYaml(with(contract, event, pointers));
-        }
-        Matcher accepts = ACCEPTS.matcher(text);
-        if (!accepts.find()) { // The file does not use block style.
-            text = toShortYaml(contract);
-            accepts = ACCEPTS.matcher(text);
-            accepts.find();
-        }
-        List<String> lines = new ArrayList<>(List.of("- " + version(event, nextNumber(contract))));
-        if (!pointers.isEmpty()) {
-            String[] keys = version(event, nextNumber(contract))
-                    .replaceAll("^\\{ | }$", "")
-                    .split(", ", 2);
-            lines.set(0, "- " + keys[0]);
-            Stream.of(keys).skip(1).forEach(name -> lines.add("  " + name));
-            lines.add("  adapt:");
-            pointers.forEach((field, pointer) -> lines.add("    - " + adapter(field, pointer)));
-        }
-        if (version(event, nextNumber(contract)).startsWith("{ version: 0, name:")) {
-            lines.set(0, lines.get(0) + BY_NAME);
-        }
-        for (MissingField missing : missingFields) {
-            String field = missing.field().name();
-            if (!pointers.containsKey(field)) {
-                lines.add("  # Where is %s in this version?".formatted(field));
-                missing.candidates().forEach(pointer -> lines.add("  #   " + adapter(field, pointer)));
-            }
-        }
-        String indent = accepts.group(2);
-        return text.substring(0, accepts.end())
-                + lines.stream().map(line -> indent + line + "\n").collect(Collectors.joining())
-                + text.substring(accepts.end());
-    }
-
-    /** Leaves out what is the default, and explains the number of versions that have only a name. */
-    private static String toShortYaml(ConsumerContract contract) {
-        return contract.toYaml()
-                .replaceAll("(?m)^(result-version: 1|reads: \\[])\\n", "")
-                .replaceAll("(?m)^  - version: 0(?=\\n    name:)", "$0" + BY_NAME);
     }
 
     static String adapter(String field, JsonPointer pointer) {
@@ -482,33 +277,27 @@ public class ContractDraft {
                 : "{ version: %s, name: %s }".formatted(number, named);
     }
 
-    /**
-     * The values in an event's data, except the schema version and values with very long pointers.
-     *
-     * @param includeNested false for leaf values only, where a list counts as one value; true to include objects and
-     *     the first items of each list
-     */
-    private Map<JsonPointer, JsonNode> values(ValidEvent event, boolean includeNested) {
+    /** The values and objects in an event's data, except the schema version and values with very long pointers. */
+    private Map<JsonPointer, JsonNode> values(ValidEvent event) {
         Map<JsonPointer, JsonNode> values = new LinkedHashMap<>();
-        collect(event.json(), JsonPointer.empty(), includeNested, values);
+        collect(event.json(), JsonPointer.empty(), values);
         values.remove(reader.schemaVersion());
         return values;
     }
 
-    private static void collect(
-            JsonNode node, JsonPointer pointer, boolean includeNested, Map<JsonPointer, JsonNode> values) {
-        if (pointer.length() > MAX_POINTER_LENGTH || values.size() >= (includeNested ? MAX_LOCATIONS : MAX_FIELDS)) {
+    private static void collect(JsonNode node, JsonPointer pointer, Map<JsonPointer, JsonNode> values) {
+        if (pointer.length() > MAX_POINTER_LENGTH || values.size() >= MAX_LOCATIONS) {
             return;
         }
         if (node.isObject() && !node.isEmpty()) {
-            if (includeNested && !pointer.matches()) {
+            if (!pointer.matches()) {
                 values.put(pointer, node);
             }
-            node.forEachEntry((name, value) -> collect(value, pointer.appendProperty(name), includeNested, values));
+            node.forEachEntry((name, value) -> collect(value, pointer.appendProperty(name), values));
         } else if (!pointer.matches()) {
             values.put(pointer, node);
-            for (int i = 0; includeNested && i < MAX_ITEMS && node.has(i); i++) {
-                collect(node.get(i), pointer.appendIndex(i), true, values);
+            for (int i = 0; i < MAX_ITEMS && node.has(i); i++) {
+                collect(node.get(i), pointer.appendIndex(i), values);
             }
         }
     }

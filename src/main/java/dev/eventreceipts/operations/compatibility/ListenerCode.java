@@ -1,12 +1,9 @@
 package dev.eventreceipts.operations.compatibility;
 
-import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.core.contract.AcceptedVersion;
 import dev.eventreceipts.core.contract.AcceptedVersion.Adapter;
-import dev.eventreceipts.core.contract.Condition;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Field;
-import dev.eventreceipts.core.contract.Ordering;
 import dev.eventreceipts.core.provider.PayloadStyle;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,62 +14,34 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonPointer;
 
-/** Renders a contract as the Java annotations that would declare it. */
-public final class ListenerCode {
+/** Renders parts of a contract as Java annotations. */
+final class ListenerCode {
 
     private static final int MAX_PROPOSED_ID_LENGTH = 60;
 
     private ListenerCode() {}
 
-    /** The annotation of a listener with this contract, and those of the components that have adapters. */
-    public static String declare(ConsumerContract contract) {
-        List<String> when = contract.when().stream().map(Condition::toString).toList();
-        String annotation = annotation(
-                contract.id(), contract.from(), contract.types(), versionNames(contract), when, contract.order());
-        return Stream.concat(
-                        Stream.of(annotation),
-                        contract.reads().stream()
-                                .flatMap(field -> at(field, contract).stream()
-                                        .map(at -> "%s // on the component %s".formatted(at, field.name()))))
-                .collect(Collectors.joining("\n"));
-    }
-
     /**
-     * The annotation of a new listener for one event type. Its id is made from the type, which the sender chooses, so
-     * characters that an id must not have are dropped.
+     * A consumer's id for an event type. The sender chooses the type, so characters that an id must not have are
+     * dropped.
      */
-    static String declareNew(String type, @Nullable String producer, List<String> versions) {
+    static String proposeId(String type) {
         String words = PayloadStyle.Names.KEBAB_CASE.translate(type).replaceAll("[^a-z0-9]+", "-");
         String id = words.substring(0, Math.min(words.length(), MAX_PROPOSED_ID_LENGTH))
                 .replaceAll("^-|-$", "");
-        List<String> from = producer == null ? List.of() : List.of(producer);
-        return annotation(id.isEmpty() ? "new-listener" : id, from, List.of(type), versions, List.of(), null);
+        return id.isEmpty() ? "new-consumer" : id;
     }
 
-    /** Leaves out the attributes whose lists are empty. */
-    private static String annotation(
-            String id,
-            List<String> from,
-            List<String> types,
-            List<String> versions,
-            List<String> when,
-            @Nullable Ordering order) {
+    /** The annotation of a new listener for one event type, without the attributes that have no value. */
+    static String declareNew(String type, @Nullable String producer, List<String> versions) {
+        List<String> from = producer == null ? List.of() : List.of(producer);
         return Stream.of(
-                        attribute("id", List.of(id)),
+                        attribute("id", List.of(proposeId(type))),
                         attribute("from", from),
-                        attribute("type", types),
-                        attribute("versions", versions),
-                        attribute("when", when),
-                        order == null ? "" : attributes(order))
+                        attribute("type", List.of(type)),
+                        attribute("versions", versions))
                 .filter(attribute -> !attribute.isEmpty())
                 .collect(Collectors.joining(", ", "@WebhookListener(", ")"));
-    }
-
-    private static String attributes(Ordering order) {
-        String mode = order.mode() == EventOrder.ONE_AT_A_TIME
-                ? ""
-                : ", order = EventOrder." + order.mode().name();
-        return "key = " + literal(order.key()) + mode + (order.by() == null ? "" : ", by = " + literal(order.by()));
     }
 
     /** Such as {@code versions = {"*.acacia", "*.basil"}}. */

@@ -43,6 +43,58 @@ public class Proposals {
     }
 
     /**
+     * The lines that a developer copies into a contract file or a listener.
+     *
+     * @param origin the file or the method to change; null for a new consumer
+     * @param warning what the receiver cannot check; null if the contract covers everything
+     */
+    public record Fix(
+            @Nullable String origin,
+            boolean isListener,
+            String lines,
+            @Nullable String warning) {}
+
+    /** One change to a listener, as a part of a sentence and as a line of Java. */
+    private record JavaChange(String phrase, String line) {
+
+        static JavaChange ofAnnotation(String annotation, String component) {
+            return new JavaChange(annotation + " on " + component, annotation + " // on the component " + component);
+        }
+    }
+
+    /** Proposes a consumer for an event to which none subscribes. */
+    public Fix proposeConsumer(ValidEvent event, @Nullable String producer) {
+        if (!host.isStandalone()) {
+            return new Fix(null, true, annotationForNewListener(event, producer), null);
+        }
+        List<String> lines = new ArrayList<>();
+        lines.add("id: " + ContractDraft.quote(ListenerCode.proposeId(event.type())));
+        if (producer != null) {
+            lines.add("from: [%s]".formatted(ContractDraft.quote(producer)));
+        }
+        lines.add("types: [%s]".formatted(ContractDraft.quote(event.type())));
+        lines.add("accepts: [%s]".formatted(ContractDraft.version(event, 1)));
+        lines.add("# Add deliver-to with the name of a target. Without it, the events are only recorded.");
+        return new Fix(null, false, String.join("\n", lines), null);
+    }
+
+    /** Proposes a change to the consumer that rejects an event; empty if no change is known to help. */
+    public Optional<Fix> proposeChange(ConsumerContract contract, ValidEvent event, List<MissingField> missingFields) {
+        return contracts
+                .findDeclaration(contract.id())
+                .map(declared -> {
+                    List<String> lines = declared.isListener()
+                            ? changesInJava(contract, event, missingFields).stream()
+                                    .map(JavaChange::line)
+                                    .toList()
+                            : linesInYaml(contract, event, missingFields);
+                    String warning = declared.readsBody() ? Declaration.BODY_WARNING : null;
+                    return new Fix(declared.origin(), declared.isListener(), String.join("\n", lines), warning);
+                })
+                .filter(fix -> !fix.lines().isEmpty());
+    }
+
+    /**
      * Describes the fix in one sentence; empty if no change to a contract is known to help.
      *
      * @param consumer the consumer that rejects the event; null if no consumer subscribes to its type
@@ -63,18 +115,15 @@ public class Proposals {
             return ""; // The violation names the fix.
         }
         List<MissingField> missingFields = draft.findMissingFields(contract, List.of(event));
-        ConsumerContract proposed = propose(contract, event, missingFields, Map.of());
         List<String> changes = declaration.isListener()
-                ? changesInJava(contract, proposed, event)
+                ? changesInJava(contract, event, missingFields).stream()
+                        .map(JavaChange::phrase)
+                        .toList()
                 : changesInYaml(contract, event, missingFields);
-        boolean readsBody = contracts
-                .findListener(contract.id())
-                .filter(Declaration::readsBody)
-                .isPresent();
         return changes.isEmpty()
                 ? ""
                 : "In %s, write %s.".formatted(declaration.origin(), String.join(" and ", changes))
-                        + (readsBody ? " " + Declaration.BODY_WARNING : "");
+                        + (declaration.readsBody() ? " " + Declaration.BODY_WARNING : "");
     }
 
     private String describeNewConsumer(ValidEvent event, @Nullable String producer) {
@@ -82,28 +131,14 @@ public class Proposals {
             return "To subscribe to it, write a contract with types: [%s] and accepts: [%s]."
                     .formatted(ContractDraft.quote(event.type()), ContractDraft.version(event, 1));
         }
-        return "To subscribe to it, write a method with %s."
-                .formatted(annotationForNewListener(List.of(event), producer));
+        return "To subscribe to it, write a method with %s.".formatted(annotationForNewListener(event, producer));
     }
 
-    /**
-     * Proposes the annotation of a new listener for events of one type to which no consumer subscribes.
-     *
-     * @return empty in the standalone program, which has no listeners
-     */
-    public Optional<String> proposeListener(List<ValidEvent> samples, @Nullable String producer) {
-        return host.isStandalone() ? Optional.empty() : Optional.of(annotationForNewListener(samples, producer));
-    }
-
-    private String annotationForNewListener(List<ValidEvent> samples, @Nullable String producer) {
-        List<String> versions = samples.stream()
-                .map(ContractDraft::proposeVersion)
-                .map(version -> version == null ? "1" : version.asString())
-                .distinct()
-                .sorted()
-                .toList();
+    private String annotationForNewListener(ValidEvent event, @Nullable String producer) {
+        JsonNode version = ContractDraft.proposeVersion(event);
+        List<String> versions = List.of(version == null ? "1" : version.asString());
         boolean isDefault = versions.equals(List.of("1")) && !sendsApiVersion(producer);
-        return ListenerCode.declareNew(samples.get(0).type(), producer, isDefault ? List.of() : versions);
+        return ListenerCode.declareNew(event.type(), producer, isDefault ? List.of() : versions);
     }
 
     /** A listener for such a provider must name its versions, even if the version is 1. */
@@ -115,48 +150,29 @@ public class Proposals {
                 .isPresent();
     }
 
-    /**
-     * Proposes the annotations with which a listener would accept an event, one per line.
-     *
-     * @param chosen the new locations that the operator has chosen, by field name; other missing fields get their
-     *     likely location
-     */
-    public String proposeAnnotations(
-            ConsumerContract listener,
-            ValidEvent event,
-            List<MissingField> missingFields,
-            Map<String, JsonPointer> chosen) {
-        ConsumerContract proposed = propose(listener, event, missingFields, chosen);
-        StringBuilder code = new StringBuilder(ListenerCode.declare(proposed));
-        findNullFields(proposed, event)
-                .forEach(
-                        field -> code.append("\n@Nullable // on the component ").append(field));
-        return code.toString();
-    }
-
     private static ConsumerContract propose(
-            ConsumerContract contract,
-            ValidEvent event,
-            List<MissingField> missingFields,
-            Map<String, JsonPointer> chosen) {
-        Map<String, JsonPointer> pointers = new LinkedHashMap<>(chosen);
+            ConsumerContract contract, ValidEvent event, List<MissingField> missingFields) {
+        Map<String, JsonPointer> pointers = new LinkedHashMap<>();
         for (MissingField missing : missingFields) {
             missing.likelyLocation()
-                    .ifPresent(pointer -> pointers.putIfAbsent(missing.field().name(), pointer));
+                    .ifPresent(pointer -> pointers.put(missing.field().name(), pointer));
         }
         return ContractDraft.with(contract, event, pointers);
     }
 
-    private static List<String> changesInJava(ConsumerContract contract, ConsumerContract proposed, ValidEvent event) {
-        List<String> changes = new ArrayList<>();
+    private static List<JavaChange> changesInJava(
+            ConsumerContract contract, ValidEvent event, List<MissingField> missingFields) {
+        ConsumerContract proposed = propose(contract, event, missingFields);
+        List<JavaChange> changes = new ArrayList<>();
         if (contract.findVersion(event) == null) {
-            changes.add(ListenerCode.versions(proposed));
+            String versions = ListenerCode.versions(proposed);
+            changes.add(new JavaChange(versions, versions + " // in @WebhookListener"));
         }
         for (Field field : proposed.reads()) {
-            ListenerCode.at(field, proposed).ifPresent(at -> changes.add(at + " on " + field.name()));
+            ListenerCode.at(field, proposed).ifPresent(at -> changes.add(JavaChange.ofAnnotation(at, field.name())));
         }
         List<String> nullFields = findNullFields(proposed, event);
-        nullFields.forEach(field -> changes.add("@Nullable on " + field));
+        nullFields.forEach(field -> changes.add(JavaChange.ofAnnotation("@Nullable", field)));
         for (Violation violation : findViolations(proposed, event)) {
             String field = Reason.nameIn(violation.reason());
             if (violation.kind() == Reason.INVALID_DATA_FIELD && !nullFields.contains(field)) {
@@ -164,7 +180,8 @@ public class Proposals {
                         .getNodeType()
                         .name()
                         .toLowerCase(Locale.ROOT);
-                changes.add("a type or a check for %s that allows this %s".formatted(field, jsonType));
+                String advice = "a type or a check for %s that allows this %s".formatted(field, jsonType);
+                changes.add(new JavaChange(advice, "// Write " + advice));
             }
         }
         return changes;
@@ -220,14 +237,49 @@ public class Proposals {
         }
         for (MissingField missing : missingFields) {
             String field = missing.field().name();
-            JsonNode value = event.json().at(missing.field().placeIn(event.json()));
             JsonPointer pointer = missing.likelyLocation().orElse(null);
             if (pointer != null) {
                 changes.add("adapt: [%s] for this version".formatted(ContractDraft.adapter(field, pointer)));
-            } else if ((value.isMissingNode() || value.isNull()) && !ordersBy(contract, field)) {
+            } else if (wouldDefaultHelp(contract, event, missing.field())) {
                 changes.add("default: null for the field " + field);
             }
         }
         return changes;
+    }
+
+    /** The new {@code accepts}. A location whose name is not similar would be a guess, so it becomes a comment. */
+    private static List<String> linesInYaml(
+            ConsumerContract contract, ValidEvent event, List<MissingField> missingFields) {
+        List<String> lines = new ArrayList<>();
+        ConsumerContract proposed = propose(contract, event, missingFields);
+        if (!proposed.equals(contract)) {
+            lines.add("# This replaces accepts or versions.");
+            proposed.toYaml()
+                    .lines()
+                    .dropWhile(line -> !line.equals("accepts:"))
+                    .takeWhile(line -> line.equals("accepts:") || line.startsWith(" "))
+                    .forEach(lines::add);
+        }
+        for (MissingField missing : missingFields) {
+            if (missing.likelyLocation().isPresent()) {
+                continue;
+            }
+            String field = missing.field().name();
+            if (!missing.candidates().isEmpty()) {
+                lines.add("# If %s has moved, add its location to the version of these events:".formatted(field));
+                missing.candidates()
+                        .forEach(pointer ->
+                                lines.add("    # adapt: [%s]".formatted(ContractDraft.adapter(field, pointer))));
+            }
+            if (wouldDefaultHelp(contract, event, missing.field())) {
+                lines.add("# If %s is optional, add default: null to its entry in reads.".formatted(field));
+            }
+        }
+        return lines;
+    }
+
+    private static boolean wouldDefaultHelp(ConsumerContract contract, ValidEvent event, Field field) {
+        JsonNode value = event.json().at(field.placeIn(event.json()));
+        return (value.isMissingNode() || value.isNull()) && !ordersBy(contract, field.name());
     }
 }

@@ -97,6 +97,7 @@ public class ReplayJobs {
      * @throws ProblemException with 400 if no contract declares the consumer
      */
     public ReplayJob start(Selection selection, int rate, String operator, @Nullable String reason) {
+        contracts.reload();
         long total = count(selection);
         var request = new JobRequest<>(steps, selection, operator, reason);
         return transactions.execute(status -> {

@@ -23,7 +23,6 @@ import java.io.OutputStream;
 import java.time.Instant;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.ResponseEntity;
 import org.springframework.util.function.ThrowingConsumer;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -159,12 +158,6 @@ class QueryController {
         return new Page<>(types.find(type), null);
     }
 
-    /** The fields in each schema version of an event type, oldest first. */
-    @GetMapping("/types/versions")
-    Page<EventTypes.Version> listVersions(@RequestParam String type) {
-        return new Page<>(types.findVersions(type), null);
-    }
-
     /** The active contracts. */
     @GetMapping("/consumers")
     Consumers listConsumers() {
@@ -172,11 +165,10 @@ class QueryController {
                 new Page<>(contracts.current().all(), null), contracts.problem().orElse(null));
     }
 
-    /** A consumer's active contract. Send its {@code ETag} as {@code If-Match} to detect concurrent changes. */
+    /** A consumer's active contract. */
     @GetMapping("/consumers/{id}")
-    ResponseEntity<ConsumerContract> getConsumer(@PathVariable String id) {
-        ConsumerContract contract = findContract(id);
-        return ResponseEntity.ok().eTag(contracts.hash(contract)).body(contract);
+    ConsumerContract getConsumer(@PathVariable String id) {
+        return findContract(id);
     }
 
     private ConsumerContract findContract(String id) {

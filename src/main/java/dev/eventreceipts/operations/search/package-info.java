@@ -1,6 +1,5 @@
 /**
- * Read-only endpoints: searches for receipts and rejections, an event's history, exports, and the catalogue of event
- * types.
+ * Read-only endpoints: searches for receipts and rejections, an event's history, exports, and the event types in use.
  */
 @NullMarked
 package dev.eventreceipts.operations.search;

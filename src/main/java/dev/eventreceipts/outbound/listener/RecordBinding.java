@@ -16,7 +16,7 @@ import tools.jackson.databind.node.NullNode;
 
 /**
  * A listener's record as the contract. Its components become the contract's {@link #fields}, so the console shows them,
- * and an operator can say where one has moved. The contract finds their values, and this class builds the record.
+ * and can suggest where one has moved. The contract finds their values, and this class builds the record.
  */
 final class RecordBinding implements Binding {
 

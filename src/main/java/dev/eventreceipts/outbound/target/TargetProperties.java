@@ -45,11 +45,6 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
         return new TreeSet<>(targets.keySet());
     }
 
-    @Override
-    public boolean getsReceipts(String target) {
-        return targets.containsKey(target) && targets.get(target).send == Body.RECEIPT;
-    }
-
     /** Whether one of the targets is a Kafka topic. */
     public boolean hasTopic() {
         return targets.values().stream().anyMatch(target -> target.topic != null);

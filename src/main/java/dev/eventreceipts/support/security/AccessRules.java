@@ -14,7 +14,7 @@ public final class AccessRules {
     private static final Pattern MONITORING = Pattern.compile("/actuator/(health|metrics|prometheus)(/.*)?");
 
     /** A POST changes nothing if its path ends in one of these verbs, so a viewer may send it. */
-    private static final Pattern CHECKS = Pattern.compile("/contracts/check|/console/[a-z]+/(check|preview)");
+    private static final Pattern CHECKS = Pattern.compile("/contracts/check|/console/[a-z]+/preview");
 
     private AccessRules() {}
 

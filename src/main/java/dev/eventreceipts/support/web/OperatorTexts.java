@@ -91,9 +91,8 @@ public class OperatorTexts extends RequestBodyAdviceAdapter {
         ProblemType.INVALID_PARAMETER.throwIf(
                 isReason && !text.isEmpty() && text.isBlank(), name + " must not be blank.");
         int maxLength = isReason ? MAX_REASON_LENGTH : MAX_LENGTH;
-        boolean isContract = name.equals("yaml"); // its values are checked when it is parsed
         ProblemType.INVALID_PARAMETER.throwIf(
-                !isContract && text.length() > maxLength, name + " must have at most " + maxLength + " characters.");
+                text.length() > maxLength, name + " must have at most " + maxLength + " characters.");
         ProblemType.INVALID_PARAMETER.throwIf(
                 text.indexOf('\0') >= 0 || !StandardCharsets.UTF_8.newEncoder().canEncode(text),
                 name + " must not contain a NUL character or a lone surrogate.");

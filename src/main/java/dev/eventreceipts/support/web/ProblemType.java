@@ -44,7 +44,6 @@ public enum ProblemType {
     INVALID_PARAMETER(400, "A parameter is not valid"),
     INVALID_CONTRACT(400, "The contract is not valid"),
     BREAKING_CONTRACT(409, "The contract has breaking changes"),
-    CONTRACT_CHANGED(412, "The contract was changed concurrently"),
     REJECTION_CLOSED(409, "The rejection is closed"),
     REPLAY_ENDED(409, "The replay has ended"),
     MESSAGE_NOT_IN_STATE(409, "The message's state does not allow this action");

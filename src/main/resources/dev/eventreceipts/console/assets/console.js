@@ -33,8 +33,6 @@ function prepare(root) {
   root.querySelectorAll('time[datetime]').forEach(showTime);
   root.querySelectorAll('[data-times]').forEach(showTimesInText);
   root.querySelectorAll('[data-zone]').forEach(name => { name.textContent = zone; });
-  root.querySelectorAll('.editor textarea').forEach(markNewLines);
-  if (root.id === 'contract') allowApplying(true);
   root.querySelectorAll('button[data-copy], button[data-unfold], .filter, .select-all').forEach(control => { control.hidden = false; });
   root.querySelectorAll('input[data-value]').forEach(input => { // in the time zone of the reader
     const at = new Date(input.dataset.value);
@@ -46,43 +44,12 @@ function prepare(root) {
   });
 }
 
-// highlights the lines that the active contract does not have, in a layer behind the textarea
-function markNewLines(textarea) {
-  const editor = textarea.parentElement;
-  const known = new Set((editor.dataset.before || '').split('\n'));
-  const lines = textarea.value.split('\n');
-  textarea.rows = lines.length;
-  editor.querySelector('pre').replaceChildren(...lines.map(line => {
-    const isNew = editor.dataset.before && !known.has(line);
-    if (!isNew) return line + '\n';
-    const mark = document.createElement('mark');
-    mark.textContent = line || ' ';
-    return mark;
-  }));
-}
-
 // shows only the rows that contain the text, folded ones too
 function filterRows(input) {
   const scope = input.closest('[data-filtered]');
   const text = input.value.trim().toLowerCase();
   scope.querySelectorAll('[data-row]').forEach(row => { row.hidden = !row.textContent.toLowerCase().includes(text); });
   scope.querySelectorAll('details.more').forEach(more => { more.open = text !== ''; });
-}
-
-// Enter in a filter must not apply the contract of the form around it
-document.addEventListener('keydown', event => {
-  if (event.key === 'Enter' && event.target.closest('.filter')) event.preventDefault();
-});
-
-// A verdict is about one text of the contract, so it goes as soon as the operator changes the text or an answer.
-function awaitVerdict(status) {
-  document.querySelectorAll('#check > :not(h2, #checking)').forEach(part => part.remove());
-  document.querySelectorAll('#checking, #answer').forEach(part => Object.assign(part, { hidden: false, textContent: status }));
-  document.getElementById('yaml').isEdited = true;
-}
-
-function allowApplying(isAllowed) {
-  document.querySelector('#apply button')?.toggleAttribute('disabled', !isAllowed);
 }
 
 // "Select all" selects the rows, and ends as soon as one of them is deselected
@@ -93,24 +60,11 @@ function selectMessages(box) {
 }
 
 document.addEventListener('input', event => {
-  if (event.target.closest('#fix :is(.answers, .editor)')) awaitVerdict('Checking the contract against the stored events…');
-  if (event.target.closest('#fix .answers')) allowApplying(false); // until the contract contains this answer
   if (event.target.matches('.select-all input, [name=message]')) selectMessages(event.target);
   if (event.target.closest('.filter')) filterRows(event.target);
-  if (event.target.closest('.editor')) markNewLines(event.target);
 });
 
 document.addEventListener('htmx:load', event => prepare(event.target)); // the page, and each part that htmx replaces
-
-// drops a stale response, such as the check of a contract that has been edited since
-document.addEventListener('htmx:beforeSend', event => { event.target.isEdited = false; });
-document.addEventListener('htmx:beforeSwap', event => {
-  const sender = event.detail.requestConfig.elt;
-  if (!sender.isConnected || sender.isEdited) event.preventDefault();
-});
-['htmx:responseError', 'htmx:sendError'].forEach(name => document.addEventListener(name, event => {
-  if (event.target.matches('#yaml, #ask')) awaitVerdict('The contract could not be checked. Change it, or reload the page, to try again.');
-}));
 
 document.addEventListener('click', async event => {
   const button = event.target.closest('button[data-copy]');
@@ -141,16 +95,15 @@ document.addEventListener('formdata', event => {
 
 // If a request finds the session expired, this tab saves the page's form fields and restores them after the login.
 const isLogin = document.body.classList.contains('login');
-const fields = () => [...document.querySelectorAll('main :is(input, textarea, select):not([type=hidden], .filter *), main [name=basedOn]')];
+const fields = () => [...document.querySelectorAll('main :is(input, textarea, select):not([type=hidden], .filter *)')];
 const isChoice = field => field.type === 'radio' || field.type === 'checkbox';
 const keyOf = field => [field.form.getAttribute('action'), field.name, isChoice(field) && field.value].join();
 const propertyOf = field => isChoice(field) ? 'checked' : 'value';
 
-function saveForm(event) {
+function saveForm() {
   sessionStorage.eventReceiptsForm = JSON.stringify({
-    page: location.pathname.replace(/\/(apply|check|undo)$/, '') + location.search, // these paths accept only POST
+    page: location.pathname + location.search,
     values: Object.fromEntries(fields().map(field => [keyOf(field), field[propertyOf(field)]])),
-    sender: event.target.id,
   });
 }
 
@@ -174,11 +127,10 @@ function restoreForm(saved) {
   }
   document.querySelector('main').insertAdjacentHTML('afterbegin',
     '<p class="banner expired" role="status">Your session had expired, so nothing was changed. What you entered is still here.</p>');
-  if (saved.sender === 'ask') addEventListener('load', () => document.forms.ask?.requestSubmit());
 }
 
 document.addEventListener('submit', event => {
-  if (!isLogin && event.target.matches('main [method=post]')) saveForm(event);
+  if (!isLogin && event.target.matches('main [method=post]')) saveForm();
 });
 document.addEventListener('htmx:beforeOnLoad', event => {
   // The application's own login answers with its form, which must not become a part of the page.
@@ -186,6 +138,6 @@ document.addEventListener('htmx:beforeOnLoad', event => {
     event.preventDefault();
     location.reload();
   }
-  if (event.detail.xhr.getResponseHeader('HX-Refresh') && fields().length) saveForm(event);
+  if (event.detail.xhr.getResponseHeader('HX-Refresh') && fields().length) saveForm();
 });
 if (sessionStorage.eventReceiptsForm) restoreForm(JSON.parse(sessionStorage.eventReceiptsForm));

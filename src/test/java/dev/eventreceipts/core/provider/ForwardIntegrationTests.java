@@ -14,7 +14,6 @@ import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebServer;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
-import dev.eventreceipts.operations.compatibility.ContractDraft;
 import dev.eventreceipts.operations.retention.ManualRetention;
 import dev.eventreceipts.outbound.outbox.Sender;
 import dev.eventreceipts.outbound.outbox.Target;
@@ -159,11 +158,6 @@ class ForwardIntegrationTests {
                                 .filter(each -> (each.body + each.headers.values()).contains(id))
                                 .toList(),
                         found -> found.size() == count);
-    }
-
-    @Test
-    void draftOffersNoTargetThatForwards() {
-        assertThat(running.bean(ContractDraft.class).targets()).noneMatch(target -> target.startsWith("forward-"));
     }
 
     @Test

@@ -95,22 +95,6 @@ class RevisionRulesTests {
     }
 
     @Test
-    void operatorsChangeStaysActiveUntilTheDeclarationChanges() {
-        addDeclared(OLD);
-        add("changed by ada", source(OLD), "ada", null);
-
-        assertThat(dueChange(OLD)).isEmpty();
-        assertThat(dueChange(NEW, OLD)).contains(activation(NEW, "changed"));
-    }
-
-    @Test
-    void consumerThatAnOperatorHasAddedNeedsNoInstance() {
-        add("added by ada", Source.NONE, "ada", null);
-
-        assertThat(dueChange()).isEmpty();
-    }
-
-    @Test
     void undeclaredConsumerGetsAGracePeriod() {
         addDeclared(OLD);
 
@@ -119,7 +103,7 @@ class RevisionRulesTests {
 
     @Test
     void undeclaredConsumerEndsExactlyAfterTheGracePeriod() {
-        add(OLD.text(), source(OLD), null, NOW.minusSeconds(60));
+        add(OLD.text(), source(OLD), NOW.minusSeconds(60));
 
         keepUndeclared = Duration.ofSeconds(61);
         assertThat(dueChange()).isEmpty();
@@ -129,7 +113,7 @@ class RevisionRulesTests {
 
     @Test
     void instanceThatReturnsWithinTheGracePeriodCancelsTheEnd() {
-        add(OLD.text(), source(OLD), null, NOW.minusSeconds(60));
+        add(OLD.text(), source(OLD), NOW.minusSeconds(60));
 
         assertThat(dueChange(OLD)).contains(new CancelEnd());
     }
@@ -159,17 +143,16 @@ class RevisionRulesTests {
     }
 
     private void addDeclared(Declaration... declarations) {
-        Stream.of(declarations).forEach(each -> add(each.text(), source(each), null, null));
+        Stream.of(declarations).forEach(each -> add(each.text(), source(each), null));
     }
 
     private void addEnd() {
-        add("", Source.NONE, null, null);
+        add("", Source.NONE, null);
     }
 
-    private void add(String text, Source source, @Nullable String operator, @Nullable Instant undeclaredSince) {
+    private void add(String text, Source source, @Nullable Instant undeclaredSince) {
         int number = history.revisions().size() + 1;
-        history.revisions()
-                .add(new Revision(CONSUMER, number, NOW, text, Map.of(), source, operator, null, undeclaredSince));
+        history.revisions().add(new Revision(CONSUMER, number, NOW, text, Map.of(), source, "a test", undeclaredSince));
     }
 
     private static Declaration declaration(int version, String origin) {

@@ -10,7 +10,6 @@ import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebServer;
 import java.io.IOException;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +20,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.htmlunit.WebClient;
 import org.htmlunit.html.DomNode;
-import org.htmlunit.html.HtmlButton;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -69,21 +67,6 @@ class SharedContractsIntegrationTests {
             Map<String, String> headers = Receiver.headers(Receiver.newId());
             headers.put("ce-type", type);
             return client.post("/events", headers, Receiver.data(version, "paid"));
-        }
-
-        Response apply(String consumer, String contract) {
-            return client.send(client.request("/consumers/" + consumer + "?reason=urgent&force=true")
-                    .PUT(BodyPublishers.ofString(contract))
-                    .build());
-        }
-
-        Response undo(String consumer) {
-            int active = running.bean(ContractRegistry.class)
-                    .history(consumer)
-                    .revisions()
-                    .size();
-            String query = "?reason=wrong&force=true&revision=" + active;
-            return client.post("/consumers/" + consumer + "/undo" + query, Map.of(), "");
         }
 
         /** Oldest first. */
@@ -216,10 +199,8 @@ class SharedContractsIntegrationTests {
         one.declare("strict", contract);
         assertThat(two.deliver("strict", 1).status()).isEqualTo(201);
 
-        assertThat(two.apply("strict", contract.replace("version: 1", "version: 2"))
-                        .status())
+        assertThat(two.client.post("/contracts/check", Map.of(), contract).status())
                 .isEqualTo(200);
-        assertThat(one.deliver("strict", 2).status()).isEqualTo(201);
     }
 
     @Test
@@ -258,11 +239,11 @@ class SharedContractsIntegrationTests {
     }
 
     @Test
-    void operatorsChangeHoldsEverywhereUntilTheFileChanges() {
+    void replayUsesAFileThatWasJustSaved() {
         one.declare("changed", contract("changed", 1));
         two.deliver("changed", 2);
 
-        assertThat(two.apply("changed", contract("changed", 2)).status()).isEqualTo(200);
+        one.files.write("changed", contract("changed", 2));
         Response replay = one.client.post(
                 "/replays",
                 Map.of("Content-Type", "application/json"),
@@ -273,52 +254,49 @@ class SharedContractsIntegrationTests {
                         .at("/results/effect-recorded")
                         .equals("1"));
 
-        one.declare("changed", contract("changed", 3));
-        assertThat(two.deliver("changed", 3).status()).isEqualTo(201);
-        assertThat(one.audit("changed"))
-                .containsExactlyInAnyOrder(
-                        "declare-contract", "apply-contract", "declare-contract", "end-contract-change");
+        String rejection = two.deliver("changed", 3).at("/rejection");
+        one.files.write("changed", contract("changed", 3));
+        assertThat(one.client
+                        .post(rejection + "/replay", Map.of("Content-Type", "application/json"), "{}")
+                        .status())
+                .isEqualTo(201);
     }
 
     @Test
-    void eachUndoGoesOneStepBackAndTheLastEndsAConsumerThatAnOperatorAdded() {
-        one.apply("added", contract("added", 1));
-        one.apply("added", contract("added", 2));
+    void changingACommentChangesNothing() {
+        one.declare("commented", contract("commented", 1));
+        two.declare("commented", contract("commented", 2));
 
-        two.undo("added");
-        assertThat(one.deliver("added", 1).status()).isEqualTo(201);
-        two.undo("added");
-        assertThat(one.deliver("added", 1).reason()).isEqualTo("type-not-in-contract");
-        assertThat(two.undo("added").status()).isEqualTo(412);
-        assertThat(two.undo("both").status()).isEqualTo(412);
+        two.declare("commented", "# This is the fix.\n" + contract("commented", 2));
+        one.declare("commented", "# This instance does not have the fix yet.\n" + contract("commented", 1));
+
+        assertThat(one.deliver("commented", 2).status()).isEqualTo(201);
+        assertThat(two.deliver("commented", 2).status()).isEqualTo(201);
+        assertThat(one.client.get("/consumers/commented/revisions").body().findValuesAsString("reason"))
+                .containsExactly("added", "changed");
     }
 
     @Test
-    void consumersPageShowsTheRevisionsAndTheTextForTheRepository() throws IOException {
+    void consumersPageShowsTheRevisions() throws IOException {
         one.declare("shown", contract("shown", 1));
-        one.apply("shown", contract("shown", 2));
+        one.declare("shown", contract("shown", 2));
         try (WebClient browser = new WebClient()) {
             browser.getOptions().setJavaScriptEnabled(false);
             browser.getOptions().setCssEnabled(false);
             HtmlPage page = browser.getPage("http://127.0.0.1:" + two.running.port() + "/console/consumer?id=shown");
 
-            assertThat(page.<DomNode>querySelector("#change").getTextContent()).contains("shown.yaml", "version: 2");
             assertThat(page.<DomNode>querySelector("#revisions").asNormalizedText())
-                    .contains("Revision 2 by anonymous: “urgent”", "Revision 1 by deployment: added", "shown.yaml on ");
-
-            HtmlPage undone =
-                    page.<HtmlButton>querySelector("#revisions button").click();
-            assertThat(undone.querySelectorAll("#change, #revisions button")).isEmpty();
+                    .contains("Revision 2: changed", "Revision 1: added", "shown.yaml on ");
         }
-        assertThat(one.deliver("shown", 1).status()).isEqualTo(201);
     }
 
     @Test
     void eventsForARevisionOfANewerVersionAreRejectedAndStored() {
         one.running.bean(JdbcTemplate.class).update("""
                 insert into event_receipts_revision (consumer, number, created_at, contract, declaration, origin,
-                    operator, is_listener)
-                values ('future', 1, now(), '{ id: future, types: [future], unheard-of: 1 }', '', '', 'ada', false)""");
+                    reason, is_listener, undeclared_since)
+                values ('future', 1, now(), '{ id: future, types: [future], unheard-of: 1 }', 'hash', 'future.yaml',
+                    'added', false, now() + interval '1 day')""");
 
         await().atMost(TIMEOUT).until(() -> two.deliver("future", 1).reason().equals("schema-version-not-accepted"));
     }
@@ -329,10 +307,9 @@ class SharedContractsIntegrationTests {
         String database = PostgresServer.newDatabase();
         new Node(database, contract("orders", 1)).close();
         Node next = new Node(database, contract("orders", 2));
-        next.apply("orders", contract("orders", 3));
 
         try (Node old = new Node(database, contract("orders", 1))) {
-            assertThat(old.deliver("orders", 3).status()).isEqualTo(201);
+            assertThat(old.deliver("orders", 2).status()).isEqualTo(201);
 
             next.close();
             await().atMost(TIMEOUT).until(() -> old.deliver("orders", 1).status() == 201);

@@ -245,10 +245,6 @@ class TrafficIntegrationTests {
                     .first()
                     .extracting(Traffic.Row::events)
                     .isEqualTo(30L);
-            assertThat(new Receiver(port)
-                            .get("/console/types?type=" + Receiver.TYPE)
-                            .text())
-                    .contains("Estimated from a sample");
         }
 
         /** Uses up the rows of this month, so it comes last. */

@@ -32,7 +32,6 @@ import org.htmlunit.WebClient;
 import org.htmlunit.html.HtmlButton;
 import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
-import org.htmlunit.html.HtmlTextArea;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -81,13 +80,16 @@ class NightIntegrationTests {
     private String stripeSecret = STRIPE_SECRET;
     private int turn;
 
+    @TempDir
+    private Path contracts;
+
     private WebServer targets;
     private GitHubStandIn github;
     private String database;
     private CapturedOutput log;
 
     @BeforeEach
-    void start(@TempDir Path contracts, CapturedOutput output) throws IOException {
+    void start(CapturedOutput output) throws IOException {
         log = output;
         targets = new WebServer(this::receive);
         github = new GitHubStandIn(GitHubStandIn.REPOSITORY_HOOK);
@@ -142,7 +144,7 @@ class NightIntegrationTests {
         billingHangs();
         secretsAreRotatedOnlyAtTheProviders();
         billingGoesDownBesideUncertainMessages();
-        operatorAppliesAWrongFilter();
+        wrongFilterIsDeployedAndRolledBack();
 
         awaitAllEffects();
         assertThat(chat).hasSize(2 * reported.size());
@@ -242,17 +244,13 @@ class NightIntegrationTests {
         awaitAllEffects();
     }
 
-    private void operatorAppliesAWrongFilter() throws Exception {
+    private void wrongFilterIsDeployedAndRolledBack() throws Exception {
         String title = "Events for payments may be missing";
-        HtmlPage consumer = open("/console/consumer?id=payments");
-        consumer.<HtmlTextArea>getElementByName("yaml").setText(PAYMENTS + "when: [/livemode=false]");
-        HtmlPage question = press(consumer, "Apply");
-        assertThat(question.asNormalizedText()).containsPattern("(\\d+) of \\1 events .* no longer reach billing");
-        HtmlPage applied = press(question, "Change it anyway");
+        Files.writeString(contracts.resolve("payments.yaml"), PAYMENTS + "when: [/livemode=false]");
         awaitRevision(2);
         pay(4);
 
-        press(applied, "Undo: restore revision 1");
+        Files.writeString(contracts.resolve("payments.yaml"), PAYMENTS);
         awaitRevision(3);
         pay(2);
 

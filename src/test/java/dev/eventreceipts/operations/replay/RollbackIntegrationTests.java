@@ -201,15 +201,13 @@ class RollbackIntegrationTests {
         }
 
         @Test
-        void undoOffersTheSkippedEventsButNewSubscriptionDoesNot() throws IOException {
+        void rollbackOffersTheSkippedEventsButNewSubscriptionDoesNot() throws IOException {
             declare("notes", "types: [note.added]");
             send("note.changed", "before the consumer subscribed to this type");
             declare("notes", "types: [note.added, note.changed]");
-            ContractRegistry contracts = running.bean(ContractRegistry.class);
-            String narrow = "{ id: notes, types: [note.added] }";
-            contracts.apply(contracts.history("notes"), contracts.parse(narrow), narrow, "ada", "a mistake");
+            declare("notes", "types: [note.added]");
             send("note.changed", "skipped");
-            contracts.undo(contracts.history("notes"), "ada", "undo");
+            declare("notes", "types: [note.added, note.changed]");
 
             try (WebClient browser = new WebClient()) {
                 assertThat(open(browser, "notes").asNormalizedText())

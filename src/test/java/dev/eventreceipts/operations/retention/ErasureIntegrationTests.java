@@ -392,7 +392,6 @@ class ErasureIntegrationTests {
                     receipt,
                     "/events" + query,
                     "/events.jsonl",
-                    "/types/versions?type=paid",
                     "/console" + receipt,
                     "/console/events",
                     "/console/events?export=csv",

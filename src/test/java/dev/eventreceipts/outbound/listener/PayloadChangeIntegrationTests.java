@@ -16,7 +16,6 @@ import dev.eventreceipts.operations.replay.DeploymentReplay;
 import dev.eventreceipts.operations.replay.RejectionResolver;
 import dev.eventreceipts.outbound.outbox.Outbox;
 import java.io.IOException;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -28,8 +27,6 @@ import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.htmlunit.WebClient;
 import org.htmlunit.html.DomNode;
-import org.htmlunit.html.HtmlButton;
-import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -260,8 +257,8 @@ class PayloadChangeIntegrationTests {
             eventually(() -> log.getOut().contains("report rejects"));
             try (WebClient browser = new WebClient()) {
                 HtmlPage page = old.open(browser, incident("schema-version-not-accepted", "report", UPDATED));
-                assertThat(text(page, "#yaml"))
-                        .containsPattern("(?s)version: 0 # no number.*acacia.*basil.* # no number")
+                assertThat(text(page, "#fix pre"))
+                        .containsPattern("(?s)accepts:.*acacia.*basil.*adapt:.*" + NEW_PLACE)
                         .doesNotContain("result-version");
             }
         }
@@ -278,85 +275,47 @@ class PayloadChangeIntegrationTests {
     }
 
     @Test
-    void consoleAloneLeadsFromTheRejectionToTheRow() throws IOException, GeneralSecurityException {
+    void consoleShowsWhatChangedThenTheAnnotationsThenReplay() throws IOException, GeneralSecurityException {
         shared.send(subscription(UPDATED, "sub_old", ACACIA));
         assertThat(shared.send(subscription(UPDATED, "sub_1", BASIL)).reason())
                 .isEqualTo("schema-version-not-accepted");
 
         try (WebClient browser = new WebClient()) {
             HtmlPage page = shared.open(browser, incident("schema-version-not-accepted", "renew", UPDATED));
-            assertThat(text(page, "#proposal")).contains("Before.renew", "versions = {\"*.acacia\", \"*.basil\"}", AT);
-
-            page = applyFirstCandidate(page);
-            assertThat(text(page, "#listener")).contains("versions = {\"*.acacia\", \"*.basil\"}", AT);
-            page = click(page, "Undo");
-            assertThat(shared.operator().get("/consumers/renew").text()).doesNotContain("basil");
-
-            page = applyFirstCandidate(page);
-            shared.bean(DeploymentReplay.class).run();
-            assertThat(deploymentsInAuditLog(shared)).isEmpty();
-            click(page, "Replay 1 event");
-            eventually(() -> rows(shared).contains("renew sub_1 " + StripeEvents.PERIOD_END));
-
+            assertThat(text(page, ".steps"))
+                    .containsSubsequence(
+                            "See what changed",
+                            OLD_PLACE,
+                            "Before.renew",
+                            "versions = {\"*.acacia\", \"*.basil\"}",
+                            AT,
+                            "Replay 1 event");
             assertThat(text(shared.open(browser, "/consumer?id=renew"), "#listener"))
-                    .contains("Before.renew", "An operator has changed", AT);
+                    .contains("Before.renew");
         }
-        assertThat(shared.send(subscription(UPDATED, "sub_2", "2025-04-30.basil"))
-                        .state())
-                .isEqualTo("effect-recorded");
-        assertThat(shared.send(subscription(UPDATED, "sub_3", ACACIA)).state()).isEqualTo("effect-recorded");
     }
 
     @Test
-    void adapterIsForOneVersionOfAPatternAndKeepsTheOrder() throws IOException, GeneralSecurityException {
+    void listenerThatAcceptsTheVersionNeedsOnlyTheNewLocation() throws IOException, GeneralSecurityException {
         String type = "customer.subscription.paused";
         shared.send(subscription(type, "sub_4", BASIL));
 
         try (WebClient browser = new WebClient()) {
             HtmlPage page = shared.open(browser, incident("missing-data-currentPeriodEnd", "pause", type));
-            String order = "key = \"id\", order = EventOrder.LATEST)";
-            assertThat(text(page, "#proposal")).contains(order);
-            assertThat(text(applyFirstCandidate(page), "#listener")).contains(order);
+            assertThat(text(page, "#fix pre")).isEqualTo(AT + " // on the component currentPeriodEnd");
         }
-
-        assertThat(shared.send(subscription(type, "sub_5", BASIL)).state()).isEqualTo("effect-recorded");
-        assertThat(shared.send(subscription(type, "sub_6", ACACIA)).state()).isEqualTo("effect-recorded");
     }
 
     @Test
-    void onlyTheVersionsOfAListenerCanBeChanged() {
-        String yaml = contractOf(shared, "greet").replace("resumed", "*");
-
-        Receiver.Response rejected = put(shared, "greet", yaml);
-
-        assertThat(rejected.status()).isEqualTo(400);
-        assertThat(rejected.at("/detail")).contains("Before.greet", "only the versions and adapters");
-    }
-
-    @Test
-    void checkValidatesWithTheListenersRecord() throws GeneralSecurityException {
-        String type = "customer.subscription.resumed";
-        shared.send(subscription(type, "sub_7", "2020-08-27").replace(":\"active\"", ":\"paused\""));
-
-        var report = shared.operator()
-                .post("/contracts/check?schemaVersion=2020-08-27", Map.of(), contractOf(shared, "greet"));
-
-        assertThat(report.at("/stillRejected/count")).isEqualTo("1");
-    }
-
-    @Test
-    void consoleProposesAListenerAndListsTheFieldsOfAnUnhandledType() throws IOException, GeneralSecurityException {
-        shared.send(subscription(DELETED, "sub_8", BASIL).replace("\"latest_invoice\":\"in_1\",", ""));
+    void consoleProposesAListenerForAnUnhandledType() throws IOException, GeneralSecurityException {
         shared.send(subscription(DELETED, "sub_9", BASIL));
 
         try (WebClient browser = new WebClient()) {
             HtmlPage page = shared.open(browser, incident("type-not-in-contract", "", DELETED));
 
-            assertThat(text(page, "#listener"))
+            assertThat(text(page, "#fix"))
                     .contains("id = \"customer-subscription-deleted\", from = \"stripe\"")
                     .contains("type = \"" + DELETED + "\", versions = \"*.basil\"");
-            assertThat(text(page, "details[open] [data-filtered]"))
-                    .contains("/data/object/customer", "/data/object/latest_invoice", "/data/object/start_date");
         }
     }
 
@@ -477,38 +436,12 @@ class PayloadChangeIntegrationTests {
         }
         try (Deployment next = new Deployment(database, After.class)) {
             eventually(() -> rows(next).size() == IDS.size());
-            String yaml = contractOf(next, "renew");
-            put(next, "renew", yaml.replace("accepts:\n", "accepts:\n  - { version: 2, name: dahlia }\n"));
 
             try (Deployment old = new Deployment(database, Before.class)) {
                 old.bean(DeploymentReplay.class).run();
-                assertThat(contractOf(old, "renew")).contains("dahlia");
+                assertThat(contractOf(old, "renew")).contains("basil");
                 assertThat(deploymentsInAuditLog(old)).containsExactly("replay-start");
             }
-        }
-    }
-
-    @Test
-    @Tag("slow")
-    void operatorsChangeReachesAllInstancesAndHoldsUntilTheDeclarationChanges(CapturedOutput log) {
-        String database = PostgresServer.newDatabase();
-        try (Deployment one = new Deployment(database, Before.class);
-                Deployment two = new Deployment(database, Before.class)) {
-            for (String listener : List.of("renew", "greet")) {
-                String yaml =
-                        contractOf(one, listener).replace("accepts:\n", "accepts:\n  - { version: 2, name: dahlia }\n");
-                assertThat(put(one, listener, yaml).status()).isEqualTo(200);
-            }
-            eventually(() -> contractOf(two, "renew").contains("dahlia"));
-        }
-        try (Deployment restarted = new Deployment(database, Before.class)) {
-            assertThat(contractOf(restarted, "renew")).contains("dahlia");
-        }
-        try (Deployment next = new Deployment(database, After.class)) {
-            assertThat(contractOf(next, "renew")).doesNotContain("dahlia");
-            assertThat(contractOf(next, "greet")).contains("dahlia");
-            assertThat(deploymentsInAuditLog(next)).containsExactly("end-contract-change");
-            assertThat(log).contains("The consumer renew: the change by ada has ended");
         }
     }
 
@@ -579,20 +512,6 @@ class PayloadChangeIntegrationTests {
                 .formatted(BASIL, reason, consumer, type);
     }
 
-    private static HtmlPage applyFirstCandidate(HtmlPage incident) throws IOException {
-        HtmlInput place = incident.querySelector("input[type=radio]");
-        assertThat(place.getValue()).isEqualTo(NEW_PLACE);
-        place.click();
-        HtmlPage answered = click(incident, "Show the contract");
-        answered.<HtmlInput>querySelector("#apply input[name=why]").setValue("Stripe has moved the period");
-        return click(answered, "Apply contract");
-    }
-
-    private static HtmlPage click(HtmlPage page, String label) throws IOException {
-        return page.<HtmlButton>getFirstByXPath("//button[contains(., '%s')]".formatted(label))
-                .click();
-    }
-
     private static String text(HtmlPage page, String selector) {
         return page.<DomNode>querySelector(selector).getTextContent();
     }
@@ -600,13 +519,6 @@ class PayloadChangeIntegrationTests {
     private static String contractOf(Deployment deployment, String listener) {
         ContractRegistry contracts = deployment.bean(ContractRegistry.class);
         return contracts.findDeclaration(listener).orElseThrow().text();
-    }
-
-    private static Receiver.Response put(Deployment deployment, String listener, String yaml) {
-        Receiver operator = deployment.operator();
-        return operator.send(operator.request("/consumers/" + listener + "?reason=test")
-                .PUT(BodyPublishers.ofString(yaml))
-                .build());
     }
 
     private static Receiver.Response post(Deployment deployment, String path, String json) {

@@ -13,7 +13,6 @@ import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.Instances;
 import dev.eventreceipts.outbound.listener.PayloadChangeIntegrationTests.After;
 import dev.eventreceipts.outbound.listener.PayloadChangeIntegrationTests.Before;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +39,6 @@ class ReadinessIntegrationTests {
     void releaseThatFailsBeforeItIsReadyChangesNothing() throws GeneralSecurityException {
         String database = PostgresServer.newDatabase();
         try (Deployment old = new Deployment(database, Before.class)) {
-            acceptAnotherVersion(old, "renew");
             // The release would accept both, the second one with the same declaration but another constructor.
             old.send(subscription(UPDATED, "sub_basil", BASIL));
             old.send(subscription(RESUMED, "sub_trial", BASIL).replace(":\"active\"", ":\"trialing\""));
@@ -55,13 +53,13 @@ class ReadinessIntegrationTests {
                         old.send(subscription(UPDATED, "sub_meanwhile", ACACIA));
                         eventually(() -> !readEffects(old).isEmpty());
 
-                        acceptAnotherVersion(release, "pause");
+                        release.bean(ContractRegistry.class).reload();
                         assertThat(old.bean(Instances.class).list()).hasSize(1);
                         throw new IllegalStateException("The release has crashed");
                     }))
                     .hasMessage("The release has crashed");
 
-            assertThat(readRevisions(old)).containsAll(revisions).hasSize(revisions.size() + 1);
+            assertThat(readRevisions(old)).isEqualTo(revisions);
             assertThat(readEffects(old)).singleElement().asString().contains("sub_meanwhile");
             assertThat(old.operator().get("/audit?operator=deployment").body().path("items"))
                     .isEmpty();
@@ -121,20 +119,6 @@ class ReadinessIntegrationTests {
         })) {
             assertThat(readRevisions(ready)).isNotEmpty();
         }
-    }
-
-    private static void acceptAnotherVersion(Deployment deployment, String listener) {
-        String yaml = deployment
-                .bean(ContractRegistry.class)
-                .findDeclaration(listener)
-                .orElseThrow()
-                .text()
-                .replace("accepts:\n", "accepts:\n  - { version: 2, name: dahlia }\n");
-        Receiver operator = deployment.operator();
-        Receiver.Response response = operator.send(operator.request("/consumers/" + listener + "?reason=test")
-                .PUT(BodyPublishers.ofString(yaml))
-                .build());
-        assertThat(response.status()).isEqualTo(200);
     }
 
     private static List<Map<String, Object>> readRevisions(Deployment deployment) {

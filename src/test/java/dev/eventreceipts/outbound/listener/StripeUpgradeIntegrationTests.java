@@ -7,12 +7,10 @@ import com.stripe.Stripe;
 import com.stripe.model.checkout.Session;
 import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.Receipt;
-import dev.eventreceipts.Receiver;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.operations.replay.DeploymentReplay;
 import dev.eventreceipts.operations.replay.RejectionResolver;
 import java.io.IOException;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
@@ -192,7 +190,7 @@ class StripeUpgradeIntegrationTests {
         assertThat(awaitLine(log, "evt_body")).contains("write versions = ", warning);
         try (WebClient browser = new WebClient()) {
             assertThat(shared.open(browser, incident("2999-01-01.body"))
-                            .querySelector("#proposal")
+                            .querySelector("#fix")
                             .asNormalizedText())
                     .contains(warning);
             assertThat(shared.open(browser, "/consumer?id=fulfil")
@@ -241,14 +239,7 @@ class StripeUpgradeIntegrationTests {
                     .doesNotContain("write versions");
             assertThat(next.open(browser, incident("2999-02-01.next")).asNormalizedText())
                     .contains("Upgrade stripe-java")
-                    .doesNotContain("Apply contract");
-
-            String anyVersion = "id: fulfil\nfrom: [stripe]\ntypes: [%s]\nversions: ['*']\ndeliver-to: fulfil";
-            Receiver operator = next.operator();
-            var change = operator.request("/consumers/fulfil?reason=test")
-                    .PUT(BodyPublishers.ofString(anyVersion.formatted(COMPLETED)));
-            assertThat(operator.send(change.build()).status()).isEqualTo(200);
-            assertThat(send(next, COMPLETED, "allowed", NEXT)).isEqualTo(REJECTED);
+                    .doesNotContain("versions = ");
         }
     }
 

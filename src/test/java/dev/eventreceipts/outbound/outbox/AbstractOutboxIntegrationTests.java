@@ -8,9 +8,11 @@ import dev.eventreceipts.EventHandler;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.WebServer;
+import dev.eventreceipts.core.revision.ContractDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +38,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
+import org.springframework.util.FileSystemUtils;
 
 /**
  * The targets and helpers of the outbox's integration tests. All subclasses share one Spring context per database. The
@@ -176,9 +179,11 @@ abstract class AbstractOutboxIntegrationTests {
     }
 
     @DynamicPropertySource
-    static void targets(DynamicPropertyRegistry settings) {
+    static void targets(DynamicPropertyRegistry settings) throws IOException {
+        var contracts = new ContractDirectory();
+        FileSystemUtils.copyRecursively(Path.of("src/test/resources/outbox-contracts"), Path.of(contracts.path()));
         String url = SERVER.url() + "/";
-        settings.add("event-receipts.contracts", () -> "src/test/resources/outbox-contracts");
+        settings.add("event-receipts.contracts", contracts::path);
         settings.add("event-receipts.targets.billing.url", () -> url);
         settings.add("event-receipts.targets.billing.idempotent", () -> "true");
         settings.add("event-receipts.targets.mail.url", () -> url);

@@ -10,7 +10,8 @@ import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.operations.replay.Dismissals;
 import dev.eventreceipts.operations.search.RejectionFilter;
 import java.io.IOException;
-import java.net.http.HttpRequest.BodyPublishers;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.htmlunit.html.HtmlPage;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
 
 /** What the console shows about messages, and the decisions that operators make there. */
 class OutboxConsoleIntegrationTests {
@@ -212,7 +214,8 @@ class OutboxConsoleIntegrationTests {
         }
 
         @Test
-        void replayedEventKeepsItsFirstTimeAndShowsWhoDecidedAmongMany(@Autowired Dismissals dismissals)
+        void replayedEventKeepsItsFirstTimeAndShowsWhoDecidedAmongMany(
+                @Autowired Dismissals dismissals, @Value("${event-receipts.contracts}") String contracts)
                 throws IOException {
             String replayed = Receiver.newId();
             String dismissed = Receiver.newId();
@@ -225,9 +228,7 @@ class OutboxConsoleIntegrationTests {
             String firstSeenAt =
                     receiver.items("/rejections", replayed).at("/0/firstSeenAt").asString();
             dismissals.dismissAll(RejectionFilter.ALL.withId(dismissed), "ada", "a test");
-            receiver.send(receiver.request("/consumers/late@1?reason=new&force=true")
-                    .PUT(BodyPublishers.ofString("{ id: late@1, types: [late] }"))
-                    .build());
+            Files.writeString(Path.of(contracts, "late.yaml"), "{ id: late@1, types: [late] }");
             receiver.post(
                     "/replays",
                     json,
