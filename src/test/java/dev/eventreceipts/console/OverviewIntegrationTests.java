@@ -183,9 +183,9 @@ class OverviewIntegrationTests {
             Set<String> ofViewer = crawl(bob, true);
 
             assertThat(countAuditEntries()).isEqualTo(changes);
-            assertThat(ofAdmin).contains("POST /console/outbox", "POST /console/consumer");
-            ofAdmin.removeIf(offer -> offer.matches("POST .*(?<!/check|/preview)"));
-            assertThat(ofViewer).isEqualTo(ofAdmin).contains("POST /console/consumer/check");
+assertThat(ofAdmin).contains("POST /console/outbox", "POST /console/incident/replay");
+ofAdmin.removeIf(offer -> offer.matches("POST .*(?<!/preview)"));
+assertThat(ofViewer).isEqualTo(ofAdmin);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.eventreceipts.operations.replay;
 
+import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.rejection.RejectionQueries;
 import dev.eventreceipts.core.revision.SubscriptionChanged;
 import dev.eventreceipts.operations.replay.Selection.EventFilter;
@@ -37,7 +38,8 @@ public class ReplayJobs {
     private final ReplaySteps steps;
     private final RejectionQueries rejections;
     private final StoredEvents events;
-    private final AuditLog audit;
+    private final ContractRegistry contracts;
+private final AuditLog audit;
     private final TransactionTemplate transactions;
     private final DatabaseClock clock;
 
@@ -46,14 +48,15 @@ public class ReplayJobs {
             ReplaySteps steps,
             RejectionQueries rejections,
             StoredEvents events,
-            AuditLog audit,
+            ContractRegistry contracts, AuditLog audit,
             TransactionTemplate transactions,
             DatabaseClock clock) {
         this.jobs = jobs;
         this.steps = steps;
         this.rejections = rejections;
         this.events = events;
-        this.audit = audit;
+        this.contracts = contracts;
+this.audit = audit;
         this.transactions = transactions;
         this.clock = clock;
     }
@@ -70,11 +73,12 @@ public class ReplayJobs {
     }
 
     /**
-     * Counts what a replay would process.
+     * Loads changed contract files, and counts what a replay would process.
      *
      * @throws ProblemException with 400 if no contract declares the consumer, or the period ends before it begins
      */
     public ReplayPreview preview(Selection selection) {
+contracts.reload();
         EventFilter filter = selection.events();
         if (filter == null) {
             return new ReplayPreview(rejections.count(selection.openRejections()), true, Map.of(), null);

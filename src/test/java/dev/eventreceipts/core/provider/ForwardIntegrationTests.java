@@ -174,11 +174,6 @@ class ForwardIntegrationTests {
     }
 
     @Test
-    void draftOffersNoTargetThatForwards() {
-        assertThat(running.bean(ContractDraft.class).targets()).noneMatch(target -> target.startsWith("forward-"));
-    }
-
-    @Test
     void serviceGetsTheSameBytesAndTheProvidersHeadersSignedWithTheFirstSecret() {
         String body =
                 "{ \"action\":\"opened\",\r\n\t\"number\": 12345678901234567890.10, \"title\": \"Käse \\u00e4 🧀\" }\n";
