@@ -2,7 +2,6 @@ package dev.eventreceipts.autoconfigure;
 
 import dev.eventreceipts.core.cloudevent.EventRules;
 import dev.eventreceipts.core.producer.ProducerProperties;
-import dev.eventreceipts.core.rejection.RejectionLimits;
 import dev.eventreceipts.core.revision.ContractProperties;
 import dev.eventreceipts.inbound.delivery.DeliveryProperties;
 import dev.eventreceipts.operations.incident.NotificationProperties;
@@ -44,7 +43,6 @@ public final class Settings {
             DeliveryProperties.class,
             HostProperties.class,
             NotificationProperties.class,
-            RejectionLimits.class,
             ReplayProperties.class,
             TargetProperties.class,
             RetentionLimits.class,

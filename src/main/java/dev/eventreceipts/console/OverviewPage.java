@@ -2,7 +2,6 @@ package dev.eventreceipts.console;
 
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.ledger.Receipts;
-import dev.eventreceipts.core.rejection.RejectionQuota;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.incident.Incident;
 import dev.eventreceipts.operations.incident.Incidents;
@@ -37,7 +36,6 @@ class OverviewPage {
     private final Incidents incidents;
     private final Receipts receipts;
     private final HealthIndicator database;
-    private final RejectionQuota quota;
     private final TargetReports reports;
     private final ContractRegistry contracts;
     private final Statuses statuses;
@@ -47,7 +45,6 @@ class OverviewPage {
             Incidents incidents,
             Receipts receipts,
             @Qualifier("ledgerHealthIndicator") HealthIndicator database,
-            RejectionQuota quota,
             TargetReports reports,
             ContractRegistry contracts,
             Statuses statuses,
@@ -55,7 +52,6 @@ class OverviewPage {
         this.incidents = incidents;
         this.receipts = receipts;
         this.database = database;
-        this.quota = quota;
         this.reports = reports;
         this.contracts = contracts;
         this.statuses = statuses;
@@ -97,7 +93,6 @@ class OverviewPage {
                 .addAttribute("hasReceipts", hasReceipts)
                 .addAttribute("paging", paging)
                 .addAttribute("database", database.health())
-                .addAttribute("storageUsed", quota.percentUsed())
                 .addAttribute("undelivered", countUndelivered(targets, failing))
                 .addAttribute("nextAttempts", findFutureAttempts(targets));
         return "overview";

@@ -238,20 +238,19 @@ final class GroupRecorder {
         receipts.forEach(writer, proposed.keySet(), known::addStored);
     }
 
-    /** Stores the rejected inputs. Returns the same outcomes, with the id of each rejection that found space. */
+    /** Stores the rejected inputs. Returns the same outcomes, with the id of each rejection. */
     private List<Outcome> storeRejections(List<? extends Candidate> group, List<Outcome> outcomes) {
         List<List<NewRejection>> byCandidate = new ArrayList<>();
         for (int i = 0; i < group.size(); i++) {
             byCandidate.add(toRejections(group.get(i), outcomes.get(i), timeOf(group.get(i))));
         }
         List<NewRejection> all = byCandidate.stream().flatMap(List::stream).toList();
-        Set<UUID> stored = rejections.storeFromDeliveries(writer, all, now);
+        rejections.store(writer, all, now);
         List<Outcome> results = new ArrayList<>();
         for (int i = 0; i < group.size(); i++) {
             Outcome outcome = outcomes.get(i);
-            List<RejectionDetails> details = byCandidate.get(i).stream()
-                    .map(each -> stored.contains(each.id()) ? each.asStored() : each.details())
-                    .toList();
+            List<RejectionDetails> details =
+                    byCandidate.get(i).stream().map(NewRejection::asStored).toList();
             results.add(outcome.erased() ? outcome : new Outcome(outcome.event(), outcome.receipts(), details));
         }
         return results;

@@ -6,7 +6,6 @@ import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -56,18 +55,6 @@ public record NewRejection(
     /** The time of this sighting, which must not be before the first. */
     Instant lastSeenAt(Instant now) {
         return firstSeenAt.isAfter(now) ? firstSeenAt : now;
-    }
-
-    /**
-     * Removes those consumers from {@code offeredTo} whose rejections of this event found no space. They have neither a
-     * receipt nor a rejection, so a replay of this rejection must reach them.
-     */
-    NewRejection withoutConsumersOf(List<NewRejection> withoutSpace) {
-        List<String> others = new ArrayList<>(offeredTo);
-        withoutSpace.stream()
-                .filter(input -> input.event.equals(event))
-                .forEach(input -> others.remove(input.details.consumer()));
-        return new NewRejection(id, details, event, schemaVersion, delivery, others, firstSeenAt);
     }
 
     /** The details with this rejection's id, for use after it has been stored. */

@@ -8,8 +8,6 @@ import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.database.Dialect.KeyRange;
 import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.database.SqlWriter;
-import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,7 +17,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,13 +25,10 @@ import org.springframework.stereotype.Component;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Stores rejected inputs while the {@link RejectionQuota} has space. An input that is already stored needs no space:
- * its rejection is counted again, and reopened if it was closed.
+ * Stores rejected inputs. If an input is already stored, its rejection is counted again, and reopened if it was closed.
  */
 @Component
 public class RejectionStore {
-
-    static final String DROPPED = "event_receipts.rejections.dropped";
 
     private static final String INSERT = """
             insert into event_receipts_rejection (id, first_seen_at, last_seen_at, size, state, reason, consumer, violations,
@@ -52,44 +46,23 @@ public class RejectionStore {
     /** An index entry is limited to 2,700 bytes. The stored input still has the whole text. */
     private static final int MAX_INDEXED_LENGTH = 250;
 
-    private final RejectionQuota quota;
     private final Database database;
     private final DatabaseClock clock;
-    private final UnhandledTypes unhandled;
-    private final Counter notStored;
-    private final Counter dropped;
 
-    RejectionStore(
-            RejectionQuota quota,
-            UnhandledTypes unhandled,
-            Database database,
-            DatabaseClock clock,
-            MeterRegistry registry) {
-        this.quota = quota;
-        this.unhandled = unhandled;
+    RejectionStore(Database database, DatabaseClock clock) {
         this.database = database;
         this.clock = clock;
-        this.notStored = Counter.builder("event_receipts.rejections.not_stored")
-                .description("Rejected inputs that were not stored, for lack of space")
-                .register(registry);
-        this.dropped = Counter.builder(DROPPED)
-                .description("Events of unhandled types that were removed or not stored, for lack of space")
-                .register(registry);
     }
 
     /**
      * Stores what consumers reject in a replay, unless the rejection exists already and is open or dismissed. Call it
      * in {@link Database#inWriteTransaction}.
-     *
-     * @return the ids of the rejections that exist now; those for which there is no space are missing
      */
-    public Set<UUID> storeFromReplay(List<NewRejection> rejections) {
+    public void storeFromReplay(List<NewRejection> rejections) {
         Set<UUID> stored = findUnresolved(rejections);
         List<NewRejection> others =
                 rejections.stream().filter(each -> !stored.contains(each.id())).toList();
-        stored.addAll(
-                store(database.shared(), others, clock.instant(), each -> quota.reserveForReplay(each.delivery())));
-        return stored;
+        store(database.shared(), others, clock.instant());
     }
 
     /** Returns the ids of those rejections that exist, and are open or dismissed. */
@@ -105,51 +78,23 @@ public class RejectionStore {
         return database.dialect().findKeys(database.shared().jdbc(), "event_receipts_rejection", ranges);
     }
 
-    /**
-     * Stores the rejected inputs of a group of deliveries.
-     *
-     * @return the ids of the rejections that exist now; those for which there is no space are missing
-     */
-    public Set<UUID> storeFromDeliveries(SqlWriter writer, List<NewRejection> rejections, Instant now) {
-        return store(writer, rejections, now, this::reserveSpaceOrCount);
-    }
-
-    private boolean reserveSpaceOrCount(NewRejection rejection) {
-        Delivery input = rejection.delivery();
-        boolean isUnhandled =
-                unhandled.contains(rejection.details(), rejection.event().type(), input.producer());
-        boolean fits = isUnhandled ? quota.reserveForUnhandled(input) : quota.reserveForDelivery(input);
-        if (!fits) {
-            (isUnhandled ? dropped : notStored).increment();
+    /** Stores rejected inputs, such as those of a group of deliveries. */
+    public void store(SqlWriter writer, List<NewRejection> rejections, Instant now) {
+        if (rejections.isEmpty()) {
+            return;
         }
-        return fits;
-    }
-
-    private static Set<UUID> store(
-            SqlWriter writer, List<NewRejection> rejections, Instant now, Predicate<NewRejection> reserveSpace) {
-        Set<UUID> stored = findIds(writer, SELECT_IDS, rejections);
+        Set<UUID> known = findIds(writer, SELECT_IDS, rejections);
         List<NewRejection> toInsert = new ArrayList<>();
         for (NewRejection rejection : rejections) {
-            if (!stored.contains(rejection.id()) && reserveSpace.test(rejection)) {
-                stored.add(rejection.id());
+            if (known.add(rejection.id())) {
                 toInsert.add(rejection);
             }
         }
-        List<NewRejection> withoutSpace =
-                rejections.stream().filter(each -> !stored.contains(each.id())).toList();
-        List<NewRejection> toCount = rejections.stream()
-                .filter(each -> stored.contains(each.id()))
-                .map(each -> each.withoutConsumersOf(withoutSpace))
-                .toList();
-        if (!toCount.isEmpty()) {
-            writer.runAtomically(() -> {
-                writer.insertMissing(
-                        INSERT,
-                        inLockOrder(toInsert).map(each -> toRow(each, now)).toList());
-                countSightings(writer, toCount, now);
-            });
-        }
-        return stored;
+        writer.runAtomically(() -> {
+            writer.insertMissing(
+                    INSERT, inLockOrder(toInsert).map(each -> toRow(each, now)).toList());
+            countSightings(writer, rejections, now);
+        });
     }
 
     private static void countSightings(SqlWriter writer, List<NewRejection> rejections, Instant now) {
@@ -185,7 +130,7 @@ public class RejectionStore {
             rejection.id(),
             SqlValues.timestamp(rejection.firstSeenAt()),
             SqlValues.timestamp(rejection.lastSeenAt(now)), // Already final, so that COUNT_SIGHTING changes no index.
-            RejectionQuota.sizeOf(delivery),
+            delivery.size(),
             details.state().text(),
             reason,
             details.consumer(),

@@ -4,9 +4,6 @@
  *
  * <ol>
  *   <li>{@link dev.eventreceipts.core.rejection.RejectionStore} stores a rejection, or counts it again if it exists.
- *   <li>{@link dev.eventreceipts.core.rejection.RejectionQuota} limits the space that rejections use. When space runs
- *       short, {@code RejectionMaintenance} removes the oldest events of
- *       {@link dev.eventreceipts.core.rejection.UnhandledTypes}, and then closed rejections.
  *   <li>{@link dev.eventreceipts.core.rejection.OpenRejections} closes a rejection as resolved or dismissed.
  *   <li>{@link dev.eventreceipts.core.rejection.RejectionRetention} deletes it, for retention or for an erasure.
  * </ol>

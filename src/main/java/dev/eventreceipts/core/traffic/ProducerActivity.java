@@ -89,11 +89,6 @@ public class ProducerActivity implements AutoCloseable {
         traffic.add(Measure.UNAUTHORIZED, producer, 1);
     }
 
-    /** Notes a rejected delivery that could not be stored. */
-    public void noteDropped(@Nullable String producer) {
-        dropped.merge(Objects.toString(producer, ""), Requests.one(clock.instant()), Requests::plus);
-    }
-
     /** Notes an event that the producer sent at this time, and that only a person can still get redelivered. */
     public void noteMissing(String producer, Instant sentAt) {
         dropped.merge(producer, Requests.one(sentAt), Requests::plus);

@@ -7,7 +7,6 @@ import dev.eventreceipts.core.ledger.Ledger;
 import dev.eventreceipts.core.producer.ProducerProperties;
 import dev.eventreceipts.core.producer.ProducerProperties.Topic;
 import dev.eventreceipts.inbound.delivery.DeliveryService;
-import dev.eventreceipts.inbound.delivery.NoSpaceException;
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
 import dev.eventreceipts.support.host.Host;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -130,7 +129,7 @@ class TopicDeliveries implements SmartLifecycle, HealthIndicator {
                         .map(record -> toDelivery(topic, record));
                 deliveries.storeAll(chunk.toList(), Ledger.TIMEOUT);
             }
-        } catch (DatabaseUnavailableException | NoSpaceException e) {
+        } catch (DatabaseUnavailableException e) {
             log.warn("The topic {} is blocked, and its records will be retried. {}", topic.name(), e.getMessage());
             throw e;
         }

@@ -4,7 +4,6 @@ import dev.eventreceipts.core.cloudevent.OwnEvents;
 import dev.eventreceipts.core.ledger.Ledger;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.inbound.delivery.DeliveryService;
-import dev.eventreceipts.inbound.delivery.NoSpaceException;
 import dev.eventreceipts.operations.incident.Incident.Notified;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -143,12 +142,8 @@ class Notifier {
 
     void send(Incident incident) {
         String event = Objects.requireNonNull(incident.unsentEvent());
-        try {
-            deliveries.storeAll(List.of(OwnEvents.toDelivery(event)), Ledger.TIMEOUT);
-            table.markSent(incident.id(), event);
-        } catch (NoSpaceException e) {
-            log.debug("A consumer rejects a notification, and the storage for rejected events is full", e);
-        }
+        deliveries.storeAll(List.of(OwnEvents.toDelivery(event)), Ledger.TIMEOUT);
+        table.markSent(incident.id(), event);
     }
 
     private static String typeOf(Incident incident) {

@@ -16,7 +16,6 @@ import dev.eventreceipts.core.rejection.RejectionStore;
 import dev.eventreceipts.inbound.delivery.DeliveryService.Result;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import org.springframework.stereotype.Service;
 
@@ -38,17 +37,11 @@ class EventReplayer {
     }
 
     /**
-     * @param results one for each event
-     * @param isEachRejectionStored false if there was no space for a rejection
-     */
-    record Replayed(List<Result> results, boolean isEachRejectionStored) {}
-
-    /**
      * Records the events in the caller's transaction, and stores a rejection for each event that the consumer rejects.
      *
      * @param deliver whether the events are sent to the consumer's target
      */
-    Replayed replay(List<RecordedEvent> events, ConsumerContract consumer, Contracts snapshot, boolean deliver) {
+    List<Result> replay(List<RecordedEvent> events, ConsumerContract consumer, Contracts snapshot, boolean deliver) {
         List<Candidate.Valid> candidates = toCandidates(events, consumer, snapshot);
         List<Outcome> outcomes = ledger.replay(candidates, deliver);
         List<NewRejection> rejected = new ArrayList<>();
@@ -67,12 +60,10 @@ class EventReplayer {
                         webhookRetries.findDefinition(event.producer())));
             }
         }
-        Set<UUID> stored = rejectionStore.storeFromReplay(rejected);
-        return new Replayed(
-                outcomes.stream()
-                        .map(outcome -> new Result(List.of(outcome), false))
-                        .toList(),
-                rejected.stream().allMatch(input -> stored.contains(input.id())));
+        rejectionStore.storeFromReplay(rejected);
+        return outcomes.stream()
+                .map(outcome -> new Result(List.of(outcome), false))
+                .toList();
     }
 
     /** The events with the consumer's verdicts, in the same order. */

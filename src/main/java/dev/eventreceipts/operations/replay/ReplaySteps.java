@@ -46,10 +46,6 @@ class ReplaySteps implements JobKind<Selection> {
     /** This instance may load a new contract later than the instance that has started the replay. */
     private static final Duration CONTRACT_DELAY = Duration.ofSeconds(10);
 
-    private static final String NO_SPACE = """
-            The consumer rejects so many events that half of the storage for rejections is used. Change its contract, \
-            select events by type or schemaVersion, or raise event-receipts.rejections.max-size. Then start a new replay.""";
-
     private final Rejections rejections;
     private final Events events;
     private final ReceiptSearch receipts;
@@ -123,11 +119,7 @@ class ReplaySteps implements JobKind<Selection> {
                     recorded.stream()
                             .map(event -> "/receipts/" + Ids.receiptId(event.source(), event.eventId(), consumer.id()))
                             .toList());
-            EventReplayer.Replayed replayed = eventReplayer.replay(recorded, consumer, snapshot, deliver);
-            if (!replayed.isEachRejectionStored()) {
-                job.fail(NO_SPACE, clock.instant());
-            }
-            return summaries(replayed.results());
+            return summaries(eventReplayer.replay(recorded, consumer, snapshot, deliver));
         });
     }
 
