@@ -1,5 +1,4 @@
 -- Fills PostgreSQL with a backlog. Fill the table receipt before, and run "vacuum analyze" afterwards.
--- Raise event-receipts.rejections.max-size and max-size-per-producer, or the receiver removes the dismissed rejections.
 
 -- Open rejections, 20 a second until now, and a tenth as many dismissed ones of another producer before them.
 -- Nine in ten are one incident: orders-projection@1 does not accept schema version 3 from shop.

@@ -1,6 +1,5 @@
 # For WebhookIntegrationTests. The token is shop-token, the password ada-password.
 event-receipts:
-  rejections.max-size-per-producer: 300KB
   producers:
     stripe: { secrets: [whsec_old-secret, "whsec_new-secret\n"] }
     stripe-test: { webhook: stripe, secrets: [whsec_test-secret] }

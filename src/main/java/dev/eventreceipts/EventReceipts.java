@@ -37,8 +37,11 @@ public interface EventReceipts {
 
     /**
      * Starts erasing personal data in the background. The call joins the caller's transaction if there is one, and the
-     * erasure begins after that transaction has committed. A listener can therefore erase the customer of the event
-     * that it is handling. Erasures run only on instances that are ready, so do not wait for one during startup.
+     * erasure begins after that transaction has committed. Erasures run only on instances that are ready, so do not
+     * wait for one during startup.
+     *
+     * <p>An erasure by text reads all stored events, and retention pauses meanwhile. Start one when a person asks for
+     * it, and not for each event of a type.
      *
      * <p>Matching events that have not been delivered yet will never be delivered. The audit log records this, together
      * with the reason.

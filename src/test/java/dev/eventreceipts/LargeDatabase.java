@@ -27,11 +27,15 @@ public final class LargeDatabase {
 
     /** Fills the empty tables. Of 25 events, one more is an open rejection; every tenth has an unfinished message. */
     public static void fill(JdbcClient jdbc, int events) throws IOException {
+        fill(jdbc, events, events / 25);
+    }
+
+    static void fill(JdbcClient jdbc, int events, int openRejections) throws IOException {
         for (String file : List.of("fill-events.sql", "fill-backlog.sql")) {
             jdbc.sql(new ClassPathResource(file)
                             .getContentAsString(UTF_8)
                             .replace(":events", "" + events)
-                            .replace(":rejections", "" + events / 25)
+                            .replace(":rejections", "" + openRejections)
                             .replace(":messages", "" + events / 10))
                     .update();
         }
@@ -71,6 +75,7 @@ public final class LargeDatabase {
                 /rejections?source=urn:checkout:orders&state=contract-update-required&from=2020-01-01T00:00:00Z
                 /rejections?producer=old-shop&resolution=open
                 /rejections?producer=old-shop
+                /rejections?producer=old-shop&reason=schema-version-not-accepted&consumer=orders-projection@1&schemaVersion=3&type=com.example.order.status.changed
                 /incidents
                 /target-failures
                 /outbox
@@ -91,6 +96,8 @@ public final class LargeDatabase {
                 /console/events?subject=order-77
                 /console/events?type=com.example.*
                 /console/events?outcome=rejected
+                /console/events?outcome=unhandled
+                /unhandled-types?producer=shop
                 /console/events?q=paid
                 /console/rejections?subject=order-77&export=csv
                 /console/events?source=urn:checkout:partner&export=jsonl

@@ -306,10 +306,7 @@ class LargeDatabaseIntegrationTests {
                             .single())
                     .isEqualTo("RUNNING");
 
-            start(
-                    "--event-receipts.retention.data=200d",
-                    "--event-receipts.retention.receipts=200d",
-                    "--event-receipts.rejections.max-size=10MB");
+            start("--event-receipts.retention.data=200d", "--event-receipts.retention.receipts=200d");
 
             awaitEmpty("/outbox?target=billing&state=pending");
             assertThat(countDismissed("given up")).isEqualTo(pending);
@@ -318,7 +315,6 @@ class LargeDatabaseIntegrationTests {
         @Test
         @Order(AFTER_THE_OTHERS + 2)
         void oldEventsAndClosedRejectionsAreRemovedInBatches() {
-            long rejectionsThatFit = 10L * 1024 * 1024 / 2_120;
 
             await().untilAsserted(() -> {
                 ManualRetention.removeBatch(running, Instant.now().plus(Duration.ofDays(100)));
@@ -327,10 +323,13 @@ class LargeDatabaseIntegrationTests {
             });
 
             assertThat(rowsRead().ofHistory()).isLessThan(EVENTS / 2);
-            await().untilAsserted(() -> assertThat(jdbc.sql("select count(*) from event_receipts_rejection")
-                            .query(Long.class)
-                            .single())
-                    .isBetween(rejectionsThatFit * 3 / 4, rejectionsThatFit));
+            var closed = jdbc.sql("select count(*) from event_receipts_rejection where closed_at is not null")
+                    .query(Long.class);
+            long before = closed.single();
+            await().untilAsserted(() -> {
+                ManualRetention.removeBatch(running, Instant.now().plus(Duration.ofDays(201)));
+                assertThat(closed.single()).isBetween(1L, before - 1);
+            });
         }
 
         /** Adds up what the audit log says about the steps of a decision. */
@@ -357,6 +356,44 @@ class LargeDatabaseIntegrationTests {
                     .untilAsserted(
                             () -> assertThat(receiver.get(listing + "&limit=1").text())
                                     .isEqualTo("{\"items\":[],\"next\":null}"));
+        }
+    }
+
+    /** Nothing limits the number of open rejections, so they must be counted from indexes alone. */
+    @Nested
+    class ManyRejections extends OnOneDatabase {
+
+        private static final int REJECTIONS = 400_000;
+
+        @BeforeAll
+        void fill() throws IOException {
+            RunningReceiver.start(url).close(); // creates the tables
+            LargeDatabase.fill(jdbc, 1_000, REJECTIONS);
+            start();
+        }
+
+        @Test
+        void noPageOrListingLoadsAllRejections() {
+            List<String> pages = LargeDatabase.requests(receiver).stream()
+                    .filter(request -> !request.startsWith("POST"))
+                    .toList();
+            for (String request : pages) {
+                beginCounting();
+                send(request);
+
+                assertThat(rowsRead().ofRejections()).as(request).isLessThan(REJECTIONS / 4);
+            }
+        }
+
+        @Test
+        void scheduledTasksAndRetentionLoadFewRejections() {
+            beginCounting();
+
+            runScheduledTasks();
+            ManualRetention.removeBatch(running, Instant.now().plus(Duration.ofDays(8)));
+
+            assertThat(rowsRead().ofRejections()).isLessThan(REJECTIONS / 10);
+            assertThat(receiver.get("/console").text()).contains("400,000 events are");
         }
     }
 
@@ -441,6 +478,21 @@ class LargeDatabaseIntegrationTests {
             assertThat(findEventIds("/rejections?type=old&consumer=c1&limit=2", 4))
                     .containsExactly("1", "50001", "50101", "50201");
             assertThat(receiver.get("/rejections?type=unknown").at("/next")).isEmpty();
+        }
+
+        @Test
+        void unhandledEventsExpireWithoutReadingOlderRejections() {
+            addRejections(1, 20_000);
+            jdbc.sql("update event_receipts_rejection set unhandled = true where event_id::int <= 10000")
+                    .update();
+            jdbc.sql("vacuum analyze event_receipts_rejection").update();
+            beginCounting();
+
+            ManualRetention.removeBatch(running, Instant.now().plus(Duration.ofDays(8)));
+
+            assertThat(rowsRead().ofRejections()).isLessThan(5_000);
+            assertThat(findEventIds("/rejections?id=10000", 1)).isEmpty();
+            assertThat(findEventIds("/rejections?id=10001", 1)).hasSize(1);
         }
 
         /** Each filter matches half of the entries, and both together only the oldest one. */

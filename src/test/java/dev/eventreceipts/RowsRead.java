@@ -11,18 +11,20 @@ import org.springframework.boot.jdbc.DataSourceUnwrapper;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /**
- * How much PostgreSQL has read of the tables that grow without a limit, whichever statement did it. Rejections do not
- * count, because their size has a limit.
+ * How much PostgreSQL has read of the tables that grow without a limit, whichever statement did it.
  *
- * @param byScanning rows that were read without an index
+ * @param byScanning rows that were read without an index, except rejections
  * @param ofHistory index entries of events and receipts
+ * @param ofRejections rows that were loaded from the table of rejections, with or without an index
  */
-record RowsRead(long byScanning, long ofHistory) {
+record RowsRead(long byScanning, long ofHistory, long ofRejections) {
 
     private static final String COUNTERS = """
             select (select sum(seq_tup_read) from pg_stat_user_tables
                     where relname ~ '_(event|receipt|outbox|audit_entry)$') as by_scanning,
-                (select sum(idx_tup_read) from pg_stat_user_indexes where relname ~ '_(event|receipt)$') as of_history""";
+                (select sum(idx_tup_read) from pg_stat_user_indexes where relname ~ '_(event|receipt)$') as of_history,
+                (select seq_tup_read + idx_tup_fetch from pg_stat_user_tables
+                    where relname = 'event_receipts_rejection') as of_rejections""";
 
     /**
      * Reads PostgreSQL's counters. A connection reports its counts when it ends, so the receiver's are replaced first.
@@ -43,7 +45,8 @@ record RowsRead(long byScanning, long ofHistory) {
     }
 
     RowsRead minus(RowsRead earlier) {
-        return new RowsRead(byScanning - earlier.byScanning, ofHistory - earlier.ofHistory);
+        return new RowsRead(
+                byScanning - earlier.byScanning, ofHistory - earlier.ofHistory, ofRejections - earlier.ofRejections);
     }
 
     private static void evictConnections(DataSource pool) {

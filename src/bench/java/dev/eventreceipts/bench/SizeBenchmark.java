@@ -19,9 +19,6 @@ final class SizeBenchmark {
     private static final Duration TIME = Duration.ofSeconds(Integer.getInteger("bench.seconds", 2));
     private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("bench.warm-up", 120));
 
-    private static final Map<String, String> MUCH_SPACE =
-            Map.of("EVENTRECEIPTS_REJECTIONS_MAXSIZE", "4GB", "EVENTRECEIPTS_REJECTIONS_MAXSIZEPERPRODUCER", "4GB");
-
     private SizeBenchmark() {}
 
     public static void main(String[] args) throws Exception {
@@ -40,12 +37,12 @@ final class SizeBenchmark {
                     .forEach(System.out::println);
             // from now on, the JIT compiler leaves a file for each module that it compiles
             jdbc.sql("alter database large set jit_dump_bitcode = on").update();
-            try (PackagedReceiver large = databases.receiver("large", MUCH_SPACE)) {
+            try (PackagedReceiver large = databases.receiver("large")) {
                 large.awaitReadiness();
                 measureRequests(large.client());
             }
             // started anew, so that the JVMs differ only in their databases
-            try (PackagedReceiver large = databases.receiver("large", MUCH_SPACE);
+            try (PackagedReceiver large = databases.receiver("large");
                     PackagedReceiver empty = databases.receiver("empty");
                     PackagedReceiver handwritten =
                             databases.launch(Databases.build("handwritten"), "handwritten", Map.of())) {

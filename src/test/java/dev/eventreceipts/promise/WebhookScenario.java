@@ -14,6 +14,7 @@ import dev.eventreceipts.core.provider.OutgoingWebhook;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.operations.retention.ManualRetention;
 import dev.eventreceipts.outbound.listener.StripeEvents;
 import java.io.IOException;
 import java.time.Duration;
@@ -37,7 +38,8 @@ import org.springframework.security.crypto.bcrypt.BCrypt;
 /**
  * The promise for a provider's webhooks behind {@code forward-to}. The provider sends duplicates, and gives different
  * events the same id. Each event must be booked by the service once, and once more for each resend, unless it is an
- * open rejection or an operator has dismissed or erased it.
+ * open rejection or an operator has dismissed or erased it. It may expire only if its type was unhandled when it
+ * arrived.
  *
  * <p>An event is known by its marker, such as {@code sub_7_b}, which is in a field that no contract reads.
  */
@@ -52,8 +54,14 @@ final class WebhookScenario implements AutoCloseable {
 
     private record Booking(String marker, String idempotencyKey, String body, boolean isSigned) {}
 
-    private final List<Runnable> operations =
-            List.of(this::changeContract, this::replayAll, this::recordAsNew, this::dismiss, this::resend, this::erase);
+    private final List<Runnable> operations = List.of(
+            this::changeContract,
+            this::replayAll,
+            this::recordAsNew,
+            this::dismiss,
+            this::resend,
+            this::erase,
+            this::expireUnhandled);
 
     private final WebServer service;
     private final List<Booking> bookings = new CopyOnWriteArrayList<>();
@@ -61,6 +69,8 @@ final class WebhookScenario implements AutoCloseable {
 
     private final Set<String> bodiesSent = new HashSet<>();
     private final Set<String> acknowledged = new HashSet<>();
+    private final Set<String> mustNotExpire = new HashSet<>();
+    private final Set<String> mayHaveExpired = new HashSet<>();
     private final Set<String> dismissed = new HashSet<>();
     private final Set<Integer> erased = new HashSet<>();
     private final Map<String, Integer> resends = new HashMap<>();
@@ -70,11 +80,15 @@ final class WebhookScenario implements AutoCloseable {
     private final RunningReceiver running;
     private final Receiver operator;
     private int deliveries;
+    private boolean subscribesToAll;
+
+    /** Whether the second type never had a subscriber, or an operator has dismissed something since it lost it. */
+    private boolean mayBeUnhandled = true;
 
     WebhookScenario(String database, Random random) throws IOException {
         this.random = random;
         service = new WebServer(this::book);
-        writeContract("*");
+        writeContract(random.nextBoolean());
         running = RunningReceiver.start(
                 database,
                 "--event-receipts.contracts=" + contracts.path(),
@@ -118,8 +132,11 @@ final class WebhookScenario implements AutoCloseable {
             List<Booking> own =
                     bookings.stream().filter(each -> each.marker.equals(marker)).toList();
             if (own.isEmpty()) {
-                assertThat(open.contains(marker) || dismissed.contains(marker) || erased.contains(numberOf(marker)))
-                        .as("%s is stored, or an operator has decided about it", marker)
+                assertThat(open.contains(marker)
+                                || mayHaveExpired.contains(marker)
+                                || dismissed.contains(marker)
+                                || erased.contains(numberOf(marker)))
+                        .as("%s is stored, has expired as unhandled, or an operator has decided about it", marker)
                         .isTrue();
             } else {
                 assertThat(own.stream().map(Booking::idempotencyKey))
@@ -145,18 +162,29 @@ final class WebhookScenario implements AutoCloseable {
         assertThat(response.status()).as(response.text()).isEqualTo(200);
         bodiesSent.add(body);
         acknowledged.add(marker);
+        mayHaveExpired.remove(marker);
+        if (number % TYPES.size() == 0 || !mayBeUnhandled) {
+            mustNotExpire.add(marker);
+        }
     }
 
-    /** Makes one of the types unhandled, or subscribed again. */
+    /** Subscribes to the second type, or ends that subscription. */
     private void changeContract() {
-        writeContract(random.nextBoolean() ? "*" : TYPES.get(0));
+        writeContract(random.nextBoolean());
         ContractDirectory.reload(running.bean(ContractRegistry.class));
     }
 
-    private void writeContract(String types) {
+    private void writeContract(boolean allTypes) {
+        subscribesToAll = allTypes;
+        mayBeUnhandled &= !allTypes;
         contracts.write("forward", """
                 { id: forward-stripe, from: [stripe], types: ['%s'], versions: ['*'], reads: [], deliver-to: forward-stripe }
-                """.formatted(types));
+                """.formatted(allTypes ? "*" : TYPES.get(0)));
+    }
+
+    private void expireUnhandled() {
+        ManualRetention.removeBatch(running, Instant.now().plus(Duration.ofDays(8)));
+        acknowledged.stream().filter(marker -> !mustNotExpire.contains(marker)).forEach(mayHaveExpired::add);
     }
 
     private void replayAll() {
@@ -175,6 +203,7 @@ final class WebhookScenario implements AutoCloseable {
         pick(findOpenRejections()).ifPresent(href -> {
             dismissed.add(findMarker(operator.get(href).text()));
             operator.post(href + "/dismiss", JSON, REASON);
+            mayBeUnhandled = !subscribesToAll;
         });
     }
 

@@ -100,6 +100,9 @@ final class GroupRecorder {
      */
     List<Outcome> recordReplay(List<Candidate.Valid> events, boolean reevaluateFiltered) {
         events.forEach(this::timeOf);
+        if (!events.isEmpty()) {
+            receipts.pauseRetention(writer);
+        }
         receipts.lockEventRows(writer, contentIdsOf(withConsumers(events)));
         KnownReceipts known = findForReplay(events);
         claimOrFind(proposeForReplay(events, known), known);
@@ -307,7 +310,7 @@ final class GroupRecorder {
         return proposed;
     }
 
-    /** Retention pauses while a replay runs, so a replay can share an event row of any age. */
+    /** A replay {@linkplain ReceiptTable#pauseRetention pauses retention}, so it can share an event row of any age. */
     private Map<UUID, NewReceipt> proposeForReplay(List<Candidate.Valid> events, KnownReceipts known) {
         return proposeReceipts(events, known, Instant.MIN);
     }

@@ -59,7 +59,8 @@ public class LedgerRetention {
     }
 
     /**
-     * Locks the position of the last receipt whose event has lost its data. Empty if another instance has locked it.
+     * Locks the position of the last receipt whose event has lost its data. Empty if another instance or a replay has
+     * locked it.
      */
     public Optional<Position> lockProgress() {
         return jdbc.sql("select recorded_at, receipt from event_receipts_retention for update skip locked")

@@ -186,6 +186,19 @@ class ReceiptTable {
     }
 
     /**
+     * Waits for a running batch of retention, and keeps the next one from starting until this transaction has ended.
+     * Retention could otherwise remove an event whose new receipt or message it cannot see yet. The lock is shared, so
+     * replays do not wait for one another.
+     *
+     * @see LedgerRetention#lockProgress
+     */
+    void pauseRetention(SqlWriter writer) {
+        if (!dialect.writersTakeTurns()) {
+            writer.jdbc().queryForList("select receipt from event_receipts_retention for share");
+        }
+    }
+
+    /**
      * Locks the rows of these events, so that either a replay sees a concurrent erasure, or the erasure sees the
      * replay's receipts.
      *

@@ -94,6 +94,7 @@ public class Rejection implements Sized {
     private long size;
     private long cause;
     private long sourceHash;
+    private boolean unhandled;
 
     @Enumerated(EnumType.STRING)
     private Resolution resolution;
@@ -218,6 +219,12 @@ public class Rejection implements Sized {
     /** {@code open}, {@code resolved} or {@code dismissed}. */
     public Resolution resolution() {
         return resolution;
+    }
+
+    /** Whether it is open only because its type was {@linkplain UnhandledTypes unhandled} when it arrived. */
+    @JsonIgnore
+    public boolean isUnhandled() {
+        return unhandled && resolution == Resolution.OPEN;
     }
 
     /** The receipts that resolved it. */

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param consumer null if the event is invalid or no consumer subscribes to its type
  * @param violations at least one, in the validation order
- * @param rejectionId the id of the stored {@link Rejection}; null if the input is not stored, for example for lack of
- *     space
+ * @param rejectionId the id of the stored {@link Rejection}; null if the input is not stored, for example because its
+ *     event was erased
  */
 public record RejectionDetails(
         DeliveryState state,

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
@@ -21,17 +20,14 @@ class RejectionMetrics {
     private static final Duration SLOW_INTERVAL = Duration.ofMinutes(1);
 
     private final RejectionQueries queries;
-    private final UnhandledTypes unhandledTypes;
     private final DatabaseClock clock;
 
     private Instant countedAt = Instant.EPOCH;
     private volatile long open;
     private volatile long unhandled;
 
-    RejectionMetrics(
-            RejectionQueries queries, UnhandledTypes unhandledTypes, DatabaseClock clock, MeterRegistry registry) {
+    RejectionMetrics(RejectionQueries queries, DatabaseClock clock, MeterRegistry registry) {
         this.queries = queries;
-        this.unhandledTypes = unhandledTypes;
         this.clock = clock;
         Gauge.builder("event_receipts.rejections.open", () -> open)
                 .description("Rejections that are neither resolved nor dismissed, without unhandled types")
@@ -44,13 +40,13 @@ class RejectionMetrics {
     @Scheduled(fixedDelay = 5, timeUnit = TimeUnit.SECONDS)
     synchronized void count() {
         if (open + unhandled < MANY_OPEN || clock.instant().isAfter(countedAt.plus(SLOW_INTERVAL))) {
-            Map<Boolean, Long> counts = queries.countOpenByCause().entrySet().stream()
-                    .collect(Collectors.partitioningBy(
-                            each -> unhandledTypes.contains(each.getKey()),
-                            Collectors.summingLong(Map.Entry::getValue)));
-            open = counts.getOrDefault(false, 0L);
-            unhandled = counts.getOrDefault(true, 0L);
+            open = sum(queries.countOpenByCause());
+            unhandled = sum(queries.countUnhandledByCause());
             countedAt = clock.instant();
         }
+    }
+
+    private static long sum(Map<RejectionCause, Long> counts) {
+        return counts.values().stream().mapToLong(Long::longValue).sum();
     }
 }

@@ -79,7 +79,7 @@ public class RejectionQueries {
      */
     public OptionalLong countEventsOfConsumers() {
         List<UUID> events = jdbc.sql(
-                        "select id from event_receipts_rejection where resolution = 'open' and consumer is not null limit ?")
+                        "select id from event_receipts_rejection where resolution = 'open' and unhandled = false and consumer is not null limit ?")
                 .param(CappedCount.LIMIT)
                 .query((row, number) -> Ids.lowest(row.getObject(1, UUID.class)))
                 .list();
@@ -133,16 +133,29 @@ public class RejectionQueries {
     }
 
     /**
-     * Counts the open rejections of up to {@link #MAX_CAUSES} causes. Those of consumers come first, and types without
-     * a subscriber come last. Within each part, the largest comes first.
+     * Counts the open rejections of up to {@link #MAX_CAUSES} causes, without unhandled events. Those of consumers come
+     * first, and types without a subscriber come last. Within each part, the largest comes first.
      */
     public Map<RejectionCause, Long> countOpenByCause() {
+        return countByCause(false);
+    }
+
+    /**
+     * Counts the {@linkplain Rejection#isUnhandled unhandled} events of up to {@link #MAX_CAUSES} causes, the largest
+     * first.
+     */
+    public Map<RejectionCause, Long> countUnhandledByCause() {
+        return countByCause(true);
+    }
+
+    private Map<RejectionCause, Long> countByCause(boolean unhandled) {
         Map<RejectionCause, Long> counts = new LinkedHashMap<>();
         jdbc.sql("""
                         select reason, consumer, producer, schema_version, type, count(*) from event_receipts_rejection
-                        where resolution = 'open' group by reason, consumer, producer, schema_version, type
+                        where resolution = 'open' and unhandled = %s
+                        group by reason, consumer, producer, schema_version, type
                         order by consumer is null, reason = '%s', count(*) desc, type, reason, consumer, producer, schema_version
-                        limit ?""".formatted(Reason.TYPE_NOT_IN_CONTRACT.code()))
+                        limit ?""".formatted(unhandled, Reason.TYPE_NOT_IN_CONTRACT.code()))
                 .param(MAX_CAUSES)
                 .query(row -> {
                     var cause = new RejectionCause(

@@ -43,4 +43,13 @@ public class RejectionRetention {
     public int removeClosed(Instant before, int limit) {
         return writer.deleteOldest("event_receipts_rejection", "closed_at", before, limit);
     }
+
+    /** Deletes the oldest events of {@link UnhandledTypes} that arrived before a time, and returns how many. */
+    public int removeUnhandled(Instant before, int limit) {
+        String lock = """
+                select id from event_receipts_rejection where unhandled = true and first_seen_at < ?
+                order by unhandled, first_seen_at limit ? for update skip locked""";
+        List<UUID> oldest = writer.jdbc().queryForList(lock, UUID.class, SqlValues.timestamp(before), limit);
+        return writer.jdbc().update("delete from event_receipts_rejection where id = any(?)", SqlValues.ids(oldest));
+    }
 }

@@ -33,11 +33,13 @@ public class RejectionStore {
     private static final String INSERT = """
             insert into event_receipts_rejection (id, first_seen_at, last_seen_at, size, state, reason, consumer, violations,
                 source, event_id, type, subject, schema_version, producer, headers, webhook_context, body, cause, source_hash,
-                offered_to)
-            values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)""";
+                offered_to, unhandled)
+            values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)""";
 
+    /** A retry never makes an open rejection unhandled, because that rejection waits for a person's decision. */
     private static final String COUNT_SIGHTING = """
             update event_receipts_rejection set seen = seen + 1, last_seen_at = ?, offered_to = ?,
+                unhandled = (? and (unhandled or resolution <> 'open')),
                 resolution = 'open', closed_at = null, receipts = null
             where id = ?""";
 
@@ -46,10 +48,12 @@ public class RejectionStore {
     /** An index entry is limited to 2,700 bytes. The stored input still has the whole text. */
     private static final int MAX_INDEXED_LENGTH = 250;
 
+    private final UnhandledTypes unhandled;
     private final Database database;
     private final DatabaseClock clock;
 
-    RejectionStore(Database database, DatabaseClock clock) {
+    RejectionStore(UnhandledTypes unhandled, Database database, DatabaseClock clock) {
+        this.unhandled = unhandled;
         this.database = database;
         this.clock = clock;
     }
@@ -97,17 +101,25 @@ public class RejectionStore {
         });
     }
 
-    private static void countSightings(SqlWriter writer, List<NewRejection> rejections, Instant now) {
+    private void countSightings(SqlWriter writer, List<NewRejection> rejections, Instant now) {
         List<Object[]> rows = inLockOrder(rejections)
                 .map(each -> new Object[] {
                     SqlValues.timestamp(each.lastSeenAt(now)),
                     SqlValues.array(String.class, each.offeredTo()),
+                    isUnhandled(each),
                     each.id()
                 })
                 .toList();
         if (IntStream.of(writer.jdbc().batchUpdate(COUNT_SIGHTING, rows)).anyMatch(updated -> updated == 0)) {
             throw new ConcurrencyFailureException("Retention has removed a rejection that was about to be counted");
         }
+    }
+
+    private boolean isUnhandled(NewRejection rejection) {
+        return unhandled.contains(
+                rejection.details(),
+                rejection.event().type(),
+                rejection.delivery().producer());
     }
 
     private static Stream<NewRejection> inLockOrder(List<NewRejection> rejections) {
@@ -119,7 +131,7 @@ public class RejectionStore {
         return new HashSet<>(ids.isEmpty() ? ids : writer.jdbc().queryForList(select, UUID.class, SqlValues.ids(ids)));
     }
 
-    private static @Nullable Object[] toRow(NewRejection rejection, Instant now) {
+    private @Nullable Object[] toRow(NewRejection rejection, Instant now) {
         RejectionDetails details = rejection.details();
         EventSummary event = rejection.event();
         Delivery delivery = rejection.delivery();
@@ -146,7 +158,8 @@ public class RejectionStore {
             delivery.body(),
             Rejection.hash(reason, details.consumer(), delivery.producer(), version, type),
             Rejection.hash(storable(event.source())),
-            SqlValues.array(String.class, rejection.offeredTo())
+            SqlValues.array(String.class, rejection.offeredTo()),
+            isUnhandled(rejection)
         };
     }
 

@@ -18,9 +18,10 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
 /**
- * Recognises a provider's event types to which no consumer subscribes. Such events open no incident, and are stored
- * only while there is free space. That loses nothing that was promised, because the guarantee covers only subscribed
- * consumers.
+ * Recognises a provider's event types to which no consumer subscribes. Such events open no incident, and expire by age.
+ *
+ * <p>An event is classified when it is stored, and later contracts do not change that. A new subscriber therefore opens
+ * no incident about old events, and retention does not depend on what one instance knows about the contracts.
  *
  * <p>A release may remove a consumer or one of its types by mistake. So a type to which any revision has subscribed is
  * unhandled only after a person has dismissed its incident.
@@ -33,7 +34,7 @@ public class UnhandledTypes implements SmartInitializingSingleton {
     private final Database database;
     private final DatabaseClock clock;
 
-    /** A copy of the table, so that deliveries need no query. While it is outdated, more events are stored. */
+    /** A copy of the table, so that deliveries need no query. While it is outdated, events still open an incident. */
     private volatile Map<ProviderType, Instant> dismissedAt = Map.of();
 
     private record ProviderType(@Nullable String producer, String type) {}
@@ -47,22 +48,15 @@ public class UnhandledTypes implements SmartInitializingSingleton {
 
     /** Whether an event that has just been rejected is unhandled. */
     public boolean contains(RejectionDetails rejection, @Nullable String type, @Nullable String producer) {
-        var cause = new RejectionCause(rejection.reason(), rejection.consumer(), producer, null, type);
-        return hadNoSubscriber(cause) && !isSubscribedSinceDismissal(cause);
+        return contains(new RejectionCause(rejection.reason(), rejection.consumer(), producer, null, type));
     }
 
-    /** Whether stored events are unhandled. Once a consumer subscribes to their type, they are ordinary rejections. */
+    /**
+     * Whether an event that is rejected now with this cause is unhandled. For stored events, see
+     * {@link Rejection#isUnhandled}.
+     */
     public boolean contains(RejectionCause cause) {
-        return hadNoSubscriber(cause)
-                && !contracts.current().hasSubscriber(typeOf(cause), cause.producer())
-                && !isSubscribedSinceDismissal(cause);
-    }
-
-    /** Whether a rejection is open only because its type is unhandled. */
-    public boolean contains(Rejection stored) {
-        String type = stored.event().type();
-        return stored.resolution() == Resolution.OPEN
-                && contains(new RejectionCause(stored.reason(), stored.consumer(), stored.producer(), null, type));
+        return hadNoSubscriber(cause) && !isSubscribedSinceDismissal(cause);
     }
 
     /** Notes that a person has dismissed an incident. If its type has lost its subscribers, it is unhandled now. */

@@ -83,8 +83,8 @@ class ProducerDetector implements IncidentDetector {
 
     private static Finding describeGap(String producer, Requests gap) {
         String detail =
-                "Deliveries from %s to %s were not stored, because the secret did not match or the storage for rejected"
-                        + " events was full. Have the events of that period redelivered, and then close this incident in the console.";
+                "Deliveries from %s to %s were not stored, because the secret did not match or they could not be"
+                        + " redelivered automatically. Have the events of that period redelivered, and then close this incident in the console.";
         return new Finding(
                 IncidentKind.EVENTS_MISSING,
                 producer,

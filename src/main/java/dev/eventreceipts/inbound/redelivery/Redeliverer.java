@@ -135,7 +135,7 @@ class Redeliverer {
                 items.stream()
                         .filter(item -> !item.redelivery() && !isKnown.test(item.guid()))
                         .toList());
-        // If space was short, one consumer may have a receipt while the rejection of another consumer was dropped.
+        // After a 503, one consumer may have a receipt although the rejection of another consumer was not stored.
         Instant newSince = check.listedUntil().truncatedTo(ChronoUnit.SECONDS);
         boolean mayBeIncomplete = items.stream()
                 .anyMatch(item -> item.statusCode() == 503

@@ -13,8 +13,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 import org.springframework.util.StringUtils;
 import tools.jackson.databind.json.JsonMapper;
@@ -37,8 +35,6 @@ class Notifier {
 
     /** Limits the active notifications per kind and subject, because senders can cause any number of incidents. */
     private static final int MAX_PER_SUBJECT = 10;
-
-    private static final Logger log = LoggerFactory.getLogger(Notifier.class);
 
     private final IncidentTable table;
     private final ContractRegistry contracts;

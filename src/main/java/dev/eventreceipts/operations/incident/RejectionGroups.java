@@ -52,7 +52,6 @@ public class RejectionGroups implements IncidentDetector {
     private final RejectionQueries rejections;
     private final Producers producers;
     private final ContractRegistry contracts;
-    private final UnhandledTypes unhandled;
     private final DatabaseClock clock;
 
     /** What the last detection has counted, so that a page need not count again. */
@@ -61,16 +60,10 @@ public class RejectionGroups implements IncidentDetector {
     /** @param byIncident the causes that belong to each {@link Incident#cause}, in the order of {@code byCause} */
     private record Counts(Map<RejectionCause, Long> byCause, Map<String, List<RejectionCause>> byIncident) {}
 
-    RejectionGroups(
-            RejectionQueries rejections,
-            Producers producers,
-            ContractRegistry contracts,
-            UnhandledTypes unhandled,
-            DatabaseClock clock) {
+    RejectionGroups(RejectionQueries rejections, Producers producers, ContractRegistry contracts, DatabaseClock clock) {
         this.rejections = rejections;
         this.producers = producers;
         this.contracts = contracts;
-        this.unhandled = unhandled;
         this.clock = clock;
     }
 
@@ -138,7 +131,6 @@ public class RejectionGroups implements IncidentDetector {
     public List<Finding> detect() {
         Map<RejectionCause, Long> counts = rejections.countOpenByCause();
         Map<String, List<RejectionCause>> byIncident = counts.keySet().stream()
-                .filter(cause -> !unhandled.contains(cause))
                 .collect(Collectors.groupingBy(RejectionGroups::incidentOf, LinkedHashMap::new, Collectors.toList()));
         latest = new Counts(counts, byIncident);
         return byIncident.values().stream()
@@ -249,19 +241,19 @@ public class RejectionGroups implements IncidentDetector {
         OptionalLong ofConsumers =
                 byConsumer.size() < 2 ? OptionalLong.of(ofLargestConsumer) : rejections.countEventsOfConsumers();
         long ofNoConsumer = all.keySet().stream()
-                .filter(cause -> cause.consumer() == null && !unhandled.contains(cause))
+                .filter(cause -> cause.consumer() == null)
                 .mapToLong(all::get)
                 .sum();
         return new Totals(
                 ofConsumers.orElse(ofLargestConsumer) + ofNoConsumer,
                 ofConsumers.isPresent() && all.size() < RejectionQueries.MAX_CAUSES,
-                sumUpUnhandled(all));
+                sumUpUnhandled(rejections.countUnhandledByCause()));
     }
 
     /** The causes of a provider's unhandled event types, the largest first. */
     public List<RejectionCause> findUnhandled(String producer) {
-        return rejections.countOpenByCause().keySet().stream()
-                .filter(cause -> producer.equals(cause.producer()) && unhandled.contains(cause))
+        return rejections.countUnhandledByCause().keySet().stream()
+                .filter(cause -> producer.equals(cause.producer()))
                 .toList();
     }
 
@@ -318,10 +310,12 @@ public class RejectionGroups implements IncidentDetector {
         };
     }
 
-    /** Whether the group is about an unhandled event type, and therefore not an incident. */
+    /** Whether the group has only unhandled events, and is therefore not an incident. */
     public boolean isUnhandled(Group group) {
-        return unhandled.contains(
-                new RejectionCause(group.reason, group.consumer, group.producer, group.schemaVersion, group.type));
+        var cause = new RejectionCause(group.reason, group.consumer, group.producer, group.schemaVersion, group.type);
+        return cause.consumer() == null
+                && rejections.countUnhandledByCause().containsKey(cause)
+                && !rejections.countOpenByCause().containsKey(cause);
     }
 
     /** Whether a producer sends a provider's webhooks instead of CloudEvents. */
@@ -341,7 +335,6 @@ public class RejectionGroups implements IncidentDetector {
 
     private List<Unhandled> sumUpUnhandled(Map<RejectionCause, Long> counts) {
         Map<String, List<RejectionCause>> byProducer = counts.keySet().stream()
-                .filter(unhandled::contains)
                 .collect(Collectors.groupingBy(RejectionCause::producer, TreeMap::new, Collectors.toList()));
         List<Unhandled> sums = new ArrayList<>();
         byProducer.forEach((producer, causes) -> sums.add(new Unhandled(

@@ -21,7 +21,9 @@ import dev.eventreceipts.support.web.Position;
 import dev.eventreceipts.support.web.ProblemException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.springframework.stereotype.Service;
 
 /** Closes rejections at an operator's request, without recording their events. */
@@ -62,6 +64,8 @@ public class Dismissals implements JobKind<RejectionFilter> {
      * @throws ProblemException with 404 if there is no such rejection, and with 409 if it is already closed
      */
     public Rejection dismiss(UUID id, String operator, String reason) {
+        boolean wasUnhandled =
+                rejections.findById(id).filter(Rejection::isUnhandled).isPresent();
         boolean wasOpen = database.inWriteTransaction(() -> {
             boolean isDismissed = openRejections.dismiss(List.of(id)) > 0;
             if (isDismissed) {
@@ -73,7 +77,7 @@ public class Dismissals implements JobKind<RejectionFilter> {
         if (!wasOpen) {
             throw Replayer.rejectionIsClosed();
         }
-        if (!queries.hasOpenBefore(id, Position.END.time())) {
+        if (!wasUnhandled && !queries.hasOpenBefore(id, Position.END.time())) {
             String type = rejection.event().type();
             noteDismissal(new RejectionCause(
                     rejection.reason(), rejection.consumer(), rejection.producer(), rejection.schemaVersion(), type));
@@ -87,29 +91,38 @@ public class Dismissals implements JobKind<RejectionFilter> {
      * @return the job, which has already ended unless more than about 1,000 rejections match
      */
     public Job dismissAll(RejectionFilter filter, String operator, String reason) {
+        var cause = new RejectionCause(
+                Objects.toString(filter.reason(), ""),
+                filter.consumer(),
+                filter.producer(),
+                filter.schemaVersion(),
+                filter.type());
+        // Dismissing only old unhandled events is no decision about a subscriber that their type has lost since.
+        boolean wasIncident = findIncidentsOfType(cause).findAny().isPresent();
         Job job = jobs.startNow(new JobRequest<>(this, filter, operator, reason));
-        if (filter.reason() != null && job.done() > 0) {
-            noteDismissal(new RejectionCause(
-                    filter.reason(), filter.consumer(), filter.producer(), filter.schemaVersion(), filter.type()));
+        if (wasIncident && job.done() > 0) {
+            noteDismissal(cause);
         }
         return job;
     }
 
-    /** Each schema version of a type has its own incident, whose events must stay stored until it is dismissed too. */
+    /**
+     * Each schema version of a type has its own incident. The type is unhandled only after all of them are dismissed.
+     */
     private void noteDismissal(RejectionCause dismissed) {
-        boolean hasOtherVersion = dismissed.consumer() == null
-                && queries.countOpenByCause().keySet().stream()
-                        .filter(open -> !open.equals(dismissed))
-                        .map(open -> new RejectionCause(
-                                open.reason(),
-                                open.consumer(),
-                                open.producer(),
-                                dismissed.schemaVersion(),
-                                open.type()))
-                        .anyMatch(dismissed::equals);
-        if (!hasOtherVersion) {
+        if (findIncidentsOfType(dismissed).allMatch(dismissed::equals)) {
             unhandled.noteDismissal(dismissed);
         }
+    }
+
+    /** The open causes that differ from this one at most in their schema version; none if it names a consumer. */
+    private Stream<RejectionCause> findIncidentsOfType(RejectionCause cause) {
+        if (cause.consumer() != null) {
+            return Stream.empty();
+        }
+        return queries.countOpenByCause().keySet().stream()
+                .filter(open -> cause.equals(new RejectionCause(
+                        open.reason(), open.consumer(), open.producer(), cause.schemaVersion(), open.type())));
     }
 
     @Override

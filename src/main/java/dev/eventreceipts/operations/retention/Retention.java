@@ -61,8 +61,8 @@ class Retention {
     }
 
     /**
-     * Removes the oldest data of each kind. Does nothing while another instance removes data, or while a job runs,
-     * because a replay may need the data.
+     * Removes the oldest data of each kind. Does nothing while another instance removes data, or while a replay or
+     * another job runs, because a replay may need the data.
      *
      * @param now the database's time
      * @return whether there is more to remove
@@ -85,6 +85,7 @@ class Retention {
                             removeReceipts(cutoff(now, limits.receipts())),
                             ledger.removeTombstones(cutoff(now, limits.receipts()), BATCH_SIZE),
                             rejections.removeClosed(dataCutoff, BATCH_SIZE),
+                            rejections.removeUnhandled(now.minus(limits.maxAgeOfUnhandled()), BATCH_SIZE),
                             jobs.removeEnded(auditCutoff, BATCH_SIZE),
                             audit.removeEntries(auditCutoff, BATCH_SIZE))
                     .anyMatch(removed -> removed == BATCH_SIZE);

@@ -5,6 +5,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.convert.DurationUnit;
 
 /**
@@ -14,17 +15,24 @@ import org.springframework.boot.convert.DurationUnit;
  *     rejection after it was closed
  * @param receipts how long a receipt is stored after the last delivery of its event. A later delivery counts as new
  * @param audit how long an entry of the audit log is stored, and a job after it has ended
+ * @param unhandled how long a provider's event of an unhandled type is stored after it was received. If the period for
+ *     data is shorter, that period applies
  */
 @ConfigurationProperties("event-receipts.retention")
 public record RetentionLimits(
         @DurationUnit(ChronoUnit.DAYS) @Nullable Duration data,
         @DurationUnit(ChronoUnit.DAYS) @Nullable Duration receipts,
-        @DurationUnit(ChronoUnit.DAYS) @Nullable Duration audit) {
+        @DurationUnit(ChronoUnit.DAYS) @Nullable Duration audit,
+        @DurationUnit(ChronoUnit.DAYS) @DefaultValue("7d") Duration unhandled) {
 
     public RetentionLimits {
-        if (Stream.of(data, receipts, audit).anyMatch(age -> age != null && age.toHours() < 1)) {
+        if (Stream.of(data, receipts, audit, unhandled).anyMatch(age -> age != null && age.toHours() < 1)) {
             throw new IllegalArgumentException(
-                    "Each period below event-receipts.retention must be at least an hour; omit it to store the data forever");
+                    "Each period below event-receipts.retention must be at least an hour; omit it to use the default");
         }
+    }
+
+    Duration maxAgeOfUnhandled() {
+        return data != null && data.compareTo(unhandled) < 0 ? data : unhandled;
     }
 }

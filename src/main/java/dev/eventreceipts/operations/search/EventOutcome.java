@@ -23,7 +23,7 @@ public enum EventOutcome {
     /** Accepted, and there is no message: the consumer has no target, or retention has removed the message. */
     RECORDED,
     FILTERED,
-    /** Stored as a rejection, because no consumer subscribes to this type of a provider. */
+    /** Stored as a rejection, because no consumer subscribed to this type of a provider when it arrived. */
     UNHANDLED;
 
     /** The values of {@link StoredReceipt#messageProgress} that mean this outcome. */

@@ -1,10 +1,7 @@
 package dev.eventreceipts.operations.search;
 
 import dev.eventreceipts.core.rejection.Rejection;
-import dev.eventreceipts.core.rejection.RejectionCause;
-import dev.eventreceipts.core.rejection.RejectionQueries;
 import dev.eventreceipts.core.rejection.Resolution;
-import dev.eventreceipts.core.rejection.UnhandledTypes;
 import dev.eventreceipts.support.web.Conditions;
 import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.Paging;
@@ -28,15 +25,10 @@ public class EventSearch {
 
     private final ReceiptSearch receipts;
     private final RejectionSearch rejections;
-    private final RejectionQueries queries;
-    private final UnhandledTypes unhandled;
 
-    EventSearch(
-            ReceiptSearch receipts, RejectionSearch rejections, RejectionQueries queries, UnhandledTypes unhandled) {
+    EventSearch(ReceiptSearch receipts, RejectionSearch rejections) {
         this.receipts = receipts;
         this.rejections = rejections;
-        this.queries = queries;
-        this.unhandled = unhandled;
     }
 
     /** Newest first. Even a short or empty page may have a next page. */
@@ -78,7 +70,7 @@ public class EventSearch {
 
     public EventRow toRow(Rejection rejection) {
         var position = new Position(rejection.firstSeenAt(), rejection.id());
-        EventOutcome outcome = unhandled.contains(rejection) ? EventOutcome.UNHANDLED : EventOutcome.REJECTED;
+        EventOutcome outcome = rejection.isUnhandled() ? EventOutcome.UNHANDLED : EventOutcome.REJECTED;
         return new EventRow(
                 position, rejection.event(), rejection.producer(), rejection.consumer(), outcome, null, rejection);
     }
@@ -98,12 +90,8 @@ public class EventSearch {
         if (outcome == null) {
             return Specification.not(Conditions.equal("resolution", Resolution.RESOLVED));
         }
-        List<Long> causes = queries.countOpenByCause().keySet().stream()
-                .filter(unhandled::contains)
-                .map(RejectionCause::hash)
-                .toList();
-        Specification<Rejection> isUnhandled = Conditions.<Rejection>equal("resolution", Resolution.OPEN)
-                .and((row, query, criteria) -> row.get("cause").in(causes));
+        Specification<Rejection> isUnhandled =
+                Conditions.<Rejection>equal("resolution", Resolution.OPEN).and(Conditions.equal("unhandled", true));
         return outcome == EventOutcome.UNHANDLED ? isUnhandled : Specification.not(isUnhandled);
     }
 

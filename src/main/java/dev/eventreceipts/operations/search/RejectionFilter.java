@@ -74,6 +74,10 @@ public record RejectionFilter(
         return id != null || subject != null;
     }
 
+    boolean isAboutOneCause() {
+        return reason != null && consumer != null && producer != null && schemaVersion != null && type != null;
+    }
+
     boolean hasOnlyTimes() {
         return Stream.of(state, resolution, reason, consumer, producer, source, id, type, subject, schemaVersion)
                 .allMatch(Objects::isNull);
@@ -105,7 +109,7 @@ public record RejectionFilter(
     }
 
     private Specification<Rejection> cause() {
-        if (reason != null && consumer != null && producer != null && schemaVersion != null && type != null) {
+        if (isAboutOneCause()) {
             return Conditions.equal("cause", Rejection.hash(reason, consumer, producer, schemaVersion, type));
         }
         return Specification.allOf(

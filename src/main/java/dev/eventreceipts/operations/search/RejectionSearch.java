@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.springframework.data.domain.Sort;
 import org.springframework.stereotype.Service;
 
 /** Finds rejections within a second, even if each condition matches many rows and their combination matches few. */
@@ -56,9 +57,15 @@ public class RejectionSearch {
     }
 
     private Slice.Finder chooseSlices(RejectionFilter filter) {
+        // Without the order of an index, PostgreSQL scans the table in the hope of reaching the limit early.
+        Sort indexOrder =
+                filter.isAboutOneCause() ? Sort.by("resolution", "cause") : Sort.by("resolution", "unhandled");
         List<Match> matches = rejections.findBy(
                 filter.conditionsWithoutTimes(),
-                query -> query.as(Match.class).limit(MAX_SORTED_IN_MEMORY).all());
+                query -> query.as(Match.class)
+                        .sortBy(indexOrder)
+                        .limit(MAX_SORTED_IN_MEMORY)
+                        .all());
         if (matches.size() == MAX_SORTED_IN_MEMORY) {
             return queries.slices();
         }

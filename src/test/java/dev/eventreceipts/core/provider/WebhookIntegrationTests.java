@@ -929,10 +929,11 @@ class WebhookIntegrationTests {
     }
 
     @Test
-    void rejectedWebhookWithoutSpaceMustBeSentAgain() {
-        // as JSON, each quotation mark takes two bytes
-        assertThat(acme("9", FORM, "event=paid&note=" + "\"".repeat(200_000)).line())
-                .isEqualTo("503  overloaded");
+    void largeRejectedWebhookIsStoredAndAcknowledged() {
+        Response response = acme("9", FORM, "event=paid&note=" + "\"".repeat(200_000));
+
+        assertThat(response.status()).isEqualTo(200);
+        assertThat(ada.get(response.at("/rejection")).at("/resolution")).isEqualTo("open");
     }
 
     @Test

@@ -309,7 +309,7 @@ class RedeliveryIntegrationTests {
         @Test
         void gapStaysOpenIfAKnownEventWasAnsweredWith503() {
             String partlyStored = github.send("issues", opened());
-            activity().noteDropped("github");
+            activity().noteMissing("github", Instant.now());
             github.override(request -> new Response(200, Map.of(), """
                     [{"id":1,"guid":"%s","delivered_at":"%s","redelivery":false,"status_code":503,"event":"push"}]""".formatted(partlyStored, Instant.now())));
 

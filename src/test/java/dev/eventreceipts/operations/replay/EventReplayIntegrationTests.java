@@ -1,18 +1,13 @@
 package dev.eventreceipts.operations.replay;
 
-import static dev.eventreceipts.operations.replay.AbstractReplayIntegrationTests.JSON;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.OnH2;
 import dev.eventreceipts.OnPostgres;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.revision.ContractDirectory;
-import dev.eventreceipts.core.revision.ContractRegistry;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,32 +17,6 @@ import tools.jackson.databind.JsonNode;
 
 /** Replays of recorded events into a new consumer, and into one whose contract has changed. */
 class EventReplayIntegrationTests {
-
-    @Test
-    @Tag("variant")
-    void replayThatRejectsManyEventsLeavesSpaceToDeliveries() {
-        ContractDirectory directory = new ContractDirectory();
-        String contract = "{ id: %s, types: ['*'], result-version: 1, accepts: [{ version: %d }], reads: [] }";
-        directory.write("orders", contract.formatted("orders", 1));
-        try (RunningReceiver running = RunningReceiver.start(
-                OnH2.Database.newDatabase(),
-                "--event-receipts.contracts=" + directory.path(),
-                "--event-receipts.rejections.max-size=20KB")) {
-            Receiver receiver = running.client();
-            IntStream.range(0, 10).forEach(number -> receiver.binary(Receiver.newId(), Receiver.data(1, "paid")));
-            directory.write("mail", contract.formatted("mail", 2));
-            ContractDirectory.reload(running.bean(ContractRegistry.class));
-
-            String replay = receiver.post("/replays", JSON, "{\"events\":{\"consumer\":\"mail\"}}")
-                    .at("/href");
-
-            await().until(() -> receiver.get(replay).at("/state").equals("failed"));
-            assertThat(receiver.get(replay).at("/failure")).contains("raise event-receipts.rejections.max-size");
-            assertThat(receiver.get("/rejections").body().path("items")).hasSize(4);
-            assertThat(receiver.binary("live", Receiver.data(1, "paid")).at("/rejection"))
-                    .isNotEmpty();
-        }
-    }
 
     @Nested
     @Tag("variant")

@@ -1,16 +1,13 @@
 package dev.eventreceipts.operations.replay;
 
-import static dev.eventreceipts.operations.replay.AbstractReplayIntegrationTests.JSON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.OnH2;
 import dev.eventreceipts.OnPostgres;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.Together;
 import dev.eventreceipts.core.revision.ContractDirectory;
-import dev.eventreceipts.core.revision.ContractRegistry;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Nested;
@@ -20,28 +17,6 @@ import tools.jackson.databind.JsonNode;
 
 /** Replays of single rejections. */
 class RejectionReplayIntegrationTests {
-
-    @Test
-    void replayReachesAConsumerWhoseRejectionFoundNoSpace() {
-        ContractDirectory directory = new ContractDirectory();
-        String contract = "{ id: %s, types: ['*'], result-version: 1, accepts: [{ version: %d }], reads: [] }";
-        List<String> consumers = List.of("mail", "orders");
-        consumers.forEach(consumer -> directory.write(consumer, contract.formatted(consumer, 1)));
-        try (RunningReceiver running = RunningReceiver.start(
-                OnH2.Database.newDatabase(),
-                "--event-receipts.contracts=" + directory.path(),
-                "--event-receipts.rejections.max-size=3KB")) {
-            Receiver receiver = running.client();
-            String rejection = receiver.binary("a", Receiver.data(2, "paid")).at("/rejection");
-            assertThat(receiver.get("/rejections").body().path("items")).hasSize(1);
-            consumers.forEach(consumer -> directory.write(consumer, contract.formatted(consumer, 2)));
-            ContractDirectory.reload(running.bean(ContractRegistry.class));
-
-            JsonNode replayed = receiver.post(rejection + "/replay", JSON, "").body();
-
-            assertThat(replayed.findValuesAsString("consumer")).isEqualTo(consumers);
-        }
-    }
 
     @Nested
     @Tag("variant")

@@ -11,11 +11,20 @@ import dev.eventreceipts.WebServer;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.retention.ManualRetention;
+import dev.eventreceipts.operations.retention.RetentionLimits;
+import dev.eventreceipts.support.database.Database;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * A replay can meet a receipt whose data retention has removed, because a rejection or another consumer still has the
@@ -85,6 +94,34 @@ class ReplayAfterRetentionIntegrationTests {
 
         assertThat(receiver.get(message).state()).isEqualTo("confirmed");
         assertThat(receiver.get(message).at("/target")).isEqualTo("old");
+    }
+
+    /** Like the replay on deployment, the replay of one rejection is not a job, for which retention would pause. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void retentionLeavesTheEventThatAReplayIsSharing(boolean expiresReceipts) {
+        changeContract("billing", "versions: [2]");
+        receiver.binary(id, Receiver.data(1, "paid"));
+        UUID rejection = UUID.fromString(receiver.get("/rejections").at("/items/0/id"));
+        changeContract("billing", "versions: [1]\ndeliver-to: new");
+        Duration day = Duration.ofDays(1);
+        var limits = new RetentionLimits(expiresReceipts ? null : day, expiresReceipts ? day : null, null, day);
+        JdbcTemplate jdbc = running.bean(JdbcTemplate.class);
+        String blocked =
+                "select pid from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'";
+
+        CompletableFuture<Void> retention = running.bean(Database.class).inWriteTransaction(() -> {
+            running.bean(Replayer.class).replay(rejection, "ada", null);
+            var started = CompletableFuture.runAsync(() ->
+                    ManualRetention.removeBatch(running, limits, Instant.now().plus(Duration.ofDays(2))));
+            await().until(() -> started.isDone() || !jdbc.queryForList(blocked).isEmpty());
+            return started;
+        });
+        retention.join();
+
+        assertThat(jdbc.queryForList("select data_removed from event_receipts_event", Boolean.class))
+                .containsExactly(false);
+        await().until(() -> receiver.get("/outbox").at("/items/0/state").equals("confirmed"));
     }
 
     private void changeContract(String consumer, String settings) {

@@ -85,7 +85,6 @@ class RollbackIntegrationTests {
                     "--event-receipts.keep-undeclared-consumers=0s",
                     "--event-receipts.targets.nowhere.url=http://127.0.0.1:9/",
                     "--event-receipts.targets.nowhere.idempotent=true",
-                    "--event-receipts.rejections.max-size-per-producer=1MB",
                     "--event-receipts.producers.ci.secrets=" + TOKEN,
                     "--event-receipts.producers.ci.webhook.signature.header=X-Token",
                     "--event-receipts.producers.ci.webhook.signature.value={secret}",
@@ -110,9 +109,8 @@ class RollbackIntegrationTests {
                     .mapToObj(i -> send("build.done", "x".repeat(30_000)))
                     .toList();
 
-            assertThat(responses).extracting(Response::status).containsOnly(200, 503);
+            assertThat(responses).extracting(Response::status).containsOnly(200);
             assertThat(responses)
-                    .filteredOn(response -> response.status() == 200)
                     .allMatch(response -> !response.at("/rejection").isEmpty());
             assertThat(incidents()).contains("No consumer subscribes to build.done");
 
@@ -134,8 +132,8 @@ class RollbackIntegrationTests {
 
             declare("builds", "types: [build.*]");
             remove("builds");
-            send("build.done", ""); // The earlier one was unhandled, and may have been dropped for lack of space.
-            assertThat(incidents()).contains("build.done", "build.failed");
+            send("build.done", "");
+            assertThat(incidents()).contains("build.done").doesNotContain("build.failed");
         }
 
         @Test

@@ -11,13 +11,17 @@ public final class ManualRetention {
 
     /** Removes one batch by the receiver's own limits. */
     public static void removeBatch(RunningReceiver running, Instant now) {
-        running.bean(Retention.class).removeBatch(running.bean(RetentionLimits.class), now);
+        removeBatch(running, running.bean(RetentionLimits.class), now);
     }
 
-    /** Removes the data of all events, all closed rejections and, if asked, all receipts. */
+    public static void removeBatch(RunningReceiver running, RetentionLimits limits, Instant now) {
+        running.bean(Retention.class).removeBatch(limits, now);
+    }
+
+    /** Removes the data of all events, all closed rejections, all unhandled events and, if asked, all receipts. */
     public static void removeAll(RunningReceiver running, boolean receiptsToo) {
         Duration day = Duration.ofDays(1);
-        RetentionLimits limits = new RetentionLimits(day, receiptsToo ? day : null, null);
+        RetentionLimits limits = new RetentionLimits(day, receiptsToo ? day : null, null, day);
         Instant later = Instant.now().plus(day.multipliedBy(2));
         boolean hasMore = true;
         while (hasMore) {

@@ -75,7 +75,7 @@ class RetentionIntegrationTests {
     abstract static class RetentionBehaviour {
 
         private static final RetentionLimits LIMITS =
-                new RetentionLimits(Duration.ofDays(10), Duration.ofDays(30), Duration.ofDays(20));
+                new RetentionLimits(Duration.ofDays(10), Duration.ofDays(30), Duration.ofDays(20), Duration.ofDays(7));
 
         @LocalServerPort
         private int port;

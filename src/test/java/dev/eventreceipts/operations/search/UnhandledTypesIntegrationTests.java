@@ -9,10 +9,14 @@ import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.operations.replay.Dismissals;
+import dev.eventreceipts.operations.retention.ManualRetention;
+import dev.eventreceipts.operations.retention.RetentionLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +63,7 @@ class UnhandledTypesIntegrationTests {
     abstract static class Cases {
 
         private static final String TOKEN = "a-token-that-gitlab-sends-4711";
+        private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
 
         private RunningReceiver running;
         private Receiver ada;
@@ -77,12 +82,12 @@ class UnhandledTypesIntegrationTests {
                     newDatabase(),
                     "--spring.config.additional-location=classpath:secured.yaml",
                     "--event-receipts.contracts=" + contracts,
-                    "--event-receipts.rejections.max-size-per-producer=1MB",
                     "--event-receipts.producers.ci.secrets=" + TOKEN,
                     "--event-receipts.producers.ci.webhook.signature.header=X-Token",
                     "--event-receipts.producers.ci.webhook.signature.value={secret}",
                     "--event-receipts.producers.ci.webhook.id={/id}",
                     "--event-receipts.producers.ci.webhook.type={/type}");
+            running.cancelTasksOf("RetentionJob");
             ada = running.client().as("Basic " + HttpHeaders.encodeBasicAuth("ada", "ada-password", null));
         }
 
@@ -141,30 +146,121 @@ class UnhandledTypesIntegrationTests {
 
         @Test
         @Order(3)
-        void unhandledTypesAreEvictedUnlessAConsumerHasSubscribedSince() throws IOException {
-            Files.writeString(contracts.resolve("late.yaml"), "{ id: late, types: [other.0] }");
-            running.bean(ContractRegistry.class).reload();
-            for (int i = 0; i < 40; i++) {
-                assertThat(send("other.large", 30_000).status()).isEqualTo(200);
-            }
-            assertThat(metric("dropped")).isPositive();
+        void subscribingToAnUnhandledTypeOpensNoIncident() throws IOException {
+            subscribeTo("other.0");
 
-            for (int i = 0; i < 25; i++) {
-                assertThat(send("build.large", 30_000).at("/rejection")).isNotEmpty();
-            }
-
-            await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(
-                            () -> assertThat(ada.get("/incidents").text()).contains("\"unhandled\":[]"));
-            assertThat(ada.get("/incidents").at("/events")).isEqualTo(Integer.toString(55 + 25 + 2));
-            assertThat(readAll("/incidents?limit=200"))
+            assertThat(ada.get("/incidents?limit=1").text())
+                    .contains("\"total\":53,\"events\":55", "\"types\":55,\"events\":110");
+            assertThat(readAll("/unhandled-types?producer=ci&limit=200"))
                     .contains("A consumer now subscribes to the stored events of other.0 from ci");
-            assertThat(metric("not_stored")).isZero();
+        }
+
+        @Test
+        @Order(4)
+        void unhandledEventsExpireAfterSevenDaysAndOtherRejectionsStay() {
+            runRetentionInDays(6);
+            assertThat(ada.get("/incidents").at("/unhandled/0/events")).isEqualTo("110");
+
+            runRetentionInDays(8);
+            assertThat(ada.get("/incidents?limit=1").text()).contains("\"total\":53,\"events\":55", "\"unhandled\":[]");
+        }
+
+        @Test
+        void unhandledEventsExpireNoLaterThanData() {
+            String rejection = send("brief", 10).at("/rejection");
+            var limits = new RetentionLimits(Duration.ofDays(1), null, null, Duration.ofDays(7));
+
+            ManualRetention.removeBatch(running, limits, Instant.now().plus(Duration.ofDays(2)));
+
+            assertThat(ada.get(rejection).status()).isEqualTo(404);
+        }
+
+        @Test
+        void eventsOfALostSubscriberStayAnIncidentEvenIfItSubscribesAgain() throws IOException {
+            String unhandled = send("lost", 10).at("/rejection");
+            String retried = send("retried", "lost", 10).at("/rejection");
+            subscribeTo("lost");
+            subscribeTo("nothing");
+            String lost = send("lost", 10).at("/rejection");
+            send("retried", "lost", 10);
+            runRetentionInDays(700);
+            subscribeTo("lost");
+            runRetentionInDays(700);
+
+            assertThat(ada.get(unhandled).status()).isEqualTo(404);
+            assertThat(List.of(lost, retried))
+                    .map(each -> ada.get(each).at("/resolution"))
+                    .containsOnly("open");
+            assertThat(readAll("/incidents?limit=200"))
+                    .contains("A consumer now subscribes to the stored events of lost from ci");
+        }
+
+        @Test
+        void dismissingAnIncidentLetsLaterEventsExpireButNotThoseThatItLeftOpen() throws IOException {
+            subscribeTo("ended");
+            subscribeTo("nothing");
+            send("dismissed", "ended", 10);
+            String undecided = send("undecided", "ended", 10).at("/rejection");
+
+            running.bean(Dismissals.class).dismissAll(ofType("ended").withId("dismissed"), "ada", "on purpose");
+            send("undecided", "ended", 10);
+            String later = send("ended", 10).at("/rejection");
+            runRetentionInDays(8);
+
+            assertThat(ada.get(later).status()).isEqualTo(404);
+            assertThat(ada.get(undecided).at("/resolution")).isEqualTo("open");
+        }
+
+        @Test
+        void dismissingUnhandledEventsIsNoDecisionAboutALostSubscriber() throws IOException {
+            String single = send("single", 10).at("/rejection");
+            send("bulk", 10);
+            subscribeTo("single, bulk");
+            subscribeTo("nothing");
+
+            assertThat(ada.post(single + "/dismiss", JSON, "{\"reason\":\"old\"}")
+                            .status())
+                    .isEqualTo(200);
+            running.bean(Dismissals.class).dismissAll(ofType("bulk"), "ada", "old");
+            send("single", 10);
+            send("bulk", 10);
+
+            assertThat(readAll("/incidents?limit=200"))
+                    .contains("No consumer subscribes to single from ci", "No consumer subscribes to bulk from ci");
+        }
+
+        @Test
+        void unhandledEventThatAConsumerRejectsInAReplayStays() throws IOException {
+            String unhandled = send("replayed", 10).at("/rejection");
+            subscribeTo("replayed");
+
+            ada.post(unhandled + "/replay", JSON, "{}");
+            runRetentionInDays(8);
+
+            assertThat(ada.get("/rejections?type=replayed&resolution=open").at("/items/0/consumer"))
+                    .isEqualTo("late");
+        }
+
+        private void subscribeTo(String types) throws IOException {
+            String contract = "{ id: late, types: [%s], reads: [{ field: branch, type: string }] }";
+            Files.writeString(contracts.resolve("late.yaml"), contract.formatted(types));
+            running.bean(ContractRegistry.class).reload();
+        }
+
+        private void runRetentionInDays(int days) {
+            ManualRetention.removeBatch(running, Instant.now().plus(Duration.ofDays(days)));
+        }
+
+        private static RejectionFilter ofType(String type) {
+            return RejectionFilter.ALL.withCause("type-not-in-contract", "", "ci", type, "1");
         }
 
         private Response send(String type, int bytes) {
-            String body = "{\"id\":\"%s\",\"type\":\"%s\",\"log\":\"%s\"}"
-                    .formatted(Receiver.newId(), type, "x".repeat(bytes));
+            return send(Receiver.newId(), type, bytes);
+        }
+
+        private Response send(String id, String type, int bytes) {
+            String body = "{\"id\":\"%s\",\"type\":\"%s\",\"log\":\"%s\"}".formatted(id, type, "x".repeat(bytes));
             return running.client().post("/webhooks/ci", Map.of("X-Token", TOKEN), body);
         }
 

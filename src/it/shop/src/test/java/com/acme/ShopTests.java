@@ -60,12 +60,6 @@ class ShopTests {
                 .hasFailedTemporarilyIn("ship-orders", IllegalStateException.class);
     }
 
-    @Test
-    void deletedCustomerIsErased() {
-        assertThat(sendFromStripe("customer.deleted", "2024-06-20", "{\"id\": \"cus_deleted\"}"))
-                .isHandledBy("erase-customers");
-    }
-
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             2025-02-24.acacia | "current_period_end": 1798761600

@@ -2,6 +2,8 @@ create index event_receipts_event_by_subject on event_receipts_event (subject);
 create index event_receipts_rejection_by_event_id on event_receipts_rejection (event_id);
 
 create index event_receipts_rejection_by_subject on event_receipts_rejection (subject);
+-- Finds the oldest events of unhandled types for retention.
+create index event_receipts_rejection_by_unhandled on event_receipts_rejection (unhandled, first_seen_at);
 
 create index event_receipts_outbox_by_due on event_receipts_outbox (target, consumer, state, retry, due_at);
 create index event_receipts_outbox_by_lease on event_receipts_outbox (target, state, retry, due_at);

@@ -4,6 +4,8 @@ create index event_receipts_rejection_by_event_id on event_receipts_rejection us
 
 -- A whole subject may be too long for a B-tree.
 create index event_receipts_rejection_by_subject on event_receipts_rejection (left(subject, 200) text_pattern_ops, first_seen_at, id);
+-- Finds the oldest events of unhandled types for retention.
+create index event_receipts_rejection_by_unhandled on event_receipts_rejection (unhandled, first_seen_at) where unhandled;
 
 -- The two queues of each consumer, and the leases of each target.
 create index event_receipts_outbox_by_due on event_receipts_outbox (target, consumer, retry, due_at) where state = 'pending';
