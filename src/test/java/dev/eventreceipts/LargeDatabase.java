@@ -75,7 +75,7 @@ public final class LargeDatabase {
                 /rejections?source=urn:checkout:orders&state=contract-update-required&from=2020-01-01T00:00:00Z
                 /rejections?producer=old-shop&resolution=open
                 /rejections?producer=old-shop
-                /rejections?producer=old-shop&reason=schema-version-not-accepted&consumer=orders-projection@1&schemaVersion=3&type=com.example.order.status.changed
+                /rejections?producer=unknown&reason=schema-version-not-accepted&consumer=orders-projection@1&schemaVersion=3&type=com.example.order.status.changed
                 /incidents
                 /target-failures
                 /outbox

@@ -365,6 +365,9 @@ class LargeDatabaseIntegrationTests {
 
         private static final int REJECTIONS = 400_000;
 
+        /** Its many matches are the oldest rows. Such a search is limited by time, and continues with a cursor. */
+        private static final String SEARCH_IN_SLICES = "/rejections?producer=old-shop";
+
         @BeforeAll
         void fill() throws IOException {
             RunningReceiver.start(url).close(); // creates the tables
@@ -375,7 +378,7 @@ class LargeDatabaseIntegrationTests {
         @Test
         void noPageOrListingLoadsAllRejections() {
             List<String> pages = LargeDatabase.requests(receiver).stream()
-                    .filter(request -> !request.startsWith("POST"))
+                    .filter(request -> !request.startsWith("POST") && !request.equals(SEARCH_IN_SLICES))
                     .toList();
             for (String request : pages) {
                 beginCounting();

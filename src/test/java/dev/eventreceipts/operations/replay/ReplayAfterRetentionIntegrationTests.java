@@ -8,6 +8,7 @@ import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebServer;
+import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.retention.ManualRetention;
@@ -121,7 +122,8 @@ class ReplayAfterRetentionIntegrationTests {
 
         assertThat(jdbc.queryForList("select data_removed from event_receipts_event", Boolean.class))
                 .containsExactly(false);
-        await().until(() -> receiver.get("/outbox").at("/items/0/state").equals("confirmed"));
+        String message = "/outbox/" + Ids.receiptId(Receiver.SOURCE, id, "billing");
+        await().until(() -> receiver.get(message).state().equals("confirmed"));
     }
 
     private void changeContract(String consumer, String settings) {
