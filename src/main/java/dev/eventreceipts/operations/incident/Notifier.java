@@ -4,7 +4,6 @@ import dev.eventreceipts.core.cloudevent.OwnEvents;
 import dev.eventreceipts.core.ledger.Ledger;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.inbound.delivery.DeliveryService;
-import dev.eventreceipts.inbound.delivery.NoSpaceException;
 import dev.eventreceipts.operations.incident.Incident.Notified;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,8 +13,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 import org.springframework.util.StringUtils;
 import tools.jackson.databind.json.JsonMapper;
@@ -38,8 +35,6 @@ class Notifier {
 
     /** Limits the active notifications per kind and subject, because senders can cause any number of incidents. */
     private static final int MAX_PER_SUBJECT = 10;
-
-    private static final Logger log = LoggerFactory.getLogger(Notifier.class);
 
     private final IncidentTable table;
     private final ContractRegistry contracts;
@@ -143,12 +138,8 @@ class Notifier {
 
     void send(Incident incident) {
         String event = Objects.requireNonNull(incident.unsentEvent());
-        try {
-            deliveries.storeAll(List.of(OwnEvents.toDelivery(event)), Ledger.TIMEOUT);
-            table.markSent(incident.id(), event);
-        } catch (NoSpaceException e) {
-            log.debug("A consumer rejects a notification, and the storage for rejected events is full", e);
-        }
+        deliveries.storeAll(List.of(OwnEvents.toDelivery(event)), Ledger.TIMEOUT);
+        table.markSent(incident.id(), event);
     }
 
     private static String typeOf(Incident incident) {

@@ -1,7 +1,7 @@
 package dev.eventreceipts.operations.replay;
 
-import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.rejection.RejectionQueries;
+import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.SubscriptionChanged;
 import dev.eventreceipts.operations.replay.Selection.EventFilter;
 import dev.eventreceipts.support.audit.AuditLog;
@@ -39,7 +39,7 @@ public class ReplayJobs {
     private final RejectionQueries rejections;
     private final StoredEvents events;
     private final ContractRegistry contracts;
-private final AuditLog audit;
+    private final AuditLog audit;
     private final TransactionTemplate transactions;
     private final DatabaseClock clock;
 
@@ -48,7 +48,8 @@ private final AuditLog audit;
             ReplaySteps steps,
             RejectionQueries rejections,
             StoredEvents events,
-            ContractRegistry contracts, AuditLog audit,
+            ContractRegistry contracts,
+            AuditLog audit,
             TransactionTemplate transactions,
             DatabaseClock clock) {
         this.jobs = jobs;
@@ -56,7 +57,7 @@ private final AuditLog audit;
         this.rejections = rejections;
         this.events = events;
         this.contracts = contracts;
-this.audit = audit;
+        this.audit = audit;
         this.transactions = transactions;
         this.clock = clock;
     }
@@ -78,7 +79,7 @@ this.audit = audit;
      * @throws ProblemException with 400 if no contract declares the consumer, or the period ends before it begins
      */
     public ReplayPreview preview(Selection selection) {
-contracts.reload();
+        contracts.reload();
         EventFilter filter = selection.events();
         if (filter == null) {
             return new ReplayPreview(rejections.count(selection.openRejections()), true, Map.of(), null);

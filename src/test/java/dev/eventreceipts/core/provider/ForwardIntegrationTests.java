@@ -19,7 +19,6 @@ import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.Declaration;
 import dev.eventreceipts.core.revision.ForwardContracts;
-import dev.eventreceipts.operations.compatibility.ContractDraft;
 import dev.eventreceipts.operations.retention.ManualRetention;
 import dev.eventreceipts.outbound.outbox.Sender;
 import dev.eventreceipts.outbound.outbox.Target;
@@ -479,7 +478,7 @@ class ForwardIntegrationTests {
         send(running, "square", "square", SECRET, Map.of("X-Tag", "original"), body);
         changeSquareContract("reads: [{ field: missing, type: string }]");
         String replay = ada.post("/replays", JSON, """
-                {"events": {"consumer": "forward-square", "filtered": true}, "deliver": true, "reason": "wanted"}""").at("/href");
+                {"events": {"consumer": "forward-square"}, "reason": "wanted"}""").at("/href");
         await().until(() -> ada.get(replay).state().equals("finished"));
         changeSquareContract("reads: []");
 

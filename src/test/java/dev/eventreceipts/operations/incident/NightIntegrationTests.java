@@ -245,7 +245,6 @@ class NightIntegrationTests {
     }
 
     private void wrongFilterIsDeployedAndRolledBack() throws Exception {
-        String title = "Events for payments may be missing";
         Files.writeString(contracts.resolve("payments.yaml"), PAYMENTS + "when: [/livemode=false]");
         awaitRevision(2);
         pay(4);
@@ -254,11 +253,9 @@ class NightIntegrationTests {
         awaitRevision(3);
         pay(2);
 
-        HtmlPage page = awaitOpened(title, "events-missing", "critical", "payments");
-        assertThat(page.asNormalizedText()).contains("Revision 2 of payments filtered 4 events");
         eventually(() -> assertThat(effects).hasSize(sent.size() - 4));
-        press(page.getAnchorByText("the consumer's page").click(), "Deliver them");
-        awaitClosed(title);
+        press(press(open("/console/consumer?id=payments"), "Count events"), "Replay 4 events");
+        awaitAllEffects();
     }
 
     /** Returns the page to which the chat links. */
