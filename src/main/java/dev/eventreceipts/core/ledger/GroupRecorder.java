@@ -100,7 +100,7 @@ final class GroupRecorder {
      */
     List<Outcome> recordReplay(List<Candidate.Valid> events, boolean reevaluateFiltered) {
         events.forEach(this::timeOf);
-        if (!events.isEmpty()) {
+        if (!withConsumers(events).isEmpty()) {
             receipts.pauseRetention(writer);
         }
         receipts.lockEventRows(writer, contentIdsOf(withConsumers(events)));
