@@ -96,7 +96,7 @@ final class GroupRecorder {
     /** Records the missing receipts of stored events. The caller adds the outbox messages and stores the rejections. */
     List<Outcome> recordReplay(List<Candidate.Valid> events) {
         events.forEach(this::timeOf);
-        if (!events.isEmpty()) {
+        if (!withConsumers(events).isEmpty()) {
             receipts.pauseRetention(writer);
         }
         receipts.lockEventRows(writer, contentIdsOf(withConsumers(events)));
