@@ -8,6 +8,7 @@ import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebServer;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.operations.replay.RejectionResolver;
 import dev.eventreceipts.outbound.listener.StripeEvents;
 import java.io.IOException;
 import java.net.http.HttpRequest;
@@ -389,6 +390,28 @@ class ConsoleIntegrationTests {
                 .isEqualTo("2");
         assertThat(receiver.get("/shop/consumers/mail@1/revisions").body().findValuesAsString("text"))
                 .containsExactly(before, after);
+    }
+
+    @Test
+    void fixForAFieldThatMovesWithinAVersionKeepsItsOldLocation() throws IOException {
+        String contract = "{ id: fees, types: [fee.paid], versions: [1], reads: [{ field: amount, type: number%s }] }";
+        String moved = "{\"schemaVersion\":1,\"fee\":{\"amount\":2}}";
+        deploy("fees", contract.formatted(""));
+        deliver("fee.paid", "moved-fee", moved, 422);
+
+        try (WebClient browser = browser()) {
+            HtmlPage page = open(
+                    browser,
+                    "/console/incident?reason=missing-data-amount&consumer=fees&type=fee.paid&schemaVersion=1");
+            deploy(
+                    "fees",
+                    contract.formatted(
+                            ", " + page.<DomNode>querySelector("#fix pre").getTextContent()));
+        }
+
+        deliver("fee.paid", "moved-fee", moved, 201);
+        deliver("fee.paid", Receiver.newId(), "{\"schemaVersion\":1,\"amount\":2}", 201);
+        running.bean(RejectionResolver.class).run();
     }
 
     private static String textInForce(String consumer) {

@@ -42,7 +42,7 @@ final class Model {
     record Debt(String id, String consumer) {}
 
     /** @param ids of the events in its input */
-    record Rejection(String href, String consumer, Set<String> ids, String type, boolean isValid) {}
+    record Rejection(String href, String consumer, Set<String> ids, String type, boolean isValid, boolean isConflict) {}
 
     final Map<String, Contract> contracts = new TreeMap<>();
 
@@ -162,7 +162,7 @@ final class Model {
             List<Event> variants = sent.stream()
                     .filter(event -> rejection.ids.contains(event.id))
                     .toList();
-            if (rejection.isValid) {
+            if (rejection.isValid && !rejection.isConflict) {
                 replayFor(consumer, variants).filter(owed::contains).ifPresent(expected::add);
             }
         }

@@ -469,7 +469,8 @@ final class Scenario implements AutoCloseable {
                     invalidBatches.getOrDefault(
                             href, Set.of(rejection.at("/event/id").stringValue())),
                     rejection.at("/event/type").stringValue(),
-                    !rejection.at("/reason").stringValue().equals("missing-subject")));
+                    !rejection.at("/reason").stringValue().equals("missing-subject"),
+                    rejection.at("/reason").stringValue().equals("identity-conflict")));
         }
         return open;
     }

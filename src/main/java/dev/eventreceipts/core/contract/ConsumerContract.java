@@ -165,7 +165,7 @@ public record ConsumerContract(
     }
 
     /** Whether this contract forwards its only producer. Its types then say nothing about other producers' events. */
-    boolean forwards() {
+    public boolean forwards() {
         return from.size() == 1 && (FORWARD_PREFIX + from.get(0)).equals(deliverTo);
     }
 

@@ -3,6 +3,7 @@ package dev.eventreceipts.operations.compatibility;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
+import dev.eventreceipts.core.contract.AcceptedVersion;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Field;
 import dev.eventreceipts.core.contract.Ordering;
@@ -18,6 +19,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonPointer;
@@ -238,7 +241,9 @@ public class Proposals {
         for (MissingField missing : missingFields) {
             String field = missing.field().name();
             JsonPointer pointer = missing.likelyLocation().orElse(null);
-            if (pointer != null) {
+            if (pointer != null && hasMovedWithinVersion(contract, event, missing)) {
+                changes.add(otherPointers(missing.field(), pointer) + " for the field " + field);
+            } else if (pointer != null) {
                 changes.add("adapt: [%s] for this version".formatted(ContractDraft.adapter(field, pointer)));
             } else if (wouldDefaultHelp(contract, event, missing.field())) {
                 changes.add("default: null for the field " + field);
@@ -251,7 +256,10 @@ public class Proposals {
     private static List<String> linesInYaml(
             ConsumerContract contract, ValidEvent event, List<MissingField> missingFields) {
         List<String> lines = new ArrayList<>();
-        ConsumerContract proposed = propose(contract, event, missingFields);
+        List<MissingField> toAdapt = missingFields.stream()
+                .filter(missing -> !hasMovedWithinVersion(contract, event, missing))
+                .toList();
+        ConsumerContract proposed = propose(contract, event, toAdapt);
         if (!proposed.equals(contract)) {
             lines.add("# This replaces accepts or versions.");
             proposed.toYaml()
@@ -261,11 +269,20 @@ public class Proposals {
                     .forEach(lines::add);
         }
         for (MissingField missing : missingFields) {
-            if (missing.likelyLocation().isPresent()) {
+            String field = missing.field().name();
+            JsonPointer likely = missing.likelyLocation().orElse(null);
+            if (likely != null) {
+                if (!toAdapt.contains(missing)) {
+                    lines.add("# Add this to the entry of %s in reads.".formatted(field));
+                    lines.add(otherPointers(missing.field(), likely));
+                }
                 continue;
             }
-            String field = missing.field().name();
-            if (!missing.candidates().isEmpty()) {
+            if (!toAdapt.contains(missing)) {
+                missing.candidates()
+                        .forEach(pointer -> lines.add("# If %s has moved there, add %s to its entry in reads."
+                                .formatted(field, otherPointers(missing.field(), pointer))));
+            } else if (!missing.candidates().isEmpty()) {
                 lines.add("# If %s has moved, add its location to the version of these events:".formatted(field));
                 missing.candidates()
                         .forEach(pointer ->
@@ -276,6 +293,21 @@ public class Proposals {
             }
         }
         return lines;
+    }
+
+    /** In that case, an adapter would reject the events of the same version that have the field at its old location. */
+    private static boolean hasMovedWithinVersion(ConsumerContract contract, ValidEvent event, MissingField missing) {
+        AcceptedVersion version = contract.findVersion(event);
+        Field field = missing.field();
+        return version != null
+                && version.adapter(field.name()).isEmpty()
+                && event.json().at(field.placeIn(event.json())).isMissingNode();
+    }
+
+    private static String otherPointers(Field field, JsonPointer added) {
+        return Stream.concat(field.otherPointers().stream(), Stream.of(added))
+                .map(pointer -> ContractDraft.quote(pointer.toString()))
+                .collect(Collectors.joining(", ", "other-pointers: [", "]"));
     }
 
     private static boolean wouldDefaultHelp(ConsumerContract contract, ValidEvent event, Field field) {

@@ -39,7 +39,8 @@ import org.springframework.stereotype.Service;
 
 /**
  * Replays {@link StoredEvents} for one consumer, and for no other. It leaves out the events that the consumer has
- * processed, and those whose rejection by this consumer a person has dismissed.
+ * processed, and those whose rejection by this consumer a person has dismissed. For {@code forward-to}, it also leaves
+ * out events without a stored request, because their receipts would make the provider's redelivery a duplicate.
  *
  * <p>The envelope of a recorded event is not validated again, so settings that have changed since do not affect it.
  */
@@ -84,6 +85,11 @@ class EventReplayer {
             return event.receiptIds().get(0);
         }
 
+        /** The copies that Stripe sends in two API versions count as one event. */
+        UUID countingKey() {
+            return isRejected() ? event.contentId() : receiptId();
+        }
+
         /** See {@link ReplayJob#results}. */
         String result() {
             if (isRejected()) {
@@ -120,23 +126,30 @@ class EventReplayer {
      */
     List<Item> replay(MergedPage page, ConsumerContract consumer, Contracts snapshot) {
         List<Item> predicted = findUnprocessed(page, consumer, snapshot);
+        // The receipt of a corrected event resolves only a rejection that was stored before it.
+        storeRejections(predicted);
         Iterator<Outcome> outcomes =
                 ledger.replay(predicted.stream().map(Item::event).toList()).iterator();
         List<Item> replayed = predicted.stream()
                 .map(item -> new Item(item.event, item.hasOwnRejection, outcomes.next()))
                 .toList();
-        rejectionStore.storeFromReplay(replayed.stream()
+        storeRejections(replayed); // A concurrent delivery may have taken an id.
+        resolver.resolveSettled(page.rejected());
+        return replayed;
+    }
+
+    private void storeRejections(List<Item> items) {
+        rejectionStore.storeFromReplay(items.stream()
                 .filter(item -> item.isRejected() && !item.hasOwnRejection)
                 .map(this::toRejection)
                 .toList());
-        resolver.resolveSettled(page.rejected());
-        return replayed;
     }
 
     /** Predicts the result of {@link #replay}, and writes nothing. */
     List<Item> findUnprocessed(MergedPage page, ConsumerContract consumer, Contracts snapshot) {
         List<Item> unprocessed = dryRun(page, consumer, snapshot).stream()
                 .filter(this::isUnprocessed)
+                .filter(item -> !consumer.forwards() || item.event.delivery().request() != null)
                 .toList();
         Map<UUID, List<Rejection>> earlier = findRejections(unprocessed, consumer);
         return unprocessed.stream()
@@ -160,24 +173,42 @@ class EventReplayer {
         if (items.isEmpty()) {
             return Map.of();
         }
-        List<UUID> ids = rejectionStore.findIdsOfEvents(
-                items.stream().map(Item::receiptId).toList());
+        List<UUID> ids = rejectionStore.findIdsOfEvents(items.stream()
+                .flatMap(item -> Stream.of(Ids.lowest(item.receiptId()), originalKey(item)))
+                .distinct()
+                .toList());
         return rejections.findAll(Conditions.idIn(ids)).stream()
                 .filter(rejection -> consumer.id().equals(rejection.consumer()))
                 .collect(Collectors.groupingBy(rejection -> Ids.lowest(rejection.id())));
     }
 
     /**
-     * Whether a person has dismissed the event, or the consumer still rejects it and has an open rejection for it. An
-     * identity conflict says nothing about the event that had the id first.
+     * Whether a person has dismissed the event, or the consumer rejects it and has rejected it before. That rejection
+     * is either open, or was resolved by a correction. An identity conflict says nothing about the event that had the
+     * id first.
      */
-    private static boolean isCovered(Item item, Map<UUID, List<Rejection>> earlier) {
-        List<Resolution> resolutions = earlier.getOrDefault(Ids.lowest(item.receiptId()), List.of()).stream()
-                .filter(rejection -> isConflict(rejection.reason()) == isConflict(item.result()))
+    private boolean isCovered(Item item, Map<UUID, List<Rejection>> earlier) {
+        UUID key = Ids.lowest(item.receiptId());
+        List<Resolution> resolutions = findResolutions(earlier, key, isConflict(item.result()));
+        if (item.isRejected() && !resolutions.isEmpty()) {
+            return true;
+        }
+        UUID originalKey = originalKey(item);
+        boolean isDismissedAsConflict = !originalKey.equals(key)
+                && findResolutions(earlier, originalKey, true).contains(Resolution.DISMISSED);
+        return isDismissedAsConflict || resolutions.contains(Resolution.DISMISSED);
+    }
+
+    private static List<Resolution> findResolutions(Map<UUID, List<Rejection>> earlier, UUID key, boolean ofConflicts) {
+        return earlier.getOrDefault(key, List.of()).stream()
+                .filter(rejection -> isConflict(rejection.reason()) == ofConflicts)
                 .map(Rejection::resolution)
                 .toList();
-        return resolutions.contains(Resolution.DISMISSED)
-                || (item.isRejected() && resolutions.contains(Resolution.OPEN));
+    }
+
+    /** The key of the provider's id, if the event was recorded as new for another consumer; otherwise its own key. */
+    private UUID originalKey(Item item) {
+        return Ids.lowest(webhookRetries.withOriginalId(item.event).contentId());
     }
 
     private static boolean isConflict(String reason) {

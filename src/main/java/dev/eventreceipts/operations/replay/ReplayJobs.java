@@ -76,7 +76,8 @@ public class ReplayJobs {
     /**
      * Loads changed contract files, and counts what a replay would process.
      *
-     * @throws ProblemException with 400 if no contract declares the consumer, or the period ends before it begins
+     * @throws ProblemException with 400 if no contract declares the consumer, a contract file is invalid, or the period
+     *     ends before it begins
      */
     public ReplayPreview preview(Selection selection) {
         contracts.reload();
@@ -86,7 +87,13 @@ public class ReplayJobs {
         }
         ProblemType.INVALID_PARAMETER.throwIf(
                 filter.end().time().isBefore(filter.start().time()),
-                "The period ends before it begins. Check its start (from) and its end (to).");
+                "The period ends before it begins. Swap the two times.");
+        contracts.problem().ifPresent(problem -> {
+            throw new ProblemException(
+                    ProblemType.INVALID_CONTRACT,
+                    "The contract files are not valid, so the replay would use the previous contracts. Correct them first: "
+                            + problem);
+        });
         return steps.preview(filter);
     }
 

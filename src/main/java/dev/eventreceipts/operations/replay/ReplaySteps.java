@@ -111,7 +111,11 @@ class ReplaySteps implements JobKind<Selection> {
                     replayed.stream()
                             .map(item -> "/receipts/" + item.receiptId())
                             .toList());
-            return replayed.stream().map(Item::result).toList();
+            Set<UUID> counted = new HashSet<>();
+            return replayed.stream()
+                    .filter(item -> counted.add(item.countingKey()))
+                    .map(Item::result)
+                    .toList();
         });
     }
 
@@ -140,7 +144,7 @@ class ReplaySteps implements JobKind<Selection> {
                 if (counted.isEmpty()) {
                     oldest = item.event().arrivedAt();
                 }
-                if (counted.add(item.event().contentId())) {
+                if (counted.add(item.countingKey())) {
                     results.merge(item.result(), 1L, Long::sum);
                 }
             }

@@ -1,6 +1,7 @@
 package dev.eventreceipts.operations.replay;
 
 import dev.eventreceipts.core.cloudevent.Ids;
+import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.ledger.Events;
 import dev.eventreceipts.core.ledger.RecordedEvent;
@@ -170,8 +171,19 @@ class StoredEvents {
                 .between(null, until)
                 .where(Conditions.equal("resolution", Resolution.OPEN))
                 .where(filter.matches(consumer))
+                .where(isAvailableTo(consumer))
                 .oldestFirst()
                 .withPayloads("input");
+    }
+
+    /** Another consumer's identity conflict is left out, because its id belongs to an earlier event. */
+    private Specification<Rejection> isAvailableTo(ConsumerContract consumer) {
+        Specification<Rejection> isOwn = Conditions.equal("consumer", consumer.id());
+        Specification<Rejection> reachedNoConsumer = Conditions.equal("consumer", "");
+        Specification<Rejection> isConflict = Conditions.equal("reason", Reason.IDENTITY_CONFLICT.code());
+        Specification<Rejection> isRecent = Conditions.between("firstSeenAt", oldestDeduplicated(), null);
+        return Specification.anyOf(
+                isOwn, reachedNoConsumer, Specification.not(isConflict).and(isRecent));
     }
 
     private Search<RecordedEvent> searchRecordedOnArrival(

@@ -36,7 +36,7 @@ function prepare(root) {
   root.querySelectorAll('button[data-copy], button[data-unfold], .filter, .select-all').forEach(control => { control.hidden = false; });
   root.querySelectorAll('input[data-value]').forEach(input => { // in the time zone of the reader
     const at = new Date(input.dataset.value);
-    input.value = new Date(at - at.getTimezoneOffset() * 60000).toISOString().slice(0, 16);
+    input.value = new Date(at - at.getTimezoneOffset() * 60000).toISOString().slice(0, input.step ? 19 : 16);
   });
   root.querySelectorAll('.timeline li + li time').forEach(time => { // hides a time that equals the previous one
     const before = time.closest('li').previousElementSibling.querySelector('time');

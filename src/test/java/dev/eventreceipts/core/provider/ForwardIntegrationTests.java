@@ -655,7 +655,7 @@ class ForwardIntegrationTests {
                     {"events": {"consumer": "forward-github"}, "reason": "new service"}""");
 
             assertThat(replay.status()).as(replay.text()).isEqualTo(202);
-            awaitFailureWithoutRequest(operator(after), "forward-github");
+            assertThat(replay.at("/total")).isEqualTo("0");
             Request request = forwarded(1).get(0);
             assertThat(request.body).isEqualTo("{ \"action\": \"opened\" }");
             assertThat(request.headers.get("X-GitHub-Event")).containsExactly("issues");

@@ -10,6 +10,7 @@ import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.ledger.LedgerRetention;
 import dev.eventreceipts.core.revision.ContractDirectory;
+import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.support.database.Database;
 import java.io.IOException;
 import java.time.Instant;
@@ -223,6 +224,50 @@ class WebhookRetryIntegrationTests {
 
         erase("stripe", recorded.at("/event/id"));
         assertThat(ada.get(conflict).status()).isEqualTo(404);
+    }
+
+    @Test
+    void replayLeavesOutADismissedConflictThatAnotherConsumerHasRecordedAsNew() {
+        String start = Instant.now().toString();
+        declareOther("types: [paid]");
+        try {
+            stripe(100, 1).send();
+            stripe(200, 1).send();
+            Map.of("all", "/record-as-new", "other", "/dismiss").forEach((consumer, action) -> {
+                String conflict = ada.get("/rejections?id=" + id + "&consumer=" + consumer)
+                        .at("/items/0/href");
+                assertThat(ada.post(conflict + action, JSON, REASON).status()).isLessThan(300);
+            });
+
+            assertThat(countReplayForOther(start)).isEqualTo("0");
+        } finally {
+            declareOther("types: [none]");
+        }
+    }
+
+    @Test
+    void replayCountsTheCopiesOfTwoApiVersionsOnce() {
+        String start = Instant.now().toString();
+        for (String version : List.of("old", "new")) {
+            String body = "{\"id\":\"%s\",\"type\":\"copied\",\"api_version\":\"%s\"}".formatted(id, version);
+            new Request("stripe", Map.of(), body).send();
+        }
+        declareOther("types: [copied], versions: ['*']");
+
+        assertThat(countReplayForOther(start)).isEqualTo("1");
+    }
+
+    private static void declareOther(String keys) {
+        CONTRACTS.write("other", "{ id: other, %s }".formatted(keys));
+        running.bean(ContractRegistry.class).reload();
+    }
+
+    private static String countReplayForOther(String from) {
+        return ada.post(
+                        "/replays",
+                        JSON,
+                        "{\"preview\":true,\"events\":{\"consumer\":\"other\",\"from\":\"%s\"}}".formatted(from))
+                .at("/total");
     }
 
     @Test

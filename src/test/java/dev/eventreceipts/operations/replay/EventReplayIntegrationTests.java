@@ -270,6 +270,41 @@ class EventReplayIntegrationTests {
             assertThat(again.path("results").toString()).isEqualTo("{}");
         }
 
+        @Test
+        void correctedEventLeavesNoOpenRejection() {
+            String strict = "types: [%s], versions: [1]".formatted(Receiver.TYPE);
+            declare("invoices", strict);
+            deliver("a", Receiver.TYPE, Receiver.data(2, "paid"));
+            deliver("a", Receiver.TYPE, Receiver.data(1, "paid"));
+            resolver.run();
+            declare("mail", strict);
+
+            assertThat(replay("invoices", "")).isEqualTo("{}");
+            assertThat(replay("mail", "")).contains("\"effect-recorded\":1");
+
+            resolver.run();
+            assertThat(openRejections()).isEmpty();
+        }
+
+        @Test
+        void identityConflictOfAnotherConsumerIsNotRecordedAsTheEvent() {
+            deliverAttempt("a", "paid", 1);
+            String conflictAt = receiver.get(deliverAttempt("a", "lost", 1).at("/rejection"))
+                    .at("/firstSeenAt");
+            declare("mail", "types: [%s]".formatted(Receiver.TYPE));
+
+            assertThat(replay("mail", ",\"from\":\"%s\"".formatted(conflictAt))).isEqualTo("{}");
+        }
+
+        @Test
+        void replayDoesNotStartWhileAContractFileIsInvalid() {
+            changeOrders("wen: [/status=paid]");
+
+            assertThat(act("/replays", "{%s}".formatted(eventsFor("orders", "")))
+                            .at("/detail"))
+                    .contains("unknown key wen");
+        }
+
         /** Like a provider's retry, each attempt differs in a field that nobody reads. */
         private Response deliverAttempt(String id, String status, int attempt) {
             String data = "{\"schemaVersion\":1,\"status\":\"%s\",\"attempt\":%d}";

@@ -142,6 +142,22 @@ class ReplayAfterRetentionIntegrationTests {
         await().until(() -> receiver.get(message).state().equals("confirmed"));
     }
 
+    @Test
+    void rejectionOfAnotherConsumerIsNotReplayedAgainAfterTheReceiptHasExpired() {
+        receiver.binary(id, Receiver.data(2, "paid"));
+        changeContract("billing", "versions: [2]");
+        String request = "{\"events\":{\"consumer\":\"billing\"}}";
+        String replay = receiver.post("/replays", JSON, request).at("/href");
+        await().until(() -> receiver.get(replay).state().equals("finished"));
+        assertThat(receiver.items("/receipts", id)).hasSize(1);
+
+        ManualRetention.removeAll(running, true);
+        running.bean(JdbcTemplate.class)
+                .update("update event_receipts_rejection set first_seen_at = now() - interval '100 days'");
+
+        assertThat(receiver.post("/replays", JSON, request).at("/total")).isEqualTo("0");
+    }
+
     private void changeContract(String consumer, String settings) {
         contracts.write(consumer, yaml(consumer, settings));
         ContractDirectory.reload(running.bean(ContractRegistry.class));
