@@ -2,8 +2,6 @@
 event-receipts:
   path: ""
   trust-localhost: true # without credentials, the program listens on 127.0.0.1 only
-  boundary:
-    name: orders
 
 standalone:
   program: true # enables the sample contract; without credentials, a tunnel on this machine may deliver events

@@ -69,7 +69,8 @@ public @interface WebhookListener {
      * The schema versions that the listener accepts. Required for a provider that sends its API version, unless the
      * method takes a class of stripe-java: then the default is what the SDK can read.
      *
-     * @return numbers, names, or patterns such as {@code 2026-*} and {@code *}; empty for version 1
+     * @return numbers, names, or patterns such as {@code 2026-*} and {@code *}; empty for version 1 and for events
+     *     without a version. If it lists anything but {@code *}, a CloudEvent must name its version
      */
     String[] versions() default {};
 

@@ -1,10 +1,8 @@
 package dev.eventreceipts.autoconfigure;
 
 import dev.eventreceipts.core.cloudevent.CloudEventReader;
-import dev.eventreceipts.core.cloudevent.EventRules.Boundary;
+import dev.eventreceipts.core.cloudevent.EventRules;
 import dev.eventreceipts.core.contract.ConsumerContract;
-import dev.eventreceipts.core.producer.CloudEventsProducer;
-import dev.eventreceipts.core.producer.Producer;
 import dev.eventreceipts.core.producer.ProducerProperties;
 import dev.eventreceipts.core.producer.Producers;
 import dev.eventreceipts.core.producer.Provider;
@@ -25,7 +23,6 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
-import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.web.server.Ssl;
 import org.springframework.context.ApplicationContext;
@@ -36,8 +33,6 @@ import org.springframework.core.env.Environment;
 final class StartupLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(StartupLog.class);
-
-    private static final String SOURCES = "event-receipts.boundary.sources";
 
     private final ReceiverContext receiver;
     private final Settings settings;
@@ -50,7 +45,7 @@ final class StartupLog {
     private final boolean isOpen;
     private final boolean hasConsole;
     private final HostDatabase database;
-    private final Boundary boundary;
+    private final EventRules rules;
     private final ContractRegistry contracts;
 
     private volatile boolean hasLogged;
@@ -67,7 +62,7 @@ final class StartupLog {
         this.isOpen = beans.getBean(LocalAccess.class).isOpen();
         this.hasConsole = beans.getBeanNamesForType(ReceiverConfiguration.Console.class).length > 0;
         this.database = beans.getBean(HostDatabase.class);
-        this.boundary = beans.getBean(CloudEventReader.class).boundary();
+        this.rules = beans.getBean(CloudEventReader.class).rules();
         this.contracts = beans.getBean(ContractRegistry.class);
     }
 
@@ -81,22 +76,39 @@ final class StartupLog {
                 contracts.current().all().stream().map(ConsumerContract::id).toList();
         String address = server() + environment.getProperty("server.servlet.context-path", "") + path;
         LOG.info(
-                "Event Receipts {} listens on {} {}. Database: {}.{} Contracts: {}",
+                "Event Receipts {} listens on {} {}. Database: {}. Contracts: {}",
                 beans.getEnvironment().getProperty("spring.application.version"),
                 address,
                 isOpen ? "for this machine only, because no credentials are configured" : "with credentials",
                 database.url(),
-                hasOnlyProviders()
-                        ? ""
-                        : " Boundary %s: %s.".formatted(boundary.name(), String.join(", ", boundary.sources())),
                 consumers.isEmpty() ? "none" : String.join(", ", consumers) + " from " + contracts.origin());
         LOG.info("Producers send to {}. Console: {}", String.join(", ", deliveryAddresses(address)), console(address));
+        describeRules();
         warnAboutAccess();
         warnAboutContracts();
         warnAboutSources();
         producers.providers().forEach(StartupLog::describeForwarding);
         if (!isOpen && database.isForTrials()) {
             LOG.warn(HostDatabase.TRIAL_WARNING);
+        }
+    }
+
+    private void describeRules() {
+        List<String> requirements = new ArrayList<>();
+        if (rules.requireSubject()) {
+            requirements.add("a subject");
+        }
+        if (!rules.boundary().sources().contains("*")) {
+            requirements.add("a source that matches "
+                    + String.join(" or ", rules.boundary().sources()));
+        }
+        if (contracts.isSample() && producers.names().isEmpty()) {
+            requirements.add("a schemaVersion in its data");
+            LOG.info(
+                    "The sample's strict rules apply, because there are neither contracts nor producers: an event needs {}. To receive your own events, put a contract into the directory contracts, and restart",
+                    String.join(" and ", requirements));
+        } else if (!requirements.isEmpty()) {
+            LOG.info("As configured, each CloudEvent needs {}", String.join(" and ", requirements));
         }
     }
 
@@ -115,7 +127,7 @@ final class StartupLog {
         return (hasTls ? "https://" : "http://") + (name.contains(":") ? "[" + name + "]" : name) + ":" + port;
     }
 
-    /** If so, no producer sends CloudEvents, and the log omits their URL and the boundary. */
+    /** If so, no producer sends CloudEvents, and the log omits their URL. */
     private boolean hasOnlyProviders() {
         return !producers.providers().isEmpty()
                 && producers.cloudEventsProducers().isEmpty();
@@ -189,14 +201,8 @@ final class StartupLog {
     }
 
     private void warnAboutSources() {
-        Set<String> sources = new TreeSet<>(boundary.sources());
-        for (Producer producer : producers.all()) {
-            if (producer instanceof CloudEventsProducer) {
-                sources.addAll(producer.sources());
-            } else {
-                sources.removeAll(producer.sources());
-            }
-        }
+        Set<String> sources = new TreeSet<>(rules.boundary().sources());
+        producers.cloudEventsProducers().forEach(producer -> sources.addAll(producer.sources()));
         sources.stream()
                 .filter(source -> source.matches("urn:[^:]+|\\w+://[^/#]+|.+\\*"))
                 .forEach(source -> LOG.warn(
@@ -204,10 +210,5 @@ final class StartupLog {
                         source,
                         source.replaceFirst("[:/]?\\*$", ""),
                         source.startsWith("urn:") ? ":" : "/"));
-        var configured = Binder.get(environment).bind(SOURCES, Bindable.listOf(String.class));
-        if (host.isStandalone() && !contracts.isSample() && producers.names().isEmpty() && !configured.isBound()) {
-            String allowed = String.join(" or ", boundary.sources());
-            LOG.warn("{} is not configured. Events are rejected unless their source begins with {}", SOURCES, allowed);
-        }
     }
 }

@@ -291,6 +291,11 @@ final class Model {
                 .isEmpty();
     }
 
+    boolean requiresVersion(String type, String id) {
+        return consumersOf(type, id).stream()
+                .anyMatch(consumer -> !contracts.get(consumer).versions.equals(Set.of("*")));
+    }
+
     private List<String> consumersOf(String type, String id) {
         return contracts.keySet().stream()
                 .filter(consumer -> contracts.get(consumer).types.contains(type))

@@ -149,6 +149,7 @@ final class Scenario implements AutoCloseable {
     private void start() {
         List<String> settings = new ArrayList<>(List.of(
                 "--event-receipts.contracts=" + contracts.path(),
+                "--event-receipts.require-subject=true",
                 "--event-receipts.schema-version.default=" + defaultVersion,
                 "--event-receipts.operators.ada.role=admin",
                 "--event-receipts.operators.ada.password=" + BCrypt.hashpw("secret", BCrypt.gensalt(4))));
@@ -348,9 +349,11 @@ final class Scenario implements AutoCloseable {
     /** One of the latest few ids, so that duplicates, conflicts and corrections are frequent. */
     private Event randomEvent() {
         int number = deliveries++ / 4 + random.nextInt(6);
-        int version = namesVersion(number) ? pick(VERSIONS) : defaultVersion;
+        String type = TYPES.get(number % TYPES.size());
+        int assumed = model.requiresVersion(type, "event-" + number) ? defaultVersion : 1;
+        int version = namesVersion(number) ? pick(VERSIONS) : assumed;
         String status = random.nextInt(6) == 0 ? "changed" : "first";
-        return new Event("event-" + number, TYPES.get(number % TYPES.size()), version, status);
+        return new Event("event-" + number, type, version, status);
     }
 
     private List<Event> randomBatch() {

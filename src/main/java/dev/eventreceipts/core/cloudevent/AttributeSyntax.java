@@ -32,6 +32,7 @@ public final class AttributeSyntax {
                     + "(?:[Zz]|([+-])([01]\\d|2[0-3]):([0-5]\\d))");
 
     private static final Pattern QUOTED = Pattern.compile("\"((?:[^\"\\\\]|\\\\.)*+)\"");
+    private static final Pattern LONE_PERCENT_SIGN = Pattern.compile("%(?!\\p{XDigit}{2})");
     private static final Pattern ESCAPED = Pattern.compile("\\\\(.)");
 
     private AttributeSyntax() {}
@@ -128,7 +129,8 @@ public final class AttributeSyntax {
 
     /**
      * The value of a {@code ce-} header (CloudEvents HTTP binding 1.0.2 section 3.1.3.2): unquoted, then
-     * percent-decoded once. Null if that is not UTF-8.
+     * percent-decoded once. Null if that is not UTF-8. A value with a {@code %} that begins no escape is not decoded,
+     * because the official SDKs for Java and JavaScript do not encode.
      */
     static @Nullable String decodeHeader(String value) {
         if (all(value, c -> c <= '~' && c != '%' && c != '"')) {
@@ -136,12 +138,9 @@ public final class AttributeSyntax {
         }
         Matcher quoted = QUOTED.matcher(value);
         String content = quoted.matches() ? ESCAPED.matcher(quoted.group(1)).replaceAll("$1") : value;
-        try {
-            // Tomcat reads each byte of a header as one character
-            return StrictJson.decodeUtf8(
-                    StringUtils.uriDecode(content, StandardCharsets.ISO_8859_1).getBytes(StandardCharsets.ISO_8859_1));
-        } catch (IllegalArgumentException e) {
-            return null;
-        }
+        boolean isEncoded = !LONE_PERCENT_SIGN.matcher(content).find();
+        String bytes = isEncoded ? StringUtils.uriDecode(content, StandardCharsets.ISO_8859_1) : content;
+        // Tomcat reads each byte of a header as one character
+        return StrictJson.decodeUtf8(bytes.getBytes(StandardCharsets.ISO_8859_1));
     }
 }

@@ -33,15 +33,24 @@ public final class CloudEventReader {
 
     private final EventRules rules;
     private final Map<String, Function<Delivery, Map<String, Object>>> webhooks;
+    private final @Nullable Long storedVersion;
 
     /** @param webhooks for each provider's producer name, the function that finds the attributes in its webhooks */
     public CloudEventReader(EventRules rules, Map<String, Function<Delivery, Map<String, Object>>> webhooks) {
+        this(rules, webhooks, null);
+    }
+
+    private CloudEventReader(
+            EventRules rules,
+            Map<String, Function<Delivery, Map<String, Object>>> webhooks,
+            @Nullable Long storedVersion) {
+        this.storedVersion = storedVersion;
         this.rules = rules;
         this.webhooks = webhooks;
     }
 
-    public EventRules.Boundary boundary() {
-        return rules.boundary();
+    public EventRules rules() {
+        return rules;
     }
 
     /** Where an event's data has its schema version. */
@@ -49,9 +58,9 @@ public final class CloudEventReader {
         return rules.schemaVersion().pointer();
     }
 
-    /** A reader that gives this schema version to data that names none. */
-    public CloudEventReader withDefaultVersion(long version) {
-        return new CloudEventReader(rules.withDefaultVersion(version), webhooks);
+    /** A reader that gives this schema version to data that names none, whatever the settings and contracts say now. */
+    public CloudEventReader withStoredVersion(long version) {
+        return new CloudEventReader(rules, webhooks, version);
     }
 
     /**
@@ -138,7 +147,7 @@ public final class CloudEventReader {
         return webhook == null
                 ? RawEvent.fromHeaders(delivery, contentType)
                 : new RawEvent(
-                        webhook.apply(delivery), false, true, contentType, delivery.body(), delivery.json(), null);
+                        webhook.apply(delivery), null, true, contentType, delivery.body(), delivery.json(), null);
     }
 
     /** Null unless the body is a whole event or a batch. Dapr sends such events to Kafka without a content type. */
@@ -163,7 +172,9 @@ public final class CloudEventReader {
         boolean isWebhook = delivery.producer() != null && webhooks.containsKey(delivery.producer());
         // Like a provider, the receiver does not follow the rules that are configured for producers of CloudEvents.
         boolean isOwn = OwnEvents.PRODUCER.equals(delivery.producer());
-        return new EventValidator(rules, versions, raw, isWebhook || isOwn).validate(delivery);
+        return new EventValidator(
+                        rules, versions.forProducer(delivery.producer()), raw, isWebhook || isOwn, storedVersion)
+                .validate(delivery);
     }
 
     /** One invalid event rejects the whole batch; the location of each violation is its event's index. */

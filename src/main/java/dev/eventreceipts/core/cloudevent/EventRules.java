@@ -18,7 +18,7 @@ import tools.jackson.core.JsonPointer;
 @ConfigurationProperties("event-receipts")
 public record EventRules(
         @DefaultValue Boundary boundary,
-        @DefaultValue("true") boolean requireSubject,
+        @DefaultValue("false") boolean requireSubject,
         @DefaultValue SchemaVersion schemaVersion) {
 
     /**
@@ -46,15 +46,12 @@ public record EventRules(
      * Where events name the schema version of their data.
      *
      * @param pointer a JSON Pointer into the data
-     * @param defaultVersion the version of data that names none; without it, such events are rejected
+     * @param defaultVersion the version of data that names none, if a consumer of its type lists specific versions.
+     *     Without it, such events are rejected
      */
     public record SchemaVersion(
             @DefaultValue("/schemaVersion") JsonPointer pointer,
             @Nullable @Name("default") Long defaultVersion) {}
-
-    EventRules withDefaultVersion(long version) {
-        return new EventRules(boundary, requireSubject, new SchemaVersion(schemaVersion.pointer, version));
-    }
 
     /** A provider's webhook is always inside the boundary, needs no subject, and has schema version 1 by default. */
     EventRules forWebhooks() {

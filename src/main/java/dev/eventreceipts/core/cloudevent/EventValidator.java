@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.StringUtils;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.MissingNode;
@@ -41,12 +42,16 @@ final class EventValidator {
     private final KnownVersions versions;
     private final RawEvent raw;
     private final boolean isWebhook;
+    private final @Nullable Long storedVersion;
     private final List<Violation> violations = new ArrayList<>(0);
 
     /**
      * @param isWebhook whether the event comes from a provider, which does not follow the configured {@link EventRules}
+     * @param storedVersion in a replay, the version that the event got when it arrived
      */
-    EventValidator(EventRules rules, KnownVersions versions, RawEvent raw, boolean isWebhook) {
+    EventValidator(
+            EventRules rules, KnownVersions versions, RawEvent raw, boolean isWebhook, @Nullable Long storedVersion) {
+        this.storedVersion = storedVersion;
         this.rules = isWebhook ? rules.forWebhooks() : rules;
         this.isWebhook = isWebhook;
         this.versions = versions;
@@ -57,10 +62,12 @@ final class EventValidator {
     ReadResult validate(Delivery delivery) {
         for (String name : REQUIRED) {
             if (isMissing(name)) {
+                String setting =
+                        name.equals("subject") ? " To make it optional, set event-receipts.require-subject=false." : "";
                 add(new Violation(
                         Reason.MISSING_ATTRIBUTE,
                         name,
-                        "The attribute " + name + " must be given as a non-empty string."));
+                        "The attribute " + name + " must be given as a non-empty string." + setting));
             }
         }
         if (raw.attributes().get("specversion") instanceof String version
@@ -77,17 +84,21 @@ final class EventValidator {
         String dataschema = read("dataschema", AttributeSyntax::isAbsoluteUri, "must be a URI with a scheme");
         String datacontenttype = readMediaType();
         Map<String, Object> extensions = readExtensions();
-        if (raw.hasIllegalName()) {
+        if (raw.illegalName() != null) {
+            JsonNode quoted =
+                    JsonNodeFactory.instance.stringNode(StringUtils.truncate(raw.illegalName(), MAX_NAME_IN_REASON));
             add(
                     Reason.INVALID_ATTRIBUTE_NAME,
-                    "Attribute names must consist of lower-case ASCII letters and digits, and must not be data.");
+                    "Rename or remove the attribute " + quoted
+                            + ". Attribute names must consist of lower-case ASCII letters and digits, and must not be data.");
         }
         if (source != null && !EventRules.contains(rules.boundary().sources(), source)) {
             String boundary = rules.boundary().name();
             add(new Violation(
                     Reason.SOURCE_OUTSIDE_BOUNDARY,
                     boundary,
-                    "The source must belong to the boundary " + boundary + "."));
+                    "The source must belong to the boundary " + boundary
+                            + ". To accept it, add it to event-receipts.boundary.sources."));
         }
         Data data = readData(datacontenttype, type);
         if (isWebhook && data == null && !violations.isEmpty()) {
@@ -114,7 +125,7 @@ final class EventValidator {
                 data.bytes(),
                 data.json(),
                 schemaVersion,
-                rules.schemaVersion().defaultVersion());
+                findDefaultVersion(type));
         return new ReadResult.Valid(List.of(new ReadResult.Item(event, delivery)), false);
     }
 
@@ -181,8 +192,7 @@ final class EventValidator {
         }
         byte[] bytes = raw.data();
         JsonNode json = raw.json();
-        boolean anyMediaType =
-                rules.schemaVersion().defaultVersion() != null && (type == null || !versions.readsData(type));
+        boolean anyMediaType = allowsAnyMediaType(type);
         if (mediaType == null || mediaType.endsWith("/json") || mediaType.endsWith("+json")) {
             if (json == null && bytes != null && bytes.length > 0) {
                 json = isWebhook ? StrictJson.parse(bytes) : StrictJson.parseCloudEvent(bytes);
@@ -193,7 +203,9 @@ final class EventValidator {
                 }
             }
         } else if (!anyMediaType && bytes != null && !isAvro(datacontenttype, type)) {
-            add(Reason.UNSUPPORTED_CONTENT_TYPE, "The media type of the data must be JSON.");
+            add(
+                    Reason.UNSUPPORTED_CONTENT_TYPE,
+                    "The media type of the data must be JSON, because a consumer reads its fields or its schema version.");
             return null;
         } else if (json != null) {
             // JSON format 1.0.2 section 3.1.1
@@ -206,6 +218,27 @@ final class EventValidator {
         }
         return new Data(
                 bytes == null || bytes.length == 0 ? null : bytes, json == null ? MissingNode.getInstance() : json);
+    }
+
+    /** An event without a valid type is rejected anyway, and no contract says that it needs a version. */
+    private boolean requiresVersion(@Nullable String type) {
+        return type != null && versions.requiresVersion(type);
+    }
+
+    /** The version of an event that names none; null if it must name one. */
+    private @Nullable Long findDefaultVersion(@Nullable String type) {
+        if (storedVersion != null) {
+            return storedVersion;
+        }
+        return requiresVersion(type) ? rules.schemaVersion().defaultVersion() : Long.valueOf(1);
+    }
+
+    private boolean allowsAnyMediaType(@Nullable String type) {
+        if (!isWebhook && !requiresVersion(type)) {
+            return true;
+        }
+        boolean isRead = type != null && versions.readsData(type);
+        return !isRead && findDefaultVersion(type) != null;
     }
 
     private boolean isAvro(@Nullable String datacontenttype, @Nullable String type) {
@@ -237,27 +270,45 @@ final class EventValidator {
                     : JsonNodeFactory.instance.stringNode(version);
         }
         JsonNode named = json.at(rules.schemaVersion().pointer());
-        if (named.isMissingNode() || named.isNull()) {
-            if (type != null && dataschema != null && versions.knowsDataschema(type, dataschema)) {
-                return null;
-            }
-            if (rules.schemaVersion().defaultVersion() != null) {
-                return JsonNodeFactory.instance.numberNode(rules.schemaVersion().defaultVersion());
-            }
-        } else if (named.isNumber()) {
-            JsonNode integer = toInteger(named);
-            if (integer != null) {
-                return integer;
-            }
-        } else if (named.isString() && type != null && versions.namesVersions(type)) {
+        boolean isAbsent = named.isMissingNode() || named.isNull();
+        return isAbsent ? assumeVersion(type, dataschema) : readNamedVersion(named, type);
+    }
+
+    /** Null if the {@code dataschema} identifies the version, or if the event is invalid without one. */
+    private @Nullable JsonNode assumeVersion(@Nullable String type, @Nullable String dataschema) {
+        if (type != null && dataschema != null && versions.knowsDataschema(type, dataschema)) {
+            return null;
+        }
+        Long version = findDefaultVersion(type);
+        if (version == null) {
+            addMissingVersion("For data without one, set event-receipts.schema-version.default.");
+            return null;
+        }
+        return JsonNodeFactory.instance.numberNode(version);
+    }
+
+    private @Nullable JsonNode readNamedVersion(JsonNode named, @Nullable String type) {
+        JsonNode integer = named.isNumber() ? toInteger(named) : null;
+        if (integer != null) {
+            return integer;
+        }
+        if (type == null || !requiresVersion(type)) {
+            // The contracts decide about any other value. A version is logged, so it must not quote nested data.
+            return JsonNodeFactory.instance.stringNode(named.isContainer() ? "(not a single value)" : named.asString());
+        }
+        if (named.isString() && versions.namesVersions(type)) {
             return named;
         }
+        addMissingVersion("To accept a version that is a string, add it to the consumer's versions.");
+        return null;
+    }
+
+    private void addMissingVersion(String fix) {
+        String detail =
+                "A consumer of this type lists versions, so the data must be JSON with its schema version as an integer at %s (event-receipts.schema-version.pointer). %s";
         add(
                 Reason.MISSING_SCHEMA_VERSION,
-                "The data must be JSON with its schema version as an integer at "
-                        + rules.schemaVersion().pointer()
-                        + ". For data without one, set event-receipts.schema-version.default.");
-        return null;
+                detail.formatted(rules.schemaVersion().pointer(), fix));
     }
 
     /** A LongNode for {@code 1}, {@code 1.0} and {@code 1e0}; null for a fraction. */

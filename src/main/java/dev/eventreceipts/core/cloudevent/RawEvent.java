@@ -15,7 +15,7 @@ import tools.jackson.databind.JsonNode;
  *
  * @param attributes those with a legal name, in the producer's order: a String, Integer or Boolean, or the
  *     {@link Problem} that leaves the attribute without a value
- * @param hasIllegalName whether an attribute has an illegal name
+ * @param illegalName an attribute name that the specification forbids; null if there is none
  * @param contentType the {@code Content-Type} of a delivery in binary mode
  * @param data as received; null where the event has none. In binary mode there is always a body, perhaps an empty one
  * @param json the {@code data} member of an event in structured mode, or the body if it is parsed already
@@ -23,7 +23,7 @@ import tools.jackson.databind.JsonNode;
  */
 record RawEvent(
         Map<String, Object> attributes,
-        boolean hasIllegalName,
+        @Nullable String illegalName,
         boolean binary,
         @Nullable String contentType,
         byte @Nullable [] data,
@@ -47,14 +47,14 @@ record RawEvent(
     /** Reads binary mode: attributes in headers, data in the body (CloudEvents HTTP binding 1.0.2 section 3.1). */
     static RawEvent fromHeaders(Delivery delivery, @Nullable String contentType) {
         Map<String, Object> attributes = new LinkedHashMap<>();
-        boolean hasIllegalName = false;
+        String illegalName = null;
         for (Header header : delivery.headers()) {
             if (!header.name().regionMatches(true, 0, "ce-", 0, 3)) {
                 continue;
             }
             String name = header.name().substring(3).toLowerCase(Locale.ROOT);
             if (!AttributeSyntax.isName(name)) {
-                hasIllegalName = true;
+                illegalName = name;
             } else if (name.equals("datacontenttype")) {
                 attributes.put(name, Problem.SECOND_CONTENT_TYPE);
             } else {
@@ -64,7 +64,7 @@ record RawEvent(
                 }
             }
         }
-        return new RawEvent(attributes, hasIllegalName, true, contentType, delivery.body(), null, null);
+        return new RawEvent(attributes, illegalName, true, contentType, delivery.body(), null, null);
     }
 
     /**
@@ -75,7 +75,7 @@ record RawEvent(
      */
     static RawEvent fromJson(JsonParser parser, String text) {
         Map<String, Object> attributes = new LinkedHashMap<>();
-        boolean hasIllegalName = false;
+        String illegalName = null;
         byte[] data = null;
         JsonNode json = null;
         String dataProblem = null;
@@ -97,13 +97,13 @@ record RawEvent(
                     }
                 }
             } else if (!AttributeSyntax.isName(name)) {
-                hasIllegalName = true;
+                illegalName = name;
                 parser.skipChildren();
             } else if (token != JsonToken.VALUE_NULL) {
                 attributes.put(name, readAttribute(parser, token));
             }
         }
-        return new RawEvent(attributes, hasIllegalName, false, null, data, json, dataProblem);
+        return new RawEvent(attributes, illegalName, false, null, data, json, dataProblem);
     }
 
     private static Object readAttribute(JsonParser parser, JsonToken token) {

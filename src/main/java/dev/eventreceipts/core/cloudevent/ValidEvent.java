@@ -9,7 +9,7 @@ import tools.jackson.databind.JsonNode;
 /**
  * An event that has passed validation. No contract has been applied yet. All texts are as the producer wrote them.
  *
- * @param subject null only where the receiver does not require one
+ * @param subject null if the event has none
  * @param time RFC 3339
  * @param dataschema an absolute URI
  * @param datacontenttype a media type; in binary mode the {@code Content-Type}
@@ -17,8 +17,8 @@ import tools.jackson.databind.JsonNode;
  * @param data the bytes of the data as received; null where the event has none
  * @param json the data as JSON; a missing node where it is not JSON or absent
  * @param schemaVersion what the data names as its schema version: an integer, or a text where a consumer of the type
- *     declares names; {@code avro-id 17} where Avro data begins with that schema id; null where {@code dataschema}
- *     alone identifies the version
+ *     declares names or none lists versions; {@code avro-id 17} where Avro data begins with that schema id; null where
+ *     {@code dataschema} alone identifies the version
  * @param defaultVersion the version for consumers that do not declare this {@code dataschema}; null if there is none
  */
 public record ValidEvent(

@@ -9,7 +9,7 @@
  *   <li>{@code specversion} is {@code 1.0}.
  *   <li>All attributes are well-formed.
  *   <li>{@code source} is inside the boundary.
- *   <li>The data is readable and names its schema version.
+ *   <li>The data is readable. If a consumer of the type lists specific versions, the data names its schema version.
  * </ol>
  *
  * <p>After that, the contracts give their verdicts, and the ledger detects duplicates.

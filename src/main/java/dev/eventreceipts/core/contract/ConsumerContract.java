@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.StringUtils;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
@@ -27,7 +27,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
  * @param types the event types that it subscribes to; one that ends in {@code *} is a prefix
  * @param when the conditions that an event must meet to be read and delivered; other events are filtered
  * @param resultVersion the version of the projection, at least 1
- * @param accepts the schema versions that it accepts, at least one
+ * @param accepts the schema versions that it lists; see {@link #acceptedVersions}
  * @param reads the fields that it reads, in the order of the projection; nothing else is compared or recorded
  * @param order how the events of a key reach the target; null if they may overtake each other
  * @param deliverTo the name of the target that gets each recorded event; null if there is none
@@ -40,7 +40,7 @@ public record ConsumerContract(
         List<String> types,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Condition> when,
         int resultVersion,
-        List<AcceptedVersion> accepts,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<AcceptedVersion> accepts,
         List<Field> reads,
         @Nullable Ordering order,
         @Nullable String deliverTo,
@@ -48,6 +48,8 @@ public record ConsumerContract(
 
     /** Followed by a producer's name, this is the name of the target that {@code forward-to} declares. */
     public static final String FORWARD_PREFIX = "forward-";
+
+    private static final List<AcceptedVersion> ONLY_VERSION_1 = AcceptedVersion.fromNames(List.of("1"));
 
     /** @throws InvalidContractException if the contract contradicts itself */
     public ConsumerContract {
@@ -66,7 +68,6 @@ public record ConsumerContract(
                     "may have a * only at the end, as in com.github.*");
         }
         Checks.require(resultVersion > 0, "/result-version", "must be a whole number from 1");
-        Checks.require(!accepts.isEmpty(), "/accepts", "must list at least one schema version: [{ version: 1 }]");
         Checks.distinct("/types", types, "", type -> type);
         Checks.distinct("/accepts", accepts, "/version", each -> each.hasNumber() ? each.version() : null);
         Checks.distinct("/accepts", accepts, "/name", AcceptedVersion::name);
@@ -83,7 +84,7 @@ public record ConsumerContract(
     }
 
     /**
-     * A file may leave out {@code result-version} and {@code accepts}. Both are then version 1.
+     * A file may leave out {@code result-version}, which is then 1, and {@code accepts}.
      *
      * @param versions a short form of {@code accepts}, as a listener writes it
      */
@@ -101,7 +102,11 @@ public record ConsumerContract(
             @Nullable String deliverTo) {
         Checks.require(
                 accepts == null || versions == null, "/versions", "is a short form of accepts. Write only one of them");
-        List<String> names = versions == null ? List.of("1") : Checks.copyOf("/versions", versions);
+        Checks.require(
+                !List.of().equals(accepts) && !List.of().equals(versions),
+                "/accepts",
+                "must list at least one schema version: [{ version: 1 }]");
+        List<String> names = versions == null ? List.of() : Checks.copyOf("/versions", versions);
         return new ConsumerContract(
                 id,
                 from,
@@ -113,6 +118,16 @@ public record ConsumerContract(
                 order,
                 deliverTo,
                 null);
+    }
+
+    /** The listed versions. A contract that lists none accepts version 1, which its events need not name. */
+    public List<AcceptedVersion> acceptedVersions() {
+        return accepts.isEmpty() ? ONLY_VERSION_1 : accepts;
+    }
+
+    /** Whether it lists specific versions, so that its events must name one. The pattern {@code *} is not specific. */
+    public boolean listsVersions() {
+        return accepts.stream().anyMatch(version -> !"*".equals(version.name()));
     }
 
     /** This contract with other accepted versions. */
@@ -145,7 +160,11 @@ public record ConsumerContract(
         if (OwnEvents.isOwnType(type)) {
             return subscribesTo(type) && OwnEvents.PRODUCER.equals(producer);
         }
-        return subscribesTo(type) && (from.isEmpty() || (producer != null && from.contains(producer)));
+        return subscribesTo(type) && subscribesToProducer(producer);
+    }
+
+    boolean subscribesToProducer(@Nullable String producer) {
+        return from.isEmpty() || (producer != null && from.contains(producer));
     }
 
     /**
@@ -205,9 +224,7 @@ public record ConsumerContract(
             if (obstacle != null && isUnreadableVersion) {
                 return new Verdict.Rejected(id, List.of(obstacle));
             }
-            String labels = accepts.stream().map(AcceptedVersion::label).collect(Collectors.joining(", "));
-            String detail =
-                    "%s accepts only schema version%s %s.".formatted(id, accepts.size() == 1 ? "" : "s", labels);
+            String detail = explainVersions(event);
             return new Verdict.Rejected(id, List.of(new Violation(Reason.SCHEMA_VERSION_NOT_ACCEPTED, detail)));
         }
         JsonNode data = accepted.read(event);
@@ -224,6 +241,24 @@ public record ConsumerContract(
         return obstacle != null
                 ? new Verdict.Rejected(id, List.of(obstacle))
                 : new ProjectionBuilder(this, accepted, version, data).build(event);
+    }
+
+    private String explainVersions(ValidEvent event) {
+        List<String> labels =
+                acceptedVersions().stream().map(AcceptedVersion::label).toList();
+        String accepted = "%s accepts only schema version%s %s."
+                .formatted(id, labels.size() == 1 ? "" : "s", String.join(", ", labels));
+        JsonNode named = event.schemaVersion();
+        if (named == null || AvroData.isAvro(event.datacontenttype())) {
+            return accepted;
+        }
+        String version = StringUtils.truncate(named.toString());
+        if (accepts.isEmpty()) {
+            return accepted
+                    + " To accept %s and any other version, write versions: [\"*\"] in its contract, or versions = \"*\" on its listener."
+                            .formatted(version);
+        }
+        return accepted + " To accept this event, add %s to its versions.".formatted(version);
     }
 
     /** See {@link Binding#findObstacle}. No change of this contract can remove an obstacle. */
@@ -264,12 +299,13 @@ public record ConsumerContract(
             // If the event has a dataschema, only other consumers declare it.
             String avroId =
                     AvroData.isAvro(event.datacontenttype()) ? AvroData.label(AvroData.schemaId(event.data())) : null;
+            Long assumed = listsVersions() ? event.defaultVersion() : Long.valueOf(1);
             named = avroId != null
                     ? JsonNodeFactory.instance.stringNode(avroId)
-                    : JsonNodeFactory.instance.numberNode(event.defaultVersion());
+                    : JsonNodeFactory.instance.numberNode(assumed);
         }
         JsonNode version = named;
-        return accepts.stream()
+        return acceptedVersions().stream()
                 .filter(each -> each.isNamed(version))
                 .findFirst()
                 .or(() -> accepts.stream().filter(each -> each.matches(version)).findFirst())

@@ -79,6 +79,18 @@ public record Contracts(List<ConsumerContract> all) implements KnownVersions {
     }
 
     @Override
+    public Contracts forProducer(@Nullable String producer) {
+        return new Contracts(all.stream()
+                .filter(contract -> contract.subscribesToProducer(producer))
+                .toList());
+    }
+
+    @Override
+    public boolean requiresVersion(String type) {
+        return anyOf(type, ConsumerContract::listsVersions);
+    }
+
+    @Override
     public boolean readsData(String type) {
         return anyOf(type, ConsumerContract::readsData);
     }

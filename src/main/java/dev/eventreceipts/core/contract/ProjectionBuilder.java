@@ -46,7 +46,8 @@ final class ProjectionBuilder {
                     .formatted(accepted.label(), consumer, accepted.dataschema());
             violations.add(new Violation(Reason.DATASCHEMA_MISMATCH, detail));
         }
-        contract.reads().forEach(this::read);
+        boolean hasOtherMediaType = data.isMissingNode() && event.data() != null;
+        contract.reads().forEach(hasOtherMediaType ? this::rejectAsNotJson : this::read);
         if (accepted.schema() != null) {
             violations.addAll(accepted.schema().violations(data, consumer, accepted.label()));
         }
@@ -106,6 +107,15 @@ final class ProjectionBuilder {
                 entry.set("from", given);
             }
         }
+    }
+
+    /** A default must not replace a value that the producer may have sent with the wrong media type. */
+    private void rejectAsNotJson(Field field) {
+        reject(
+                Reason.MISSING_DATA_FIELD,
+                field,
+                field.pointer(),
+                "needs JSON data with a media type such as application/json");
     }
 
     private void readDefault(Field field, JsonPointer pointer) {

@@ -279,8 +279,7 @@ public class Rejection implements Sized {
      */
     public ReadResult read(CloudEventReader reader, KnownVersions versions) {
         boolean isNumber = schemaVersion != null && schemaVersion.matches("-?\\d{1,18}");
-        return (isNumber ? reader.withDefaultVersion(Long.parseLong(schemaVersion)) : reader)
-                .read(delivery(), versions);
+        return (isNumber ? reader.withStoredVersion(Long.parseLong(schemaVersion)) : reader).read(delivery(), versions);
     }
 
     /**

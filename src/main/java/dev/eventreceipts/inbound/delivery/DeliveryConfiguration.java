@@ -5,8 +5,7 @@ import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.EventRules;
 import dev.eventreceipts.core.producer.Producers;
 import dev.eventreceipts.core.producer.Provider;
-import dev.eventreceipts.support.host.Host;
-import java.util.ArrayList;
+import dev.eventreceipts.core.revision.ContractRegistry;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,31 +20,27 @@ import org.springframework.core.env.Environment;
 @Configuration(proxyBeanMethods = false)
 class DeliveryConfiguration {
 
-    private static final String SAMPLE_SOURCES = "urn:checkout:";
-
-    /**
-     * If no boundary is configured, it consists of the producers' sources. If there are no producers either, the
-     * standalone program accepts the sources of its sample, and an application accepts any source.
-     */
     @Bean
-    CloudEventReader cloudEventReader(EventRules rules, Producers producers, Environment environment, Host host) {
-        List<String> sources = new ArrayList<>();
+    CloudEventReader cloudEventReader(
+            EventRules rules, Producers producers, ContractRegistry contracts, Environment environment) {
         Map<String, Function<Delivery, Map<String, Object>>> webhooks = new HashMap<>();
-        producers.all().forEach(producer -> sources.addAll(producer.sources()));
         for (Provider provider : producers.providers()) {
             webhooks.put(
                     provider.name(),
                     delivery -> provider.definition().attributes(provider.sourceOf(delivery.tenant()), delivery));
         }
-        if (sources.isEmpty() && host.isStandalone()) {
-            sources.add(SAMPLE_SOURCES);
-        }
-        EventRules.Boundary boundary = sources.isEmpty()
-                        || Binder.get(environment)
-                                .bind("event-receipts.boundary.sources", Bindable.listOf(String.class))
-                                .isBound()
-                ? rules.boundary()
-                : new EventRules.Boundary(rules.boundary().name(), sources);
-        return new CloudEventReader(new EventRules(boundary, rules.requireSubject(), rules.schemaVersion()), webhooks);
+        boolean isSample = contracts.isSample() && producers.names().isEmpty();
+        return new CloudEventReader(isSample ? rulesOfSample(rules, Binder.get(environment)) : rules, webhooks);
+    }
+
+    /** The sample has stricter defaults, so that it can show each kind of rejection. Settings still override them. */
+    private static EventRules rulesOfSample(EventRules rules, Binder settings) {
+        String name =
+                settings.bind("event-receipts.boundary.name", String.class).orElseGet(() -> "orders");
+        List<String> sources = settings.bind("event-receipts.boundary.sources", Bindable.listOf(String.class))
+                .orElseGet(() -> List.of("urn:checkout:"));
+        boolean requireSubject =
+                settings.bind("event-receipts.require-subject", Boolean.class).orElseGet(() -> true);
+        return new EventRules(new EventRules.Boundary(name, sources), requireSubject, rules.schemaVersion());
     }
 }

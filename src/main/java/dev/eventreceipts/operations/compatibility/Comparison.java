@@ -260,7 +260,7 @@ final class Comparison {
      */
     private String changesOfMeaning() {
         StringBuilder changes = new StringBuilder();
-        for (AcceptedVersion version : candidate.accepts()) {
+        for (AcceptedVersion version : candidate.acceptedVersions()) {
             AvroSchema before = avro(current, version.version(), version.version())
                     .or(() -> avro(candidate, Long.MIN_VALUE, version.version() - 1))
                     .orElse(version.avro());
@@ -275,7 +275,7 @@ final class Comparison {
 
     /** The Avro schema of the highest version in a range. */
     private static Optional<AvroSchema> avro(@Nullable ConsumerContract contract, long from, long to) {
-        List<AcceptedVersion> versions = contract == null ? List.of() : contract.accepts();
+        List<AcceptedVersion> versions = contract == null ? List.of() : contract.acceptedVersions();
         return versions.stream()
                 .filter(version -> version.avro() != null && version.version() >= from && version.version() <= to)
                 .max(Comparator.comparing(AcceptedVersion::version))

@@ -209,7 +209,7 @@ public class ContractDraft {
         adapters.removeIf(adapter -> pointers.containsKey(adapter.field()));
         pointers.forEach((field, pointer) -> adapters.add(new Adapter(field, pointer, List.of())));
 
-        List<AcceptedVersion> accepts = new ArrayList<>(contract.accepts());
+        List<AcceptedVersion> accepts = new ArrayList<>(contract.acceptedVersions());
         AcceptedVersion added;
         if (old == null) {
             added = newVersion(contract, proposeVersion(event), event, null);
@@ -255,13 +255,13 @@ public class ContractDraft {
      * either.
      */
     static long nextNumber(ConsumerContract contract) {
-        return contract.accepts().stream().anyMatch(AcceptedVersion::hasNumber)
+        return contract.acceptedVersions().stream().anyMatch(AcceptedVersion::hasNumber)
                 ? highest(contract) + 1
                 : AcceptedVersion.NO_NUMBER;
     }
 
     private static long highest(ConsumerContract contract) {
-        return contract.accepts().stream()
+        return contract.acceptedVersions().stream()
                 .mapToLong(AcceptedVersion::version)
                 .max()
                 .orElse(0);

@@ -50,7 +50,7 @@ final class ListenerCode {
     }
 
     private static List<String> versionNames(ConsumerContract contract) {
-        return contract.accepts().stream()
+        return contract.acceptedVersions().stream()
                 .map(version -> Objects.toString(version.name(), Long.toString(version.version())))
                 .toList();
     }
@@ -61,7 +61,7 @@ final class ListenerCode {
      */
     static Optional<String> at(Field field, ConsumerContract contract) {
         List<JsonPointer> pointers = new ArrayList<>();
-        for (AcceptedVersion version : contract.accepts()) {
+        for (AcceptedVersion version : contract.acceptedVersions()) {
             version.adapter(field.name()).map(Adapter::pointer).ifPresent(pointer -> pointers.add(0, pointer));
         }
         if (pointers.isEmpty()) {

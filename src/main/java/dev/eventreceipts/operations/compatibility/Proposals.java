@@ -76,7 +76,7 @@ public class Proposals {
             lines.add("from: [%s]".formatted(ContractDraft.quote(producer)));
         }
         lines.add("types: [%s]".formatted(ContractDraft.quote(event.type())));
-        lines.add("accepts: [%s]".formatted(ContractDraft.version(event, 1)));
+        acceptsOfNewConsumer(event).ifPresent(lines::add);
         lines.add("# Add deliver-to with the name of a target. Without it, the events are only recorded.");
         return new Fix(null, false, String.join("\n", lines), null);
     }
@@ -91,7 +91,7 @@ public class Proposals {
                                     .map(JavaChange::line)
                                     .toList()
                             : linesInYaml(contract, event, missingFields);
-                    String warning = declared.readsBody() ? Declaration.BODY_WARNING : null;
+                    String warning = findWarning(declared, event).orElse(null);
                     return new Fix(declared.origin(), declared.isListener(), String.join("\n", lines), warning);
                 })
                 .filter(fix -> !fix.lines().isEmpty());
@@ -126,13 +126,35 @@ public class Proposals {
         return changes.isEmpty()
                 ? ""
                 : "In %s, write %s.".formatted(declaration.origin(), String.join(" and ", changes))
-                        + (declaration.readsBody() ? " " + Declaration.BODY_WARNING : "");
+                        + findWarning(declaration, event).map(" "::concat).orElse("");
+    }
+
+    private static Optional<String> findWarning(Declaration declaration, ValidEvent event) {
+        List<String> warnings = new ArrayList<>();
+        ConsumerContract contract = declaration.contract();
+        if (!contract.listsVersions() && contract.findVersion(event) == null) {
+            warnings.add(
+                    "Once the consumer lists versions, CloudEvents without a version are rejected. If you get such events, set event-receipts.schema-version.default=1.");
+        }
+        if (declaration.readsBody()) {
+            warnings.add(Declaration.BODY_WARNING);
+        }
+        return warnings.stream().reduce((first, second) -> first + " " + second);
+    }
+
+    /** Listing version 1 would reject the events that count as version 1 because they name none. */
+    private static Optional<String> acceptsOfNewConsumer(ValidEvent event) {
+        JsonNode version = event.schemaVersion();
+        boolean isDefault = version == null || version.toString().equals("1");
+        return isDefault ? Optional.empty() : Optional.of("accepts: [%s]".formatted(ContractDraft.version(event, 1)));
     }
 
     private String describeNewConsumer(ValidEvent event, @Nullable String producer) {
         if (host.isStandalone()) {
-            return "To subscribe to it, write a contract with types: [%s] and accepts: [%s]."
-                    .formatted(ContractDraft.quote(event.type()), ContractDraft.version(event, 1));
+            return "To subscribe to it, write a contract with types: [%s]%s."
+                    .formatted(
+                            ContractDraft.quote(event.type()),
+                            acceptsOfNewConsumer(event).map(" and "::concat).orElse(""));
         }
         return "To subscribe to it, write a method with %s.".formatted(annotationForNewListener(event, producer));
     }

@@ -163,7 +163,7 @@ public class EventTypes {
             return row.kind().version();
         }
         return contracts.current().find(row.kind().consumer()).stream()
-                .flatMap(contract -> contract.accepts().stream())
+                .flatMap(contract -> contract.acceptedVersions().stream())
                 .filter(version -> version.isNamed(LongNode.valueOf(row.kind().schemaVersion())))
                 .map(EventTypes::name)
                 .findFirst()

@@ -119,7 +119,7 @@ final class ListenerContracts {
                             + " pattern, as in versions = \"*.<release>\". Or write versions = \"*\" to accept each"
                             + " version that matches the record");
         }
-        return AcceptedVersion.fromNames(List.of("1"));
+        return List.of();
     }
 
     private static Condition parseCondition(String text) {
