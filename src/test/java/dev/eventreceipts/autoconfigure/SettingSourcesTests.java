@@ -79,9 +79,9 @@ class SettingSourcesTests {
     @ParameterizedTest
     @ValueSource(strings = {"EVENTRECEIPTS_REQUIRESUBJECT", "EVENT_RECEIPTS_REQUIRE_SUBJECT"})
     void variableSetsASingleValue(String name) {
-        addVariables(Map.of(name, "false"));
+        addVariables(Map.of(name, "true"));
 
-        assertThat(settings().get(EventRules.class).requireSubject()).isFalse();
+        assertThat(settings().get(EventRules.class).requireSubject()).isTrue();
     }
 
     @Test

@@ -30,9 +30,10 @@ class AttributeSyntaxTests {
             bestellung-Ã¼       | bestellung-ü
             bestellung-%C3%BC   | bestellung-ü
             %EF%BF%BD           | \uFFFD
-            100%                | -
-            %4g                 | -
-            %-1                 | -
+            100%                | 100%
+            a%20b 50%.pdf       | a%20b 50%.pdf
+            %4g                 | %4g
+            %-1                 | %-1
             a%FFb               | -
             a%C0%A0b            | -
             %ED%A0%80           | -

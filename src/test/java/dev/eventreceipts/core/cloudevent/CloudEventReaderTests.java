@@ -103,7 +103,7 @@ class CloudEventReaderTests {
             ce-type            | -                       | missing-type
             ce-type            | t%0A                    | invalid-type
             ce-subject         | -                       | missing-subject
-            ce-subject         | 100%                    | invalid-subject
+            ce-subject         | 100%FF                  | invalid-subject
             ce-subject         | a%EF%BF%BFb             | invalid-subject
             ce-specversion     | -                       | missing-specversion
             ce-specversion     | 0.3                     | unsupported-context-version
@@ -185,18 +185,13 @@ class CloudEventReaderTests {
                         "malformed-event");
         assertThat(reasons(read(binary(Map.of(), ""))))
                 .containsExactly(
-                        "missing-id",
-                        "missing-source",
-                        "missing-type",
-                        "missing-subject",
-                        "missing-specversion",
-                        "missing-schema-version");
+                        "missing-id", "missing-source", "missing-type", "missing-subject", "missing-specversion");
     }
 
     @Test
-    void violationQuotesNothingThatTheProducerSent() {
+    void violationNamesAttributesButQuotesNoValues() {
         Map<String, String> headers = headers();
-        headers.put("ce-secret-name", "secret");
+        headers.put("ce-bad-name", "secret");
         headers.put("ce-time", "secret");
         headers.put("ce-source", "urn:secret");
         headers.put("ce-" + "x".repeat(65), "%FF");
@@ -206,6 +201,7 @@ class CloudEventReaderTests {
                         ReadResult.Invalid.class,
                         invalid -> assertThat(invalid.violations())
                                 .hasSize(5)
+                                .anyMatch(violation -> violation.detail().contains("bad-name"))
                                 .allSatisfy(violation -> assertThat(violation.reason() + violation.detail())
                                         .endsWith(".")
                                         .doesNotContain("secret", "xxx")));

@@ -242,7 +242,10 @@ class ContractYamlTests {
     void versionsAreOneUnlessWritten() {
         String shortest = "{ id: mail, types: [order.paid] }";
 
-        assertThat(read(shortest))
+        ConsumerContract contract = read(shortest);
+
+        assertThat(read(contract.toYaml()).listsVersions()).isFalse();
+        assertThat(contract.withAccepts(contract.acceptedVersions()))
                 .isEqualTo(read("{ id: mail, types: [order.paid], result-version: 1, accepts: [{ version: 1 }] }"));
     }
 

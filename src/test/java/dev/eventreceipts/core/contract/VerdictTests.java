@@ -55,10 +55,10 @@ class VerdictTests {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            4            | {}                            | schema-version-not-accepted | orders@1 accepts only schema versions 1, 2 (2026-05-01), 3.
-            4294967297   | {}                            | schema-version-not-accepted | orders@1 accepts only schema versions 1, 2 (2026-05-01), 3.
-            1e999999999  | {}                            | schema-version-not-accepted | orders@1 accepts only schema versions 1, 2 (2026-05-01), 3.
-            "2"          | {}                            | schema-version-not-accepted | orders@1 accepts only schema versions 1, 2 (2026-05-01), 3.
+            4            | {}                            | schema-version-not-accepted | orders@1 accepts only schema versions 1, 2 (2026-05-01), 3. To accept this event, add 4 to its versions.
+            4294967297   | {}                            | schema-version-not-accepted | orders@1 accepts only schema versions 1, 2 (2026-05-01), 3. To accept this event, add 4294967297 to its versions.
+            1e999999999  | {}                            | schema-version-not-accepted | orders@1 accepts only schema versions 1, 2 (2026-05-01), 3. To accept this event, add 1E+999999999 to its versions.
+            "2"          | {}                            | schema-version-not-accepted | orders@1 accepts only schema versions 1, 2 (2026-05-01), 3. To accept this event, add "2" to its versions.
             2            | []                            | missing-data-status         | orders@1 reads /status, which is absent and has no default.
             2            | {"Status":"paid","coupon":""} | missing-data-status         | orders@1 reads /status, which is absent and has no default.
             2            | {"status":"paid"}             | missing-data-coupon         | orders@1 reads /coupon, which is absent and has no default.

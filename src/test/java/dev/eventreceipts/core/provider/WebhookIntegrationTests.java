@@ -999,9 +999,7 @@ class WebhookIntegrationTests {
                                 .build())
                         .headers())
                 .containsEntry("WebHook-Allowed-Origin", "eventgrid.azure.net");
-        assertThat(event(path, "urn:till:1", "of-the-platform").line())
-                .as("the producers' sources are the boundary")
-                .isEqualTo("201 effect-recorded");
+        assertThat(event(path, "urn:till:1", "of-the-platform").line()).isEqualTo("201 effect-recorded");
     }
 
     private JWTClaimsSet.Builder claims() {

@@ -63,11 +63,8 @@ class ContractChangeIntegrationTests {
         assertThat(output)
                 .containsPattern("listens on http://127.0.0.1:%d for this machine only.* Database: jdbc:h2:.*"
                                 .formatted(running.port())
-                        + " Boundary orders: urn:checkout:. Contracts: orders@1 from " + directory)
-                .contains(
-                        "event-receipts.boundary.sources is not configured. Events are rejected unless their source begins"
-                                + " with urn:checkout:")
-                .doesNotContain("SpringDoc");
+                        + " Contracts: orders@1 from " + directory)
+                .doesNotContain("SpringDoc", "strict rules");
     }
 
     @Test

@@ -181,7 +181,7 @@ class ListenersTests {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             2025-09-30.clover | true  | book reads /data/object/amount_paid, which is absent and has no default.
-            2025-03-31.basil  | true  | book accepts only schema version *.clover.
+            2025-03-31.basil  | true  | book accepts only schema version *.clover. To accept this event, add "2025-03-31.basil" to its versions.
             2025-09-30.clover | false | book now handles only events with /livemode=true
             """)
     void eventThatNoLongerFitsFailsAtItsAttempt(String version, boolean isLive, String reason) {

@@ -177,7 +177,7 @@ class PayloadChangeIntegrationTests {
         assertThat(log)
                 .containsPattern("Contracts: .*renew.* from the listeners")
                 .containsPattern("Producers send to [^ ]+/event-receipts/webhooks/stripe\\. Console")
-                .doesNotContain("Boundary");
+                .doesNotContain("each CloudEvent needs");
     }
 
     @Test

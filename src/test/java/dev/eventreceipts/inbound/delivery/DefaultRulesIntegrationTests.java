@@ -1,0 +1,149 @@
+package dev.eventreceipts.inbound.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.eventreceipts.OnH2;
+import dev.eventreceipts.PostgresServer;
+import dev.eventreceipts.Receiver;
+import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.core.cloudevent.CloudEventReader;
+import dev.eventreceipts.core.cloudevent.Delivery;
+import dev.eventreceipts.core.contract.ContractYaml;
+import dev.eventreceipts.core.contract.Contracts;
+import dev.eventreceipts.core.revision.ContractDirectory;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+/** A contract with an id and types accepts any valid CloudEvent without settings, beside a contract with versions. */
+class DefaultRulesIntegrationTests {
+
+    private static final ContractDirectory CONTRACTS = new ContractDirectory();
+    private static RunningReceiver running;
+
+    private final String id = Receiver.newId();
+
+    @BeforeAll
+    static void start() {
+        CONTRACTS.write("plain", "{ id: plain, types: [plain, versioned] }");
+        CONTRACTS.write("versioned", "{ id: versioned, types: [versioned], versions: [1] }");
+        CONTRACTS.write("any", "{ id: any, types: [any], versions: ['*'] }");
+        CONTRACTS.write("read", "{ id: read, types: [read], reads: [{ field: note, type: string, default: none }] }");
+        running = RunningReceiver.start(PostgresServer.newDatabase(), "--event-receipts.contracts=" + CONTRACTS.path());
+    }
+
+    @AfterAll
+    static void stop() {
+        running.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            plain | application/json     | {"job":"nightly"}
+            plain | application/json     | [1]
+            plain | application/json     | ''
+            plain | text/plain           | tick
+            plain | application/protobuf | bytes
+            plain |                      | tick
+            plain |                      | ''
+            any   | text/plain           | tick
+            read  | application/json     | {"note":"a"}
+            """)
+    void eventWithoutSubjectAndVersionCountsAsVersion1(String type, String mediaType, String data) {
+        Response first = send(type, mediaType, data);
+
+        assertThat(first.line()).isEqualTo("201 effect-recorded");
+        assertThat(first.at("/receipts/0/inputSchemaVersion")).isEqualTo("1");
+        assertThat(send(type, mediaType, data).line()).isEqualTo("200 duplicate-or-replay-suppressed");
+    }
+
+    @Test
+    void oneConsumerThatListsVersionsMakesItsTypeStrict() {
+        Response response = send("versioned", "application/json", "{}");
+
+        assertThat(response.line()).isEqualTo("400 rejected missing-schema-version");
+        assertThat(response.at("/detail"))
+                .contains("event-receipts.schema-version.default", "event-receipts.schema-version.pointer");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2", "\"2.0\"", "\"1\"", "1.5", "true", "{\"major\":2}"})
+    void versionThatIsNotAcceptedGetsAdviceThatWorks(String version) {
+        String data = "{\"schemaVersion\":%s}".formatted(version);
+
+        Response response = send("plain", "application/json", data);
+
+        assertThat(response.line()).isEqualTo("422 contract-update-required schema-version-not-accepted");
+        assertThat(response.at("/detail")).contains("versions: [\"*\"]");
+        assertThat(send("any", "application/json", data).status()).isEqualTo(201);
+    }
+
+    @Test
+    void defaultDoesNotHideAValueThatHasTheWrongMediaType() {
+        Response response = send("read", "text/plain", "{\"note\":\"a\"}");
+
+        assertThat(response.line()).isEqualTo("422 contract-update-required missing-data-note");
+        assertThat(response.at("/detail")).contains("application/json");
+    }
+
+    @Test
+    void proposedConsumerAcceptsFurtherEventsWithoutAVersion() {
+        assertThat(send("unknown", "text/plain", "tick").reason()).isEqualTo("type-not-in-contract");
+
+        assertThat(running.client()
+                        .get("/console/incident?reason=type-not-in-contract&type=unknown&schemaVersion=1")
+                        .text())
+                .contains("types: [unknown]")
+                .doesNotContain("accepts:");
+    }
+
+    @Test
+    void versionsOfAnotherProducersConsumerDoNotMakeATypeStrict() {
+        String yaml = "{ id: archive, from: [stripe], types: ['*'], versions: ['*.basil'] }";
+        Contracts contracts = new Contracts(List.of(new ContractYaml("", yaml).read(schema -> "")));
+        byte[] event = "{\"specversion\":\"1.0\",\"id\":\"1\",\"source\":\"shop\",\"type\":\"plain\"}"
+                .getBytes(StandardCharsets.UTF_8);
+
+        assertThat(running.bean(CloudEventReader.class)
+                        .read(Delivery.structured("shop", event), contracts)
+                        .events())
+                .hasSize(1);
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void sampleIsStrictAndNamesItsSettings(CapturedOutput log) {
+        try (RunningReceiver sample = RunningReceiver.start(OnH2.Database.newDatabase())) {
+            Response response = sample.client().post("/events", headers(Receiver.TYPE, "application/json"), "{}");
+
+            assertThat(response.body().path("violations").findValuesAsString("reason"))
+                    .containsExactly("missing-subject", "source-outside-orders-boundary", "missing-schema-version");
+            assertThat(response.text()).contains("event-receipts.require-subject", "event-receipts.boundary.sources");
+            assertThat(log).contains("The sample's strict rules apply");
+        }
+    }
+
+    private Response send(String type, String mediaType, String data) {
+        return running.client().post("/events", headers(type, mediaType), data);
+    }
+
+    private Map<String, String> headers(String type, String mediaType) {
+        var headers =
+                new HashMap<>(Map.of("ce-specversion", "1.0", "ce-id", id, "ce-source", "/jobs", "ce-type", type));
+        if (mediaType != null) {
+            headers.put("Content-Type", mediaType);
+        }
+        return headers;
+    }
+}
