@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.listener;
 
+import dev.eventreceipts.core.producer.CloudEventsProducer;
 import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.cloudevent.OwnEvents;
@@ -103,7 +104,7 @@ final class ListenerContracts {
                         "the producers %s write their payloads in different styles. Specify which producer it listens to, as in from = \"%s\""
                                 .formatted(
                                         producers.stream().map(Producer::name).toList(),
-                                        producers.get(0).name()));
+                                        producers.stream().filter(CloudEventsProducer.class::isInstance).findFirst().orElse(producers.get(0)).name()));
         return styles.isEmpty() ? PayloadStyle.PLAIN : styles.iterator().next();
     }
 

@@ -1,5 +1,6 @@
 package dev.eventreceipts.inbound.delivery;
 
+import dev.eventreceipts.core.cloudevent.Header;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.OnH2;
@@ -116,7 +117,7 @@ class DefaultRulesIntegrationTests {
                 .getBytes(StandardCharsets.UTF_8);
 
         assertThat(running.bean(CloudEventReader.class)
-                        .read(Delivery.structured("shop", event), contracts)
+                        .read(new Delivery("shop", List.of(new Header("Content-Type", "application/cloudevents+json")), event), contracts)
                         .events())
                 .hasSize(1);
     }
