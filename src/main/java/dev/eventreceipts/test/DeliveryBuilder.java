@@ -153,7 +153,7 @@ public final class DeliveryBuilder {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         var writer =
                 CloudEventHttpUtils.toWriter(written, bytes -> body.writeBytes(bytes == null ? new byte[0] : bytes));
-        if (isStructured || findKey().isPresent()) {
+        if (isStructured || findKey().isPresent() || CloudEventWriter.needsStructuredMode(event.getDataContentType())) {
             writer.writeStructured(event, CloudEventWriter.MEDIA_TYPE);
         } else {
             writer.writeBinary(event);

@@ -49,7 +49,15 @@ public final class CloudEventWriter {
                 isReadable ? json : FORMAT.serialize(withTimeAsText(event).build()));
     }
 
-    /** A request that carries the event in binary mode, its data as received. */
+    /**
+     * Whether binary mode cannot carry an event with this {@code datacontenttype}. A reader would take the message for
+     * a structured one, so an envelope in the data could forge any attribute (section 3 of the HTTP and Kafka bindings).
+     */
+    public static boolean needsStructuredMode(@Nullable String datacontenttype) {
+        return datacontenttype != null && CloudEventReader.isEventFormat(datacontenttype);
+    }
+
+    /** A request that carries the event in binary mode, its data as received. Check {@link #needsStructuredMode} first. */
     public static Delivery toBinaryDelivery(ValidEvent event) {
         List<Header> headers = new ArrayList<>();
         // the SDK does not percent-encode values, which HTTP binding 1.0.2 section 3.1.3.2 requires

@@ -28,7 +28,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
  * @param when the conditions that an event must meet to be read and delivered; other events are filtered
  * @param resultVersion the version of the projection, at least 1
  * @param accepts the schema versions that it lists; see {@link #acceptedVersions}
- * @param reads the fields that it reads, in the order of the projection; nothing else is compared or recorded
+ * @param reads the fields that it reads, in the order of the projection; see also {@link Contracts#comparesWholeData}
  * @param order how the events of a key reach the target; null if they may overtake each other
  * @param deliverTo the name of the target that gets each recorded event; null if there is none
  * @param binding builds the record of a listener; null for other consumers

@@ -5,16 +5,32 @@ import dev.eventreceipts.core.cloudevent.ValidEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One snapshot of all consumer contracts. A delivery, or a page of a replay, uses one snapshot throughout. */
-public record Contracts(List<ConsumerContract> all) implements KnownVersions {
+/**
+ * One snapshot of all consumer contracts. A delivery, or a page of a replay, uses one snapshot throughout.
+ *
+ * @param bodyReaders the ids of the listeners that take the whole body, whatever fields they declare
+ */
+public record Contracts(List<ConsumerContract> all, Set<String> bodyReaders) implements KnownVersions {
 
     public Contracts {
         all = List.copyOf(all);
+        bodyReaders = Set.copyOf(bodyReaders);
+    }
+
+    public Contracts(List<ConsumerContract> all) {
+        this(all, Set.of());
+    }
+
+    /** Whether the consumer may use any part of the data, so that equal projections do not prove a duplicate. */
+    public boolean comparesWholeData(String consumer) {
+        boolean declaresNoFields = find(consumer).filter(contract -> contract.reads().isEmpty()).isPresent();
+        return declaresNoFields || bodyReaders.contains(consumer);
     }
 
     /** The contract of a consumer. */
@@ -26,7 +42,7 @@ public record Contracts(List<ConsumerContract> all) implements KnownVersions {
     public Contracts with(ConsumerContract contract) {
         Stream<ConsumerContract> others =
                 all.stream().filter(other -> !other.id().equals(contract.id()));
-        return new Contracts(Stream.concat(others, Stream.of(contract)).toList());
+        return new Contracts(Stream.concat(others, Stream.of(contract)).toList(), bodyReaders);
     }
 
     /**

@@ -57,7 +57,10 @@ public final class JsonValues {
         return sameFields(one, other, JsonValues::sameInAvro);
     }
 
-    /** Whether one of two projections has all fields of the other. They then count as read by the same contract. */
+    /**
+     * Whether two projections have common fields, and one has all fields of the other. They then count as read by the
+     * same contract.
+     */
     public static boolean areComparable(String one, String other) {
         if (one.equals(other)) {
             return true;
@@ -65,7 +68,8 @@ public final class JsonValues {
         try {
             Collection<String> names = parse(one).propertyNames();
             Collection<String> others = parse(other).propertyNames();
-            return names.containsAll(others) || others.containsAll(names);
+            boolean bothHaveFields = !names.isEmpty() && !others.isEmpty();
+            return bothHaveFields && (names.containsAll(others) || others.containsAll(names));
         } catch (NumberFormatException e) { // See sameFields.
             return false;
         }
@@ -86,7 +90,7 @@ public final class JsonValues {
         }
     }
 
-    private static boolean sameInAvro(JsonNode one, JsonNode other) {
+    static boolean sameInAvro(JsonNode one, JsonNode other) {
         if (one.isObject() && other.isObject()) {
             return Stream.concat(one.propertyNames().stream(), other.propertyNames().stream())
                     .distinct()

@@ -3,6 +3,7 @@ package dev.eventreceipts.core.contract;
 import dev.eventreceipts.core.cloudevent.AvroData;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.AcceptedVersion.Adapter;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -51,7 +52,7 @@ public final class RetryCheck {
             return false;
         }
         if (recorded.verdict instanceof Verdict.Accepted first && retry.verdict instanceof Verdict.Accepted second) {
-            return AvroData.isAvro(recorded.event.datacontenttype()) == AvroData.isAvro(event.datacontenttype())
+            return hasSameEncoding(event)
                     ? JsonValues.sameContent(first.projection(), second.projection())
                     : JsonValues.sameContentInAvroAndJson(first.projection(), second.projection());
         }
@@ -61,6 +62,19 @@ public final class RetryCheck {
                 && !recorded.data.isMissingNode()
                 && contract.reads().stream().allMatch(field -> hasSameValue(field, retry))
                 && preservesRecordedValues(retry);
+    }
+
+    /** Whether the whole data are equal: by value if the contract can decode them, and otherwise byte for byte. */
+    public boolean hasSameData(ValidEvent event) {
+        JsonNode data = read(contract, event).data;
+        if (recorded.data.isMissingNode() || data.isMissingNode()) {
+            return Arrays.equals(recorded.event.data(), event.data());
+        }
+        return hasSameEncoding(event) ? JsonValues.same(recorded.data, data) : JsonValues.sameInAvro(recorded.data, data);
+    }
+
+    private boolean hasSameEncoding(ValidEvent event) {
+        return AvroData.isAvro(recorded.event.datacontenttype()) == AvroData.isAvro(event.datacontenttype());
     }
 
     private boolean hasSameValuesInConditions(Reading retry) {

@@ -62,9 +62,13 @@ record KnownReceipt(
                         || Objects.equals(view.event().subject(), event.event().subject()));
     }
 
-    /** Whether the event yields the recorded projection. Always false for filtered events, which have no projection. */
+    /**
+     * Whether the event yields the recorded projection. Always false where a projection proves nothing: for filtered
+     * events, and for consumers whose whole data are compared.
+     */
     boolean hasProjectionOf(Candidate.Valid event) {
         return !isFiltered()
+                && !event.contracts().comparesWholeData(view.consumer())
                 && event.acceptances().stream()
                         .filter(verdict -> verdict.consumer().equals(view.consumer()) && !verdict.isFiltered())
                         .anyMatch(verdict -> readsSame(event.event(), verdict));

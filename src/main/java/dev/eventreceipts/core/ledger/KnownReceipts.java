@@ -89,7 +89,8 @@ final class KnownReceipts {
     /**
      * Finds the events that are duplicates of a receipt's event: those with the same content, or with the same type,
      * subject and projection. If only the projections differ, the contract may have changed, so the recorded event is
-     * loaded and the current contract reads both. For providers' webhooks, {@link WebhookRetries} has a stricter rule.
+     * loaded and the current contract reads both. If a consumer declares no fields or takes the body, the whole data
+     * take the place of the projection. For providers' webhooks, {@link WebhookRetries} has a stricter rule.
      */
     private Set<Candidate.Valid> findDuplicates(KnownReceipt receipt, Supplier<Optional<ValidEvent>> recorded) {
         Set<Candidate.Valid> matching = Collections.newSetFromMap(new IdentityHashMap<>(1));
@@ -114,7 +115,11 @@ final class KnownReceipts {
         }
         toCompare.forEach((contract, candidates) -> recorded.get().ifPresent(first -> {
             RetryCheck check = new RetryCheck(contract, first, receipt.view().projection());
-            candidates.stream().filter(event -> check.isRetry(event.event())).forEach(matching::add);
+            candidates.stream()
+                    .filter(event -> event.contracts().comparesWholeData(contract.id())
+                            ? check.hasSameData(event.event())
+                            : check.isRetry(event.event()))
+                    .forEach(matching::add);
         }));
         return matching;
     }

@@ -3,7 +3,11 @@ package dev.eventreceipts.core.revision;
 import dev.eventreceipts.core.cloudevent.Fingerprint;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractYaml;
+import dev.eventreceipts.core.contract.Contracts;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A contract with its text, as a {@link ContractSource} declares it or a {@link Revision} stores it.
@@ -42,6 +46,14 @@ public record Declaration(ConsumerContract contract, String text, String origin,
     /** Whether this listener gets the whole body, so that its contract does not say what it needs. */
     public boolean readsBody() {
         return isListener && text.startsWith(READS_BODY);
+    }
+
+    static Contracts toContracts(Collection<Declaration> declarations) {
+        Set<String> bodyReaders = declarations.stream()
+                .filter(Declaration::readsBody)
+                .map(declaration -> declaration.contract().id())
+                .collect(Collectors.toSet());
+        return new Contracts(declarations.stream().map(Declaration::contract).toList(), bodyReaders);
     }
 
     private static String hash(ConsumerContract contract, String text) {

@@ -50,8 +50,7 @@ class OwnContracts implements MeterBinder {
     }
 
     Contracts current() {
-        return new Contracts(
-                declarations.values().stream().map(Declaration::contract).toList());
+        return Declaration.toContracts(declarations.values());
     }
 
     /** The sources that declare at least one contract, for the log and the console. */

@@ -285,7 +285,7 @@ final class HttpSender implements Sender {
                     json.writeValueAsBytes(message.receipt().view()));
         }
         ValidEvent event = target.eventOf(message, contracts.current());
-        boolean isUnsigned = target.signingKey() == null; // a signature covers the body only
-        return isUnsigned ? CloudEventWriter.toBinaryDelivery(event) : CloudEventWriter.toDelivery(event, null);
+        boolean isSigned = target.signingKey() != null; // a signature covers the body only
+        return isSigned || CloudEventWriter.needsStructuredMode(event.datacontenttype()) ? CloudEventWriter.toDelivery(event, null) : CloudEventWriter.toBinaryDelivery(event);
     }
 }

@@ -22,12 +22,13 @@ import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
 import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.core.ProducerFactory;
 
 /**
- * Sends messages to a Kafka topic, as events in binary mode (CloudEvents Kafka binding 1.0.2 section 3.2). After a
- * timeout the topic may get an event again; its readers can deduplicate it by {@code ce_source} and {@code ce_id}.
+ * Sends messages to a Kafka topic, in binary mode where possible (CloudEvents Kafka binding 1.0.2 section 3.2). After a
+ * timeout the topic may get an event again; its readers can deduplicate it by source and id.
  */
 final class TopicSender implements Sender {
 
@@ -64,10 +65,7 @@ final class TopicSender implements Sender {
         String key = message.findKey(contracts.current())
                 .or(() -> Optional.ofNullable(event.attribute("partitionkey")))
                 .orElse(event.subject());
-        var record = new ProducerRecord<>(target.topic(), key == null ? null : utf8(key), event.data());
-        CloudEventWriter.writeHeaders(event, (name, value) -> {
-            record.headers().add(name.toLowerCase(Locale.ROOT).replace("ce-", "ce_"), utf8(value));
-        });
+        var record = toRecord(key == null ? null : utf8(key), event);
         span.handOver("send", Kind.PRODUCER)
                 .forEach((name, value) -> record.headers().add(name, utf8(value)));
         if (message.overtaken()) {
@@ -85,6 +83,19 @@ final class TopicSender implements Sender {
             AttemptResult result = isTooLarge ? AttemptResult.TOO_LARGE : AttemptResult.NOT_CONFIRMED_BY_KAFKA;
             return result.toAttempt().causedBy(e);
         }
+    }
+
+    private ProducerRecord<byte[], byte[]> toRecord(byte @Nullable [] key, ValidEvent event) {
+        if (CloudEventWriter.needsStructuredMode(event.datacontenttype())) {
+            var record = new ProducerRecord<>(target.topic(), key, CloudEventWriter.toJson(event));
+            record.headers().add("content-type", utf8(CloudEventWriter.MEDIA_TYPE));
+            return record;
+        }
+        var record = new ProducerRecord<>(target.topic(), key, event.data());
+        CloudEventWriter.writeHeaders(event, (name, value) -> {
+            record.headers().add(name.toLowerCase(Locale.ROOT).replace("ce-", "ce_"), utf8(value));
+        });
+        return record;
     }
 
     private static byte[] utf8(String text) {

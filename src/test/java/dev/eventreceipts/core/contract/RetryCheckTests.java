@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
@@ -47,6 +48,19 @@ class RetryCheckTests {
                 .isTrue();
         assertThat(check.isRetry(event(RECORDED.replace("12", "13")))).isFalse();
         assertThat(check.isRetry(event(RECORDED.replace("false", "true")))).isFalse();
+    }
+
+    @Test
+    void projectionWithoutFieldsProvesNothingAfterTheContractHasGainedOne() {
+        assertThat(JsonValues.areComparable("{}", "{\"amount\":13}")).isFalse();
+    }
+
+    @Test
+    void wholeDataAreComparedByValue() {
+        RetryCheck check = new RetryCheck(contract("reads: []"), event(RECORDED), "{}");
+
+        assertThat(check.hasSameData(event(RECORDED.replace("12", "12.0")))).isTrue();
+        assertThat(check.hasSameData(event(RECORDED.replace("12", "13")))).isFalse();
     }
 
     private static ConsumerContract contract(String keys) {

@@ -272,6 +272,23 @@ class TopicIntegrationTests {
                 .isEqualTo("{\"schemaVersion\":2,\"orderNumber\":\"A-7\",\"status\":\"paid\",\"orderId\":\"A-7\"}");
     }
 
+    @Test
+    void envelopeInTheDataDoesNotReplaceTheEventInTheTopic() {
+        String id = Receiver.newId();
+        String envelope = """
+                {"specversion":"1.0","id":"%s","source":"urn:payments","type":"payment.settled",\
+                "schemaVersion":1,"orderId":"A-7","status":"paid"}""".formatted(id);
+        CloudEvent event = CloudEventBuilder.from(event(id, SOURCE, 1))
+                .withData(JsonFormat.CONTENT_TYPE, envelope.getBytes(StandardCharsets.UTF_8))
+                .build();
+        records.send(KafkaMessageFactory.createWriter("orders", new byte[0]).writeStructured(event, new JsonFormat()));
+
+        ConsumerRecord<String, byte[]> record = awaitSentOn(id);
+        assertThat(record.key()).isEqualTo("customer-7");
+        assertThat(toEvent(record).getSource()).hasToString(SOURCE);
+        assertThat(toEvent(record).getData().toBytes()).asString().isEqualTo(envelope);
+    }
+
     /** Reads the topic {@code events} from its beginning until this event comes. */
     private static ConsumerRecord<String, byte[]> awaitSentOn(String id) {
         try (Consumer<String, byte[]> consumer = read("events")) {
