@@ -39,6 +39,7 @@ before(async () => {
   for (const name of ['plain', 'signed']) {
     writeFileSync(join(home, 'contracts', `${name}.yaml`), `{ id: ${name}, types: [${name}], deliver-to: ${name} }`);
     settings.push(`--event-receipts.targets.${name}.url=http://127.0.0.1:${service.address().port}`);
+    settings.push(`--event-receipts.targets.${name}.idempotent=true`);
   }
   receiver = spawn(process.argv[2], [...process.argv.slice(3), ...settings], { cwd: home, stdio: ['ignore', 'pipe', 'inherit'] });
   receiver.stdout.on('data', text => (log += text));

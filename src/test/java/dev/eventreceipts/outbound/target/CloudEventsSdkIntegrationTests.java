@@ -60,7 +60,9 @@ class CloudEventsSdkIntegrationTests {
                 OnH2.Database.newDatabase(),
                 "--event-receipts.contracts=" + contracts,
                 "--event-receipts.targets.plain.url=" + url,
+                "--event-receipts.targets.plain.idempotent=true",
                 "--event-receipts.targets.signed.url=" + url,
+                "--event-receipts.targets.signed.idempotent=true",
                 "--event-receipts.targets.signed.signing-key=whsec_" + "madeUp00".repeat(5));
     }
 
