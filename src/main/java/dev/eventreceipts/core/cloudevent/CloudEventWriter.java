@@ -51,13 +51,16 @@ public final class CloudEventWriter {
 
     /**
      * Whether binary mode cannot carry an event with this {@code datacontenttype}. A reader would take the message for
-     * a structured one, so an envelope in the data could forge any attribute (section 3 of the HTTP and Kafka bindings).
+     * a structured one, so an envelope in the data could forge any attribute (section 3 of the HTTP and Kafka
+     * bindings).
      */
     public static boolean needsStructuredMode(@Nullable String datacontenttype) {
         return datacontenttype != null && CloudEventReader.isEventFormat(datacontenttype);
     }
 
-    /** A request that carries the event in binary mode, its data as received. Check {@link #needsStructuredMode} first. */
+    /**
+     * A request that carries the event in binary mode, its data as received. Check {@link #needsStructuredMode} first.
+     */
     public static Delivery toBinaryDelivery(ValidEvent event) {
         List<Header> headers = new ArrayList<>();
         // the SDK does not percent-encode values, which HTTP binding 1.0.2 section 3.1.3.2 requires

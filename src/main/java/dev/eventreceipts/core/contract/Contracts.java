@@ -29,7 +29,8 @@ public record Contracts(List<ConsumerContract> all, Set<String> bodyReaders) imp
 
     /** Whether the consumer may use any part of the data, so that equal projections do not prove a duplicate. */
     public boolean comparesWholeData(String consumer) {
-        boolean declaresNoFields = find(consumer).filter(contract -> contract.reads().isEmpty()).isPresent();
+        boolean declaresNoFields =
+                find(consumer).filter(contract -> contract.reads().isEmpty()).isPresent();
         return declaresNoFields || bodyReaders.contains(consumer);
     }
 

@@ -70,7 +70,9 @@ public final class RetryCheck {
         if (recorded.data.isMissingNode() || data.isMissingNode()) {
             return Arrays.equals(recorded.event.data(), event.data());
         }
-        return hasSameEncoding(event) ? JsonValues.same(recorded.data, data) : JsonValues.sameInAvro(recorded.data, data);
+        return hasSameEncoding(event)
+                ? JsonValues.same(recorded.data, data)
+                : JsonValues.sameInAvro(recorded.data, data);
     }
 
     private boolean hasSameEncoding(ValidEvent event) {

@@ -286,6 +286,8 @@ final class HttpSender implements Sender {
         }
         ValidEvent event = target.eventOf(message, contracts.current());
         boolean isSigned = target.signingKey() != null; // a signature covers the body only
-        return isSigned || CloudEventWriter.needsStructuredMode(event.datacontenttype()) ? CloudEventWriter.toDelivery(event, null) : CloudEventWriter.toBinaryDelivery(event);
+        return isSigned || CloudEventWriter.needsStructuredMode(event.datacontenttype())
+                ? CloudEventWriter.toDelivery(event, null)
+                : CloudEventWriter.toBinaryDelivery(event);
     }
 }

@@ -62,7 +62,8 @@ class WholeDataIntegrationTests {
         withoutCode = new Deployment(database, NoListeners.class, shop);
         withCode = new Deployment(database, Orders.class, shop);
         await().atMost(Duration.ofSeconds(30))
-                .until(() -> withoutCode.bean(ContractRegistry.class).current().all().size() == 5);
+                .until(() ->
+                        withoutCode.bean(ContractRegistry.class).current().all().size() == 5);
     }
 
     @AfterAll

@@ -10,6 +10,7 @@ import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
 import io.cloudevents.CloudEvent;
 import io.cloudevents.core.builder.CloudEventBuilder;
+import io.cloudevents.core.message.Encoding;
 import io.cloudevents.http.HttpMessageFactory;
 import io.cloudevents.jackson.JsonFormat;
 import java.io.ByteArrayOutputStream;
@@ -31,7 +32,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import io.cloudevents.core.message.Encoding;
 
 /** The CloudEvents SDK for Java sends events in both modes, and reads what the targets get. */
 class CloudEventsSdkIntegrationTests {
@@ -46,14 +46,16 @@ class CloudEventsSdkIntegrationTests {
         service = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         service.createContext("/", exchange -> {
             byte[] body = exchange.getRequestBody().readAllBytes();
-            CloudEvent event = HttpMessageFactory.createReaderFromMultimap(exchange.getRequestHeaders(), body).toEvent();
+            CloudEvent event = HttpMessageFactory.createReaderFromMultimap(exchange.getRequestHeaders(), body)
+                    .toEvent();
             delivered.put(event.getId(), event);
             exchange.sendResponseHeaders(204, -1);
             exchange.close();
         });
         service.start();
         for (String name : List.of("plain", "signed")) {
-            Files.writeString(contracts.resolve(name + ".yaml"), "{ id: %1$s, types: [%1$s], deliver-to: %1$s }".formatted(name));
+            Files.writeString(
+                    contracts.resolve(name + ".yaml"), "{ id: %1$s, types: [%1$s], deliver-to: %1$s }".formatted(name));
         }
         String url = "http://127.0.0.1:" + service.getAddress().getPort();
         running = RunningReceiver.start(
@@ -76,7 +78,9 @@ class CloudEventsSdkIntegrationTests {
     @CsvSource({"application/json, {\"amount\":10}", "text/plain, Käse", "application/octet-stream, abc", ","})
     void eventIsDeliveredUnchangedAndIsADuplicateInBothModes(String contentType, String data) {
         for (Encoding mode : Encoding.values()) {
-            CloudEvent event = data == null ? newEvent().build() : newEvent().withData(contentType, data.getBytes(UTF_8)).build();
+            CloudEvent event = data == null
+                    ? newEvent().build()
+                    : newEvent().withData(contentType, data.getBytes(UTF_8)).build();
 
             assertThat(deliver(event, mode)).isEqualTo(event);
             assertThat(send(event, Encoding.BINARY)).isEqualTo("200 duplicate-or-replay-suppressed");
@@ -87,7 +91,8 @@ class CloudEventsSdkIntegrationTests {
     @ParameterizedTest
     @EnumSource
     void subjectWithAPercentSignReachesTheTarget(Encoding mode) {
-        CloudEvent signed = newEvent().withType("signed").withSubject("sale 50%.pdf").build();
+        CloudEvent signed =
+                newEvent().withType("signed").withSubject("sale 50%.pdf").build();
         CloudEvent plain = newEvent().withSubject("sale 50%.pdf").build();
 
         assertThat(deliver(signed, mode)).isEqualTo(signed);
@@ -96,11 +101,19 @@ class CloudEventsSdkIntegrationTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"application/cloudevents+json", "application/CloudEvents+json; charset=utf-8", "application/cloudevents+protobuf"})
+    @ValueSource(
+            strings = {
+                "application/cloudevents+json",
+                "application/CloudEvents+json; charset=utf-8",
+                "application/cloudevents+protobuf"
+            })
     void envelopeInTheDataDoesNotReplaceTheEvent(String contentType) {
         CloudEvent forged = newEvent().withSource(URI.create("urn:payments")).build();
         byte[] envelope = new JsonFormat().serialize(forged);
-        CloudEvent event = newEvent().withId(forged.getId()).withData(contentType, envelope).build();
+        CloudEvent event = newEvent()
+                .withId(forged.getId())
+                .withData(contentType, envelope)
+                .build();
 
         CloudEvent read = deliver(event, Encoding.STRUCTURED);
 
@@ -110,7 +123,10 @@ class CloudEventsSdkIntegrationTests {
     }
 
     private static CloudEventBuilder newEvent() {
-        return CloudEventBuilder.v1().withId(Receiver.newId()).withSource(URI.create("urn:shop")).withType("plain");
+        return CloudEventBuilder.v1()
+                .withId(Receiver.newId())
+                .withSource(URI.create("urn:shop"))
+                .withType("plain");
     }
 
     /** Returns the event as the target has read it. */
@@ -123,7 +139,8 @@ class CloudEventsSdkIntegrationTests {
     private static String send(CloudEvent event, Encoding mode) {
         Map<String, String> headers = new HashMap<>();
         ByteArrayOutputStream body = new ByteArrayOutputStream();
-        var writer = HttpMessageFactory.createWriter(headers::put, bytes -> body.writeBytes(bytes == null ? new byte[0] : bytes));
+        var writer = HttpMessageFactory.createWriter(
+                headers::put, bytes -> body.writeBytes(bytes == null ? new byte[0] : bytes));
         if (mode == Encoding.BINARY) {
             writer.writeBinary(event);
         } else {
