@@ -246,6 +246,13 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
         }
     }
 
+    /** Answers the host's {@code POST /} like a POST to the receiver's own root, which says where events go. */
+    public void answerPostToRoot(HttpServletRequest request, ServletResponse response)
+            throws IOException, ServletException {
+        String contextPath = request.getContextPath() + path;
+        malformedUrls.doFilter(new BelowPath(request, contextPath, contextPath + "/"), response, endpoints::service);
+    }
+
     /** Whether a request for one of the receiver's URLs must first pass the application's security. */
     boolean needsLoginOfHost(HttpServletRequest request) {
         HttpServletRequest below = below(request);

@@ -3,6 +3,7 @@ package dev.eventreceipts.standalone;
 import dev.eventreceipts.autoconfigure.ReceiverContext;
 import dev.eventreceipts.autoconfigure.Settings;
 import dev.eventreceipts.core.trace.EventSpan;
+import dev.eventreceipts.inbound.delivery.ProducerAuthentication;
 import dev.eventreceipts.support.host.HostProperties;
 import dev.eventreceipts.support.host.VitalThreads;
 import io.micrometer.observation.ObservationPredicate;
@@ -84,6 +85,8 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
             request.setCharacterEncoding(StandardCharsets.UTF_8);
             if (request.getDispatcherType() == DispatcherType.ERROR) {
                 receiver.getObject().answer((HttpServletRequest) request, response);
+            } else if (ProducerAuthentication.isPostToRoot((HttpServletRequest) request)) {
+                receiver.getObject().answerPostToRoot((HttpServletRequest) request, response);
             } else {
                 receiver.getObject().security().doFilter(request, response, chain);
             }

@@ -38,4 +38,3 @@ springdoc:
   swagger-ui:
     path: /console/api
     layout: BaseLayout
-    operations-sorter: alpha

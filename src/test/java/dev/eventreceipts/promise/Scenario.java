@@ -162,6 +162,7 @@ final class Scenario implements AutoCloseable {
             settings.addAll(List.of(
                     prefix + ".url=" + target.urlOf(consumer), prefix + ".idempotent=true", prefix + ".timeout=5m"));
         }
+        settings.add("--event-receipts.producers.partner.acknowledge-rejected=true");
         settings.add("--event-receipts.keep-undeclared-consumers=0s");
         running = RunningReceiver.start(database, settings.toArray(String[]::new));
         receiver = running.client().as("Basic " + HttpHeaders.encodeBasicAuth("ada", "secret", UTF_8));
@@ -175,7 +176,11 @@ final class Scenario implements AutoCloseable {
 
         Response response = producerOf(event).post("/events", headers(event), data(event));
 
-        assertThat(response.status()).as(response.text()).isIn(model.deliver(event));
+        assertThat(response.status())
+                .as(response.text())
+                .isIn(model.deliver(event).stream()
+                        .map(status -> isAcknowledged(event) && status >= 400 ? 200 : status)
+                        .toList());
     }
 
     private void deliverBatch() {
@@ -211,6 +216,18 @@ final class Scenario implements AutoCloseable {
                 events.get(0),
                 events.stream().map(event -> json(event, event == invalid ? "" : Target.keyOf(event.id()))));
 
+        if (isAcknowledged(invalid)) { // Each event has its own outcome.
+            for (int i = 0; i < events.size(); i++) {
+                JsonNode item = response.body().at("/items/" + i);
+                if (events.get(i) == invalid) {
+                    assertThat(item.path("reason").asString()).isEqualTo("missing-subject");
+                    model.storeInvalid(invalid);
+                } else {
+                    assertThat(item.path("status").intValue()).isIn(model.deliver(events.get(i)));
+                }
+            }
+            return;
+        }
         assertThat(response.reason()).isEqualTo("missing-subject");
         if (response.at("/rejection").isEmpty()) {
             assertThat(events).as("only an erased batch is not stored").anyMatch(event -> model.isErased(event.id()));
@@ -411,6 +428,10 @@ final class Scenario implements AutoCloseable {
                 reads: [{ field: status, type: string }]
                 %s
                 """.formatted(consumer, contract.from(), contract.types(), when, versions, order);
+    }
+
+    private static boolean isAcknowledged(Event event) {
+        return Model.producerOf(event.id()).equals("partner");
     }
 
     private Receiver producerOf(Event event) {

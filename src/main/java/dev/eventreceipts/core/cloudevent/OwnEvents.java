@@ -8,6 +8,8 @@ public final class OwnEvents {
     /** No configured producer can have this name, because it has a space. */
     public static final String PRODUCER = "Event Receipts";
 
+    public static final String SOURCE = "urn:event-receipts";
+
     public static final String TYPE_PREFIX = "dev.eventreceipts.";
 
     private OwnEvents() {}

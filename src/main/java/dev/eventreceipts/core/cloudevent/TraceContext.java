@@ -46,7 +46,7 @@ public record TraceContext(String traceparent, @Nullable String tracestate) {
                 : extension;
     }
 
-    static boolean isHeader(String name) {
+    public static boolean isHeader(String name) {
         return name.equals(TRACEPARENT) || name.equals(TRACESTATE);
     }
 

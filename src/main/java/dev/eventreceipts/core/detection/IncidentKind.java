@@ -6,7 +6,7 @@ import java.util.Locale;
 /** The kinds of incidents, the most urgent first. */
 public enum IncidentKind {
 
-    /** Webhooks were too large, or came while the secret was wrong. */
+    /** Deliveries were not stored, and their producer may not send them again by itself. */
     EVENTS_MISSING(true),
 
     /** Several wrong signatures came over a minute, and no valid request between them. */

@@ -10,7 +10,9 @@ public record CloudEventsProducer(
         List<String> sources,
         HttpAccess access,
         @Nullable Duration expectEvery,
-        List<String> signingKeys) implements Producer {
+        List<String> signingKeys,
+        boolean acknowledgesRejected)
+        implements Producer {
 
     /** Whether this producer can authenticate an HTTP request. A producer that only uses a topic cannot. */
     public boolean hasCredentials() {

@@ -26,6 +26,7 @@ public sealed interface Producer permits CloudEventsProducer, Provider {
     /** The settings that apply to the HTTP requests of both kinds of producers. */
     record HttpAccess(
             List<String> tokenHashes,
+            @Nullable String tokenHeader,
             @Nullable Jwt jwt,
             @Nullable Integer eventsPerMinute,
             List<String> origins) {

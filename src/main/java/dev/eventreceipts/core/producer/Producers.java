@@ -1,5 +1,6 @@
 package dev.eventreceipts.core.producer;
 
+import dev.eventreceipts.core.cloudevent.OwnEvents;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -20,8 +21,16 @@ public class Producers {
 
     private final Map<String, Producer> byName = new LinkedHashMap<>();
 
+    /** The name of the one producer that lists no sources, if any. */
+    private final @Nullable String withoutSources;
+
     public Producers(ProducerProperties properties) {
         properties.producers().forEach((name, entry) -> byName.put(name, entry.toProducer()));
+        this.withoutSources = properties.producers().values().stream()
+                .filter(entry -> entry.sources().isEmpty())
+                .map(ProducerProperties.Entry::name)
+                .findFirst()
+                .orElse(null);
     }
 
     public Set<String> names() {
@@ -75,7 +84,26 @@ public class Producers {
      */
     public boolean maySend(@Nullable String name, @Nullable String source) {
         Producer producer = byName.get(name);
-        return producer == null || source == null || producer.maySend(source);
+        if (producer == null || source == null) {
+            return true;
+        }
+        return producer.name().equals(withoutSources) ? !isReserved(source) : producer.maySend(source);
+    }
+
+    /**
+     * The default sources of all providers are reserved, because another instance may have a provider that this one
+     * lacks.
+     */
+    private boolean isReserved(String source) {
+        return source.startsWith(Provider.SOURCE_PREFIX)
+                || source.equals(OwnEvents.SOURCE)
+                || byName.values().stream()
+                        .anyMatch(other -> !other.name().equals(withoutSources) && other.maySend(source));
+    }
+
+    /** Whether a producer has the setting {@code acknowledge-rejected}. */
+    public boolean acknowledgesRejected(@Nullable String name) {
+        return byName.get(name) instanceof CloudEventsProducer producer && producer.acknowledgesRejected();
     }
 
     /** The URL of each {@code forward-to}, by the provider's name. */

@@ -28,6 +28,9 @@ public record Provider(
         boolean hasTenants)
         implements Producer {
 
+    /** A provider's default source is this prefix, followed by its name. */
+    static final String SOURCE_PREFIX = "urn:webhook:";
+
     @Override
     public boolean maySend(String source) {
         return Producer.super.maySend(source) || findTenant(source) != null;

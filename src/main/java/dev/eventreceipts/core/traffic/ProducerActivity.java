@@ -89,6 +89,11 @@ public class ProducerActivity implements AutoCloseable {
         traffic.add(Measure.UNAUTHORIZED, producer, 1);
     }
 
+    /** Notes a delivery that has just been answered with an error and not stored. */
+    public void noteMissing(String producer) {
+        noteMissing(producer, clock.instant());
+    }
+
     /** Notes an event that the producer sent at this time, and that only a person can still get redelivered. */
     public void noteMissing(String producer, Instant sentAt) {
         dropped.merge(producer, Requests.one(sentAt), Requests::plus);

@@ -83,7 +83,8 @@ class ProducerDetector implements IncidentDetector {
 
     private static Finding describeGap(String producer, Requests gap) {
         String detail =
-                "Deliveries from %s to %s were not stored, because the secret did not match or they could not be"
+                "Deliveries from %s to %s were not stored, because they got an error that producers may not retry"
+                        + " (such as 413 or 403; the log has the details), the secret did not match, or they could not be"
                         + " redelivered automatically. Have the events of that period redelivered, and then close this incident in the console.";
         return new Finding(
                 IncidentKind.EVENTS_MISSING,

@@ -6,6 +6,9 @@ import dev.eventreceipts.core.cloudevent.TraceContext;
 import dev.eventreceipts.core.producer.Producer;
 import dev.eventreceipts.core.producer.Producers;
 import dev.eventreceipts.inbound.delivery.ProducerAuthentication.PendingSender;
+import dev.eventreceipts.support.web.Links;
+import dev.eventreceipts.support.web.ProblemException;
+import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.Operation;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.ArrayList;
@@ -13,13 +16,21 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.springframework.context.annotation.Bean;
 import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpMethod;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.http.ProblemDetail;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestMethod;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.servlet.function.RouterFunction;
+import org.springframework.web.servlet.function.RouterFunctions;
+import org.springframework.web.servlet.function.ServerResponse;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -54,18 +65,51 @@ class DeliveryController {
     @DeliveryOperation
     @PostMapping("/events")
     ResponseEntity<byte[]> receive(HttpServletRequest request) {
-        return respond(DeliveryResponses.respond(process(request)), Preferences.from(request));
+        PendingSender sender = authentication.checkHeaders(request);
+        try {
+            return respond(process(request, sender), Preferences.from(request));
+        } catch (ProblemException e) {
+            if (e.getBody().getStatus() == ProblemType.EVENT_TOO_LARGE.status()) {
+                deliveries.noteNotStored(
+                        sender.tokenOwner(), "413. " + e.getBody().getDetail());
+            }
+            throw e;
+        }
     }
 
-    private DeliveryService.Result process(HttpServletRequest request) {
-        PendingSender sender = authentication.checkHeaders(request);
+    /**
+     * Answers 405, because Dapr drops an event after a 404. It is a route, because a {@code @PostMapping} would hide
+     * the redirect from {@code GET /} to the console.
+     */
+    @Bean
+    static RouterFunction<ServerResponse> explainPostToRoot() {
+        return RouterFunctions.route(
+                request -> ProducerAuthentication.isPostToRoot(request.servletRequest()), request -> {
+                    String detail = "Send CloudEvents to %s, and the webhooks of a provider to %s."
+                            .formatted(Links.to("/events"), Links.to("/webhooks/<producer>"));
+                    return ServerResponse.status(HttpStatus.METHOD_NOT_ALLOWED)
+                            .allow(HttpMethod.GET, HttpMethod.HEAD)
+                            .contentType(MediaType.APPLICATION_PROBLEM_JSON)
+                            .body(ProblemDetail.forStatusAndDetail(HttpStatus.METHOD_NOT_ALLOWED, detail));
+                });
+    }
+
+    private DeliveryResponses.Response process(HttpServletRequest request, PendingSender sender) {
         return bodies.read(request, body -> {
             String producer = sender.verify(body);
             DeliveryMetrics.setProducer(request, producer);
             var delivery = new Delivery(producer, eventHeaders(request), body)
                     .withTrace(TraceContext.read(request::getHeader));
-            return () -> deliveries.process(delivery, events -> rateLimits.consume(producer, events));
+            return () -> process(delivery);
         });
+    }
+
+    private DeliveryResponses.Response process(Delivery delivery) {
+        String producer = delivery.producer();
+        DeliveryService.Result result = deliveries.process(delivery, events -> rateLimits.consume(producer, events));
+        return producers.acknowledgesRejected(producer) && !result.isAccepted() && result.isStored()
+                ? DeliveryResponses.acknowledge(result)
+                : DeliveryResponses.respond(result);
     }
 
     private ResponseEntity<byte[]> respond(DeliveryResponses.Response result, Preferences preferences) {
@@ -110,9 +154,7 @@ class DeliveryController {
     private static List<Header> eventHeaders(HttpServletRequest request) {
         List<Header> headers = new ArrayList<>();
         for (String name : Collections.list(request.getHeaderNames())) {
-            if (name.regionMatches(true, 0, "ce-", 0, 3)
-                    || name.equalsIgnoreCase("Content-Type")
-                    || name.equalsIgnoreCase("Content-Encoding")) {
+            if (Delivery.isEventHeader(name)) {
                 for (var values = request.getHeaders(name); values.hasMoreElements(); ) {
                     headers.add(new Header(name, values.nextElement()));
                 }

@@ -49,7 +49,7 @@ import java.lang.annotation.Target;
         content = @Content(schema = @Schema(implementation = Recorded.class)))
 @ApiResponse(
         responseCode = "200",
-        description = "Duplicate, or a batch without rejections",
+        description = "Duplicate, a batch without rejections, or a stored rejection with acknowledge-rejected",
         content = @Content(schema = @Schema(oneOf = {Recorded.class, Batch.class})))
 @ApiResponse(
         responseCode = "207",

@@ -77,17 +77,36 @@ public final class DeliveryResponses {
      * their states.
      */
     static ResponseEntity<Object> respondToWebhook(List<Outcome> outcomes) {
+        if (outcomes.size() == 1) {
+            return acknowledge(outcomes.get(0)).toEntity();
+        }
         List<Object> items =
                 outcomes.stream().map(outcome -> body(outcome, null)).toList();
-        if (items.size() == 1 && items.get(0) instanceof ProblemDetail problem) {
-            problem.setStatus(200);
-        }
         DeliveryState state = outcomes.stream()
                 .map(Outcome::state)
                 .max(Comparator.naturalOrder())
                 .orElse(DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED);
-        return new Response(200, null, items.size() == 1 ? items.get(0) : Map.of("state", state, "items", items))
-                .toEntity();
+        return new Response(200, null, Map.of("state", state, "items", items)).toEntity();
+    }
+
+    /** Answers 200 to a delivery whose rejections are stored. The items of a batch keep their own status. */
+    static Response acknowledge(DeliveryService.Result result) {
+        List<Outcome> outcomes = result.outcomes();
+        return result.batch() ? new Response(200, null, new Batch(batchItems(outcomes))) : acknowledge(outcomes.get(0));
+    }
+
+    private static Response acknowledge(Outcome outcome) {
+        Object body = body(outcome, null);
+        if (body instanceof ProblemDetail problem) {
+            problem.setStatus(200);
+        }
+        return new Response(200, null, body);
+    }
+
+    private static List<Object> batchItems(List<Outcome> outcomes) {
+        return outcomes.stream()
+                .map(outcome -> body(outcome, outcome.hasEffect() ? 201 : 200))
+                .toList();
     }
 
     private static Response single(Outcome outcome) {
@@ -105,9 +124,7 @@ public final class DeliveryResponses {
 
     /** 200 if every event is recorded, 207 if some are rejected, or their common status if all are. */
     private static Response batch(List<Outcome> outcomes) {
-        List<Object> items = outcomes.stream()
-                .map(outcome -> body(outcome, outcome.hasEffect() ? 201 : 200))
-                .toList();
+        List<Object> items = batchItems(outcomes);
         Set<Integer> statuses = items.stream()
                 .map(item -> item instanceof ProblemDetail problem ? problem.getStatus() : 200)
                 .collect(Collectors.toSet());

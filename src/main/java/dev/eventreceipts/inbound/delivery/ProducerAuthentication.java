@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -51,16 +52,19 @@ public class ProducerAuthentication {
 
     /**
      * A sender whose headers have been accepted. Its signature, if it needs one, can only be verified with the body.
+     *
+     * @param tokenOwner the producer whose token the request has, if any
      */
-    @FunctionalInterface
-    interface PendingSender {
+    record PendingSender(@Nullable String tokenOwner, Function<byte[], @Nullable String> verifier) {
 
         /**
          * @return the producer's name; null if no credentials are configured
          * @throws ProblemException with 401 if the signature is wrong
          */
         @Nullable
-        String verify(byte[] body);
+        String verify(byte[] body) {
+            return verifier.apply(body);
+        }
     }
 
     private final Map<String, String> producerByTokenHash = new HashMap<>();
@@ -106,7 +110,13 @@ public class ProducerAuthentication {
     public static boolean isDelivery(HttpServletRequest request) {
         String path = AccessRules.path(request);
         boolean isEvents = path.equals("/events") || path.equals("/events/");
-        return isEvents ? !AccessRules.isRead(request) : path.startsWith("/webhooks/");
+        return isEvents ? !AccessRules.isRead(request) : path.startsWith("/webhooks/") || isPostToRoot(request);
+    }
+
+    /** Whether a sender was given the receiver's URL without {@code /events}. */
+    public static boolean isPostToRoot(HttpServletRequest request) {
+        String path = AccessRules.path(request);
+        return request.getMethod().equals("POST") && (path.isEmpty() || path.equals("/"));
     }
 
     /**
@@ -118,7 +128,7 @@ public class ProducerAuthentication {
     PendingSender checkHeaders(HttpServletRequest request) {
         if (localAccess.isOpen()) {
             requireLocalSender(request);
-            return body -> null;
+            return new PendingSender(null, body -> null);
         }
         if (producers.names().isEmpty()) {
             throw unauthorized(
@@ -132,6 +142,7 @@ public class ProducerAuthentication {
         if (tokenOwner == null) {
             return expectSignature(
                     request,
+                    null,
                     candidates.stream()
                             .filter(producer -> !producer.access().needsToken()
                                     && !producer.signingKeys().isEmpty())
@@ -139,8 +150,8 @@ public class ProducerAuthentication {
         }
         DeliveryMetrics.setProducer(request, tokenOwner.name());
         return tokenOwner.signingKeys().isEmpty()
-                ? body -> tokenOwner.name()
-                : expectSignature(request, List.of(tokenOwner));
+                ? new PendingSender(tokenOwner.name(), body -> tokenOwner.name())
+                : expectSignature(request, tokenOwner.name(), List.of(tokenOwner));
     }
 
     /**
@@ -157,13 +168,15 @@ public class ProducerAuthentication {
                 "Without event-receipts.producers, only programs on this machine may send events.");
     }
 
-    private PendingSender expectSignature(HttpServletRequest request, List<CloudEventsProducer> signers) {
+    private PendingSender expectSignature(
+            HttpServletRequest request, @Nullable String tokenOwner, List<CloudEventsProducer> signers) {
         if (signers.isEmpty()
                 || (request.getHeader("webhook-signature") == null && request.getHeader("svix-signature") == null)) {
             throw unauthorized(
                     request,
                     "no-credentials",
-                    "Send the token of a producer, or sign the delivery. Providers send their webhooks to /webhooks/<producer>.");
+                    "Send the token of a producer, or sign the delivery. A token in a header other than Authorization"
+                            + " needs event-receipts.producers.<name>.token-header. Providers send their webhooks to /webhooks/<producer>.");
         }
         if (!CloudEventReader.isEventFormat(String.valueOf(request.getContentType()))) {
             throw unauthorized(
@@ -171,7 +184,7 @@ public class ProducerAuthentication {
                     "unsigned-attributes",
                     "A signature covers only the body: send signed events in structured or batched mode.");
         }
-        return body -> findSigner(signers, request, body);
+        return new PendingSender(tokenOwner, body -> findSigner(signers, request, body));
     }
 
     private String findSigner(List<CloudEventsProducer> signers, HttpServletRequest request, byte[] body) {
@@ -232,20 +245,23 @@ public class ProducerAuthentication {
      * @throws ProblemException with 401 if no candidate owns any of the request's tokens
      */
     private <T extends Producer> @Nullable T findTokenOwner(HttpServletRequest request, List<T> candidates) {
-        List<String> tokens = readTokens(request);
-        for (String token : tokens) {
-            String name = producerByTokenHash.get(Fingerprint.sha256(token.getBytes(UTF_8)));
-            Optional<T> owner = candidates.stream()
-                    .filter(producer -> producer.name().equals(name))
-                    .findFirst()
-                    .or(() -> candidates.stream()
-                            .filter(producer -> isIdentityTokenOf(producer, token))
-                            .findFirst());
+        boolean hasToken = false;
+        for (T candidate : candidates) {
+            String header = candidate.access().tokenHeader();
+            String token = header == null ? null : request.getHeader(header);
+            if (token != null && findOwner(token, List.of(candidate)).isPresent()) {
+                return candidate;
+            }
+            hasToken |= token != null;
+        }
+        for (String token : readTokens(request)) {
+            hasToken = true;
+            Optional<T> owner = findOwner(token, candidates);
             if (owner.isPresent()) {
                 return owner.get();
             }
         }
-        if (!tokens.isEmpty()) {
+        if (hasToken) {
             if (!candidates.isEmpty()) {
                 activity.noteWrongCredentials(candidates.get(0) instanceof Provider provider ? provider.name() : null);
             }
@@ -255,6 +271,16 @@ public class ProducerAuthentication {
                     "No producer has this token. A JWT must be valid, and have the configured issuer, audience and subject.");
         }
         return null;
+    }
+
+    private <T extends Producer> Optional<T> findOwner(String token, List<T> candidates) {
+        String name = producerByTokenHash.get(Fingerprint.sha256(token.getBytes(UTF_8)));
+        return candidates.stream()
+                .filter(producer -> producer.name().equals(name))
+                .findFirst()
+                .or(() -> candidates.stream()
+                        .filter(producer -> isIdentityTokenOf(producer, token))
+                        .findFirst());
     }
 
     private boolean isIdentityTokenOf(Producer producer, String token) {

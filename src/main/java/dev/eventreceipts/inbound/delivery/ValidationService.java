@@ -12,6 +12,7 @@ import dev.eventreceipts.core.rejection.Rejection;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.stereotype.Component;
+import org.springframework.util.StringUtils;
 
 /**
  * Runs the checks that need no database: whether an event is valid (otherwise 400), and whether the consumers'
@@ -19,6 +20,9 @@ import org.springframework.stereotype.Component;
  */
 @Component
 public class ValidationService {
+
+    /** No valid event is smaller in JSON. */
+    private static final int MIN_EVENT_BYTES = 50;
 
     private final CloudEventReader reader;
     private final Producers producers;
@@ -38,6 +42,26 @@ public class ValidationService {
     /** Validates the stored input of a rejection in the same way. */
     public ReadResult validate(Rejection rejection, Contracts snapshot) {
         return checkSources(rejection.delivery(), rejection.read(reader, snapshot));
+    }
+
+    /**
+     * Splits an invalid batch that will be acknowledged. Its producer will not send it again, so one invalid event must
+     * not hold back the valid ones. A list of tiny objects stays whole, because each would become a rejection.
+     *
+     * @return empty if the delivery is to be processed as a whole
+     */
+    List<Delivery> splitIfAcknowledged(Delivery delivery, ReadResult read) {
+        if (read instanceof ReadResult.Valid || !producers.acknowledgesRejected(delivery.producer())) {
+            return List.of();
+        }
+        boolean isBatch = delivery.headers("Content-Type").stream()
+                .anyMatch(type -> StringUtils.startsWithIgnoreCase(type, "application/cloudevents-batch+json"));
+        List<Delivery> events = isBatch ? reader.splitBatch(delivery) : List.of();
+        return events.size() > delivery.body().length / MIN_EVENT_BYTES
+                ? List.of()
+                : events.stream()
+                        .map(event -> event.withTrace(delivery.trace()))
+                        .toList();
     }
 
     /** Gives each valid event the verdicts of the consumers that subscribe to its type. */

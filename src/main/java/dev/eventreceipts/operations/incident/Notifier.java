@@ -105,7 +105,7 @@ class Notifier {
                 .createObjectNode()
                 .put("specversion", "1.0")
                 .put("id", UUID.randomUUID().toString())
-                .put("source", "urn:event-receipts")
+                .put("source", OwnEvents.SOURCE)
                 .put("type", typeOf(incident))
                 .put("subject", incident.id().toString())
                 .put("time", time.toString());

@@ -10,11 +10,16 @@ import io.swagger.v3.oas.annotations.enums.SecuritySchemeType;
 import io.swagger.v3.oas.annotations.info.Info;
 import io.swagger.v3.oas.annotations.security.SecurityRequirement;
 import io.swagger.v3.oas.annotations.security.SecurityScheme;
+import io.swagger.v3.oas.models.Paths;
 import io.swagger.v3.oas.models.media.Content;
 import io.swagger.v3.oas.models.media.JsonSchema;
 import io.swagger.v3.oas.models.responses.ApiResponses;
+import io.swagger.v3.oas.models.tags.Tag;
+import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.springdoc.core.converters.ModelConverterRegistrar;
+import org.springdoc.core.customizers.GlobalOpenApiCustomizer;
 import org.springdoc.core.customizers.GlobalOperationCustomizer;
 import org.springdoc.core.properties.SpringDocConfigProperties;
 import org.springframework.beans.factory.BeanFactory;
@@ -22,6 +27,7 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.util.CollectionUtils;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
 import org.springframework.web.servlet.DispatcherServlet;
@@ -36,6 +42,40 @@ import tools.jackson.databind.JsonNode;
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(GlobalOperationCustomizer.class)
 class ApiDescription {
+
+    /** @param operations a regular expression for the method and the path */
+    private record Group(String name, String operations) {}
+
+    /** In the order in which they are shown. An operation belongs to the first group that matches. */
+    private static final List<Group> GROUPS = List.of(
+            new Group("CloudEvents", "(POST|OPTIONS) /events"),
+            new Group("Receipts", ".* /receipts.*"),
+            new Group("Webhooks", ".* /webhooks.*"),
+            new Group("Stored events", ".* /(events|types|unhandled-types).*"),
+            new Group("Rejections and replays", ".* /(rejections|replays).*"),
+            new Group("Consumers and contracts", ".* /(consumers|contracts).*"),
+            new Group("Outbox", ".* /(outbox|target-failures).*"),
+            new Group("Operations", ".*"));
+
+    @Bean
+    static GlobalOpenApiCustomizer groupOperations() {
+        return api -> {
+            var alphabetical = new TreeMap<>(api.getPaths());
+            Paths grouped = new Paths();
+            for (Group group : GROUPS) {
+                api.addTagsItem(new Tag().name(group.name()));
+                alphabetical.forEach((path, item) -> item.readOperationsMap().forEach((method, operation) -> {
+                    if (CollectionUtils.isEmpty(operation.getTags())
+                            && (method + " " + path).matches(group.operations())) {
+                        operation.addTagsItem(group.name());
+                        grouped.addPathItem(path, item);
+                    }
+                }));
+            }
+            grouped.putAll(alphabetical); // An operation may declare a tag of its own.
+            api.setPaths(grouped);
+        };
+    }
 
     /** Gives every 4xx and 5xx response the problem schema that {@link ApiErrors} declares. */
     @Bean

@@ -40,7 +40,9 @@ class ProducerPropertiesTests {
                 null,
                 null,
                 false,
-                null);
+                null,
+                null,
+                false);
     }
 
     /** The last one is the hash of no text at all. */
@@ -94,25 +96,32 @@ class ProducerPropertiesTests {
     }
 
     @Test
-    void producerNeedsSourcesAndCredentials() {
-        assertThatThrownBy(() -> new Entry(
-                        "shop",
-                        List.of(),
-                        List.of(TOKEN),
-                        List.of(),
-                        null,
-                        null,
-                        List.of(),
-                        null,
-                        null,
-                        List.of(),
-                        null,
-                        null,
-                        null,
-                        null,
-                        false,
-                        null))
-                .hasMessageStartingWith("sources is missing");
+    void onlyOneProducerMayOmitItsSources() {
+        for (String sources : List.of("", "*")) {
+            assertThatThrownBy(() -> TestProducers.of(
+                            "shop.tokens=" + TOKEN, "till.tokens=" + "1".repeat(64), "till.sources=" + sources))
+                    .hasStackTraceContaining(".sources is missing. Another producer may also use any source");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Ce-Token", "content-type", "Content-Encoding", "traceparent", "TraceState"})
+    void tokenHeaderMustNotBeOneThatIsStored(String header) {
+        assertThatThrownBy(() -> TestProducers.of("shop.tokens=" + TOKEN, "shop.token-header=" + header))
+                .hasStackTraceContaining("that header is stored with the event");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"token-header=x-api-key", "acknowledge-rejected=true"})
+    void settingThatWouldHaveNoEffectFailsStartup(String setting) {
+        assertThatThrownBy(() -> TestProducers.of("github.secrets=made-up-secret", "github." + setting))
+                .hasStackTraceContaining("is for CloudEvents");
+        assertThatThrownBy(() -> TestProducers.of("shop." + setting))
+                .hasMessageContaining(setting.substring(0, setting.indexOf('=')));
+    }
+
+    @Test
+    void producerNeedsCredentials() {
         Entry withoutTokens = new Entry(
                 "shop",
                 List.of("urn:shop:"),
@@ -129,7 +138,9 @@ class ProducerPropertiesTests {
                 null,
                 null,
                 false,
-                null);
+                null,
+                null,
+                false);
         assertThatThrownBy(() -> settings(Map.of("shop", withoutTokens), Map.of()))
                 .hasMessage("event-receipts.producers.shop needs tokens, jwt, signing-keys, secrets, or a topic");
         assertThatNoException()

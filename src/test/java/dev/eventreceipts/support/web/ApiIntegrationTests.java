@@ -92,6 +92,28 @@ class ApiIntegrationTests {
     }
 
     @Test
+    void descriptionGroupsOperationsAndBeginsWithEventsAndReceipts() {
+        JsonNode description = get("/api/openapi.json").body();
+
+        assertThat(description.path("paths").propertyNames()).startsWith("/events", "/receipts");
+        assertThat(description.at("/paths/~1events/post/tags")).containsExactly(description.at("/tags/0/name"));
+        assertThat(description.at("/paths/~1receipts/get/tags")).containsExactly(description.at("/tags/1/name"));
+        description
+                .path("paths")
+                .forEach(path -> assertThat(path)
+                        .allMatch(operation -> operation.path("tags").size() == 1));
+    }
+
+    @Test
+    void postToRootSaysWhereEventsGo() {
+        Response response = post("/api/", "{}");
+
+        assertThat(response.status()).isEqualTo(405);
+        assertThat(response.at("/detail")).startsWith("Send CloudEvents to /api/events");
+        assertThat(get("/api/").headers().get("Location")).endsWith("/api/console");
+    }
+
+    @Test
     void pageShowsTheDescription() {
         String location = String.valueOf(get("/api/console/api").headers().get("Location"));
         Response page = get(location.replaceFirst("^https?://[^/]+", ""));
