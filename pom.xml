@@ -97,7 +97,7 @@
   <dependencies>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-webmvc</artifactId>
+      <artifactId>spring-boot-starter-web</artifactId>
       <!-- a host has its own web server -->
       <optional>true</optional>
       <exclusions>
