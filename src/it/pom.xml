@@ -17,6 +17,7 @@
 
   <modules>
     <module>shop</module>
+    <module>stock</module>
     <module>stripe</module>
     <module>crowded</module>
     <module>crowded-with-receiver</module>

@@ -22,8 +22,8 @@ class Stock {
         }
     }
 
-    @WebhookListener(id = "count-stock", type = "com.acme.goods.arrived")
+    @WebhookListener(id = "count-stock", from = "warehouse", type = "com.acme.goods.arrived")
     void count(Goods goods, CloudEvent event) {
-        jdbc.update("insert into stock_entry values (?, ?, ?)", event.getId(), goods.article(), goods.quantity());
+        jdbc.update("insert into stock_entry values (?, ?, ?)", event.getSubject(), goods.article(), goods.quantity());
     }
 }

@@ -129,6 +129,7 @@ class ShopTests {
                 .withId(UUID.randomUUID().toString())
                 .withSource(URI.create("urn:acme:warehouse"))
                 .withType("com.acme.goods.arrived")
+                .withSubject("delivery-1")
                 .withData("application/json", data.getBytes(UTF_8))
                 .build();
     }

@@ -1,0 +1,1 @@
+create table if not exists stock_entry (arrival varchar, article varchar, quantity int);
