@@ -1,6 +1,5 @@
 package dev.eventreceipts.outbound.listener;
 
-import dev.eventreceipts.core.producer.CloudEventsProducer;
 import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.cloudevent.OwnEvents;
@@ -9,6 +8,7 @@ import dev.eventreceipts.core.contract.Condition;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.InvalidContractException;
 import dev.eventreceipts.core.contract.Ordering;
+import dev.eventreceipts.core.producer.CloudEventsProducer;
 import dev.eventreceipts.core.producer.Producer;
 import dev.eventreceipts.core.producer.Producers;
 import dev.eventreceipts.core.producer.Provider;
@@ -104,7 +104,11 @@ final class ListenerContracts {
                         "the producers %s write their payloads in different styles. Specify which producer it listens to, as in from = \"%s\""
                                 .formatted(
                                         producers.stream().map(Producer::name).toList(),
-                                        producers.stream().filter(CloudEventsProducer.class::isInstance).findFirst().orElse(producers.get(0)).name()));
+                                        producers.stream()
+                                                .filter(CloudEventsProducer.class::isInstance)
+                                                .findFirst()
+                                                .orElse(producers.get(0))
+                                                .name()));
         return styles.isEmpty() ? PayloadStyle.PLAIN : styles.iterator().next();
     }
 

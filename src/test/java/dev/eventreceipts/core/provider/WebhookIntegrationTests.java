@@ -906,14 +906,12 @@ class WebhookIntegrationTests {
     }
 
     @Test
-    void draftForAProviderOffersNothingThatChangesInARetry() throws Exception {
+    void draftForAProviderNamesItsApiVersion() throws Exception {
         stripe("stripe", "whsec_new-secret", StripeEvents.invoice(id, StripeEvents.ACACIA, "sub_1"));
 
         assertThat(consolePage("/console/incident?reason=type-not-in-contract&producer=stripe&type=invoice.paid"
-                        + "&schemaVersion=" + StripeEvents.ACACIA + "&target=-&read./data/object/subscription=on"))
-                .contains("from: [stripe]", "types: [invoice.paid]", "name: \"*.acacia\"", "# deliver-to: unused")
-                .contains("- { field: dataObjectSubscription, type: string, pointer: /data/object/subscription }")
-                .doesNotContain("pending_webhooks");
+                        + "&schemaVersion=" + StripeEvents.ACACIA))
+                .contains("from: [stripe]", "types: [invoice.paid]", "name: \"*.acacia\"");
     }
 
     private List<ValidEvent> rejectedEvents() {

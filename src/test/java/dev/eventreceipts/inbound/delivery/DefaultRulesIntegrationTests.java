@@ -1,6 +1,5 @@
 package dev.eventreceipts.inbound.delivery;
 
-import dev.eventreceipts.core.cloudevent.Header;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.OnH2;
@@ -10,6 +9,7 @@ import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.cloudevent.CloudEventReader;
 import dev.eventreceipts.core.cloudevent.Delivery;
+import dev.eventreceipts.core.cloudevent.Header;
 import dev.eventreceipts.core.contract.ContractYaml;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.revision.ContractDirectory;
@@ -117,7 +117,12 @@ class DefaultRulesIntegrationTests {
                 .getBytes(StandardCharsets.UTF_8);
 
         assertThat(running.bean(CloudEventReader.class)
-                        .read(new Delivery("shop", List.of(new Header("Content-Type", "application/cloudevents+json")), event), contracts)
+                        .read(
+                                new Delivery(
+                                        "shop",
+                                        List.of(new Header("Content-Type", "application/cloudevents+json")),
+                                        event),
+                                contracts)
                         .events())
                 .hasSize(1);
     }

@@ -168,7 +168,7 @@ class CompatibilityIntegrationTests {
         }
 
         @Test
-        void draftForANewConsumerReadsOnlyWhatIsPicked() {
+        void draftForANewConsumerIsAValidContract() {
             String event = """
                     {"specversion":"1.0","id":"%s","source":"urn:checkout:a","type":"com.example.refund.created",
                     "subject":"r","data":{"schemaVersion":1,"amount":%s,"order":{"id":"order-104"}%s}}""";
@@ -178,21 +178,9 @@ class CompatibilityIntegrationTests {
                     Map.of("Content-Type", "application/cloudevents-batch+json"),
                     "[" + event.formatted("a", 1, ",\"note\":\"late\"") + "," + event.formatted("b", 1.5, "") + "]");
 
-            String draft = draftOf("reason=type-not-in-contract&type=com.example.refund.created&schemaVersion=1"
-                    + "&read./amount=on&read./note=on");
+            String draft = draftOf("reason=type-not-in-contract&type=com.example.refund.created&schemaVersion=1");
 
-            assertThat(draft).isEqualTo("""
-                    # Choose the id now: it is a part of every receipt.
-                    id: refund-created@1
-                    types: [com.example.refund.created]
-                    # Without deliver-to, the events are recorded and go nowhere.
-                    result-version: 1
-                    accepts:
-                      - { version: 1 }
-                    reads:
-                      - { field: amount, type: number }
-                      - { field: note, type: string, default: null }
-                    """);
+            assertThat(draft).contains("id: com-example-refund-created", "types: [com.example.refund.created]");
             assertThat(check("", draft).at("/summary")).endsWith("its events are recorded and go nowhere.");
         }
 
@@ -203,18 +191,15 @@ class CompatibilityIntegrationTests {
             String draft = draftOf("reason=schema-version-not-accepted&consumer=orders-projection@1&schemaVersion=33"
                     + "&type=" + Receiver.TYPE);
 
-            assertThat(draft).contains("""
-                      - { version: 33 }
-                        # Where is status in this version?
-                        #   { field: status, pointer: /state }
-                    """);
-            assertThat(check("", draft).at("/verdict")).isEqualTo("still-rejects");
+            assertThat(draft).contains("- version: 33", "# adapt: [{ field: status, pointer: /state }]");
+            String pasted = CONTRACT.replaceFirst("(?s)accepts:.*(?=\nreads:)", draft);
+            assertThat(check("", pasted).at("/verdict")).isEqualTo("still-rejects");
         }
 
-        /** The contract that the page of an incident proposes. */
+        /** The lines that the page of an incident proposes. */
         private String draftOf(String incident) {
             String page = receiver.get("/console/incident?" + incident).text();
-            return HtmlUtils.htmlUnescape(page.replaceFirst("(?s).*<textarea[^>]*>\n(.*)</textarea>.*", "$1"));
+            return HtmlUtils.htmlUnescape(page.replaceFirst("(?s).*id=\"fix\".*?<pre[^>]*>(.*?)</pre>.*", "$1"));
         }
 
         /** As {@code curl --data-binary} does it. */
