@@ -233,7 +233,14 @@ public record ConsumerContract(
             return new Verdict.Rejected(id, List.of(new Violation(Reason.MALFORMED_EVENT, detail)));
         }
         long version = accepted.isPattern() ? numberOf(event, accepted.version()) : accepted.version();
+        boolean hasOtherMediaType = data.isMissingNode() && event.data() != null;
         for (Condition condition : conditions) {
+            if (hasOtherMediaType && condition.readsData()) {
+                String detail =
+                        "%s has the condition %s, which needs JSON data with a media type such as application/json."
+                                .formatted(id, condition);
+                return new Verdict.Rejected(id, List.of(new Violation(Reason.MALFORMED_EVENT, detail)));
+            }
             if (!condition.holds(event, data)) {
                 return filtered(version, condition);
             }

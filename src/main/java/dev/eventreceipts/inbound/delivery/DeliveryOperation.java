@@ -57,7 +57,7 @@ import java.lang.annotation.Target;
         content = @Content(schema = @Schema(implementation = Batch.class)))
 @ApiResponse(responseCode = "400", description = "The event is invalid")
 @ApiResponse(responseCode = "401", description = "Credentials are missing or wrong")
-@ApiResponse(responseCode = "403", description = "The source belongs to another producer")
+@ApiResponse(responseCode = "403", description = "The producer may not use this source")
 @ApiResponse(responseCode = "409", description = "Another event has this source and id")
 @ApiResponse(responseCode = "413", description = "The event is too large")
 @ApiResponse(responseCode = "415", description = "The media type or encoding is not supported")

@@ -92,6 +92,8 @@ public class ValidationService {
 
     private static ReadResult.Invalid foreignSource(EventSummary event) {
         return new ReadResult.Invalid(
-                Reason.SOURCE_NOT_ALLOWED, "This producer may not send events of this source.", event);
+                Reason.SOURCE_NOT_ALLOWED,
+                "This producer may not send events of this source. See event-receipts.producers.<name>.sources.",
+                event);
     }
 }

@@ -1,5 +1,6 @@
 package dev.eventreceipts.operations.compatibility;
 
+import dev.eventreceipts.core.cloudevent.AttributeSyntax;
 import dev.eventreceipts.core.cloudevent.CloudEventReader;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
@@ -202,7 +203,8 @@ public class ContractDraft {
      */
     static ConsumerContract with(ConsumerContract contract, ValidEvent event, Map<String, JsonPointer> pointers) {
         AcceptedVersion old = contract.findVersion(event);
-        if (old != null && pointers.isEmpty()) {
+        boolean needsNoChange = old != null && pointers.isEmpty();
+        if (needsNoChange || !canBeListed(event.versionName())) {
             return contract;
         }
         List<Adapter> adapters = new ArrayList<>(old == null ? List.of() : old.adapt());
@@ -226,6 +228,11 @@ public class ContractDraft {
         accepts.add(copy(added, added.version(), adapters));
         accepts.sort(Comparator.comparing(AcceptedVersion::version));
         return contract.withAccepts(accepts);
+    }
+
+    /** A producer can send a name that no contract may contain. */
+    private static boolean canBeListed(@Nullable String versionName) {
+        return versionName == null || (!versionName.isBlank() && AttributeSyntax.isText(versionName));
     }
 
     private static AcceptedVersion copy(AcceptedVersion old, long number, List<Adapter> adapters) {

@@ -86,8 +86,7 @@ public class ReplayJobs {
             return new ReplayPreview(rejections.count(selection.openRejections()), true, Map.of(), null);
         }
         ProblemType.INVALID_PARAMETER.throwIf(
-                filter.end().time().isBefore(filter.start().time()),
-                "The period ends before it begins. Swap the two times.");
+                filter.isReversed(), "The period ends before it begins. Swap the two times.");
         contracts.problem().ifPresent(problem -> {
             throw new ProblemException(
                     ProblemType.INVALID_CONTRACT,

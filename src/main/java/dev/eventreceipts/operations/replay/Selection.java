@@ -70,6 +70,10 @@ public record Selection(
                     end().before(limit).time());
         }
 
+        boolean isReversed() {
+            return from != null && to != null && to.isBefore(from);
+        }
+
         Position start() {
             return Position.BEGINNING.notBefore(from);
         }

@@ -32,7 +32,7 @@ public enum ProblemType {
     UNSUPPORTED_CONTENT_ENCODING(415, "The content encoding is not supported"),
     UNAUTHORIZED(401, "Valid credentials are required"),
     FORBIDDEN(403, "This action is not allowed"),
-    SOURCE_NOT_ALLOWED(403, "The source belongs to another producer"),
+    SOURCE_NOT_ALLOWED(403, "The producer may not use this source"),
     TOO_MANY_REQUESTS(429, "Too many requests"),
     BODY_ALREADY_READ(500, "The application has read the body before the receiver"),
     LEDGER_UNAVAILABLE(503, "The database is unavailable"),

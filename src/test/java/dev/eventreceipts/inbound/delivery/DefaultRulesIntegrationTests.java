@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import tools.jackson.databind.JsonNode;
 
 /** A contract with an id and types accepts any valid CloudEvent without settings, beside a contract with versions. */
 class DefaultRulesIntegrationTests {
@@ -41,6 +42,7 @@ class DefaultRulesIntegrationTests {
         CONTRACTS.write("versioned", "{ id: versioned, types: [versioned], versions: [1] }");
         CONTRACTS.write("any", "{ id: any, types: [any], versions: ['*'] }");
         CONTRACTS.write("read", "{ id: read, types: [read], reads: [{ field: note, type: string, default: none }] }");
+        CONTRACTS.write("live", "{ id: live, types: [live], when: [/live=true] }");
         running = RunningReceiver.start(PostgresServer.newDatabase(), "--event-receipts.contracts=" + CONTRACTS.path());
     }
 
@@ -96,6 +98,28 @@ class DefaultRulesIntegrationTests {
 
         assertThat(response.line()).isEqualTo("422 contract-update-required missing-data-note");
         assertThat(response.at("/detail")).contains("application/json");
+    }
+
+    @Test
+    void conditionDoesNotFilterDataThatHaveTheWrongMediaType() {
+        assertThat(send("live", "text/plain", "{\"live\":true}").line()).isEqualTo("400 rejected malformed-event");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "a\\u0000b", "\\ud800"})
+    void incidentOfAVersionThatNoContractCanListHasAPage(String version) {
+        assertThat(send("plain", "application/json", "{\"schemaVersion\":\"%s\"}".formatted(version))
+                        .status())
+                .isEqualTo(422);
+
+        for (JsonNode incident : running.client().get("/incidents").body().required("items")) {
+            Response page = running.client()
+                    .get("/console/incidents/" + incident.path("id").asString());
+            String location = page.headers().get("Location");
+            Response shown =
+                    location == null ? page : running.client().get(location.substring(location.indexOf("/console")));
+            assertThat(shown.status()).isEqualTo(200);
+        }
     }
 
     @Test
