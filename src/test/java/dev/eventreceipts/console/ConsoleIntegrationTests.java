@@ -120,6 +120,7 @@ class ConsoleIntegrationTests {
 
     @Test
     void producerIsAskedForAllEventsOfARejectedBatch() throws IOException {
+        deploy("boxes", "{ id: boxes, types: [box.packed], versions: [1] }");
         String batch = """
                 [{"specversion": "1.0", "id": "good", "source": "urn:checkout:orders", "type": "box.packed",
                   "subject": "box-1", "data": {"schemaVersion": 1}},

@@ -75,11 +75,11 @@ public record Selection(
         }
 
         Position start() {
-            return Position.BEGINNING.notBefore(from);
+            return Position.BEGINNING.notBefore(from).before(end().time());
         }
 
         Position end() {
-            return Position.END.before(to);
+            return Position.END.before(to).notBefore(Instant.EPOCH);
         }
 
         /** All conditions except the period, for recorded events and for rejections. */
