@@ -9,6 +9,7 @@ import dev.eventreceipts.core.producer.Provider;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.TargetNames;
 import dev.eventreceipts.inbound.delivery.WebhookPaths;
+import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.HostDatabase;
 import dev.eventreceipts.support.security.ApplicationLogin;
@@ -76,11 +77,12 @@ final class StartupLog {
                 contracts.current().all().stream().map(ConsumerContract::id).toList();
         String address = server() + environment.getProperty("server.servlet.context-path", "") + path;
         LOG.info(
-                "Event Receipts {} listens on {} {}. Database: {}. Contracts: {}",
+                "Event Receipts {} listens on {} {}. Database: {}, schema {}. Contracts: {}",
                 beans.getEnvironment().getProperty("spring.application.version"),
                 address,
                 isOpen ? "for this machine only, because no credentials are configured" : "with credentials",
                 database.url(),
+                beans.getBean(Database.class).schema(),
                 consumers.isEmpty() ? "none" : String.join(", ", consumers) + " from " + contracts.origin());
         LOG.info("Producers send to {}. Console: {}", String.join(", ", deliveryAddresses(address)), console(address));
         describeRules();

@@ -31,7 +31,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 @Component
 public class Ledger implements AutoCloseable {
 
-    /** How long a delivery may wait for its commit. */
+    /** How long a delivery may wait for its commit. Only a verified webhook waits longer. */
     public static final Duration TIMEOUT = Duration.ofSeconds(4);
 
     /**
@@ -93,7 +93,7 @@ public class Ledger implements AutoCloseable {
     /**
      * Records valid events and stores rejected inputs. Returns after the commit.
      *
-     * @param timeout how long to wait, up to {@link #TIMEOUT}
+     * @param timeout how long to wait
      * @return the outcome of each candidate, in their order
      * @throws DatabaseUnavailableException if nothing is known to be committed
      */

@@ -67,7 +67,7 @@ class OversizedWebhooks {
         }
         EventSummary event = new EventSummary(provider.sourceOf(null), null, null, null);
         var rejection = new ReadResult.Invalid(List.of(CloudEventReader.TOO_LARGE), event);
-        ledger.record(List.of(new Candidate.Invalid(Delivery.tooLarge(name), rejection)), WebhookService.TIMEOUT);
+        ledger.record(List.of(new Candidate.Invalid(Delivery.tooLarge(name), rejection)), Ledger.TIMEOUT);
         traffic.add(Measure.REJECTED, name, 1);
     }
 

@@ -9,6 +9,7 @@ import dev.eventreceipts.core.producer.Provider;
 import dev.eventreceipts.core.provider.EndpointVerification;
 import dev.eventreceipts.core.provider.IncomingWebhook;
 import dev.eventreceipts.core.provider.ProviderDefinition;
+import dev.eventreceipts.support.database.DatabaseUnavailableException;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.Operation;
@@ -20,8 +21,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
 import org.springframework.util.LinkedCaseInsensitiveMap;
@@ -84,20 +87,36 @@ class WebhookController {
             return ResponseEntity.ok().build();
         }
         List<String> secrets = authentication.findSecrets(provider, tenant);
+        var isVerified = new AtomicBoolean();
         try {
             return bodies.readWebhook(
-                    request, provider.definition(), body -> verify(provider, tenant, secrets, request, body));
+                    request,
+                    provider.definition(),
+                    body -> verify(provider, tenant, secrets, request, body, isVerified));
+        } catch (DatabaseUnavailableException e) {
+            webhooks.noteNotStored(provider, HttpStatus.SERVICE_UNAVAILABLE.value());
+            throw e;
         } catch (ProblemException e) {
-            if (e.getBody().getStatus() == ProblemType.EVENT_TOO_LARGE.status()) {
+            int status = e.getBody().getStatus();
+            boolean asksForRetry =
+                    status == HttpStatus.SERVICE_UNAVAILABLE.value() || status == HttpStatus.TOO_MANY_REQUESTS.value();
+            if (asksForRetry && isVerified.get()) {
+                webhooks.noteNotStored(provider, status);
+            } else if (status == ProblemType.EVENT_TOO_LARGE.status()) {
                 oversized.store(provider, request.getContentLengthLong());
             }
             throw e;
         }
     }
 
-    /** Returns the step that answers the request. */
+    /** Returns the step that answers the request, and sets {@code isVerified} if it is an authentic webhook. */
     private Supplier<ResponseEntity<Object>> verify(
-            Provider provider, @Nullable String tenant, List<String> secrets, HttpServletRequest request, byte[] body) {
+            Provider provider,
+            @Nullable String tenant,
+            List<String> secrets,
+            HttpServletRequest request,
+            byte[] body,
+            AtomicBoolean isVerified) {
         ProviderDefinition webhook = provider.definition();
         var received = new IncomingWebhook(request::getHeader, request.getQueryString(), provider.urlOf(tenant), body);
         if (webhook.isPing(received)) {
@@ -114,6 +133,7 @@ class WebhookController {
         }
         authentication.verifyWebhook(provider, secrets, request, received);
         ProblemType.NOT_FOUND.throwIf(!request.getMethod().equals("POST"), "Send webhooks with POST.");
+        isVerified.set(true);
         return () -> receive(provider, tenant, secrets, request, received);
     }
 

@@ -39,7 +39,7 @@ public class Database implements AutoCloseable {
     /** Long enough for a job's step to compute between two statements, also on a busy machine. */
     public static final Duration MAX_IDLE_TIME = Duration.ofSeconds(30);
 
-    /** By then the delivery has been answered with 503, and other instances' deliveries and probes may be waiting. */
+    /** By then the attempt to record has failed, and other instances' deliveries and probes may be waiting. */
     private static final Duration MAX_IDLE_TIME_OF_DELIVERY = Duration.ofSeconds(5);
 
     private static final int DELIVERY_STATEMENT_TIMEOUT_SECONDS = 2;
@@ -145,7 +145,7 @@ public class Database implements AutoCloseable {
         deliveryPool.close();
     }
 
-    private static String quote(String name) {
+    static String quote(String name) {
         return '"' + name.replace("\"", "\"\"") + '"';
     }
 
@@ -176,6 +176,7 @@ public class Database implements AutoCloseable {
             // A driver property would change the original too, because the copy shares those with it.
             config.setJdbcUrl(dialect.withSocketTimeout(config.getJdbcUrl()));
         }
+        ReconnectingDataSource.install(config);
         config.setPoolName("event-receipts");
         config.setConnectionTimeout(2_000);
         config.setValidationTimeout(1_000);

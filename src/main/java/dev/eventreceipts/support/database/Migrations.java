@@ -4,6 +4,7 @@ import dev.eventreceipts.support.host.InvalidSetupException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -16,6 +17,8 @@ import org.flywaydb.core.api.MigrationState;
 import org.flywaydb.core.api.callback.BaseCallback;
 import org.flywaydb.core.api.callback.Context;
 import org.flywaydb.core.api.callback.Event;
+import org.flywaydb.core.api.configuration.Configuration;
+import org.flywaydb.core.api.exception.FlywayValidateException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.jdbc.DataSourceBuilder;
@@ -36,10 +39,13 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
  */
 final class Migrations {
 
+    static final String HISTORY = "event_receipts_history";
+
     private static final Logger log = LoggerFactory.getLogger(Migrations.class);
 
     private static final String FOLDER = "dev/eventreceipts/support/database/";
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
+    private static final int LOCK_WAIT_SECONDS = 20;
     private static final Duration PAUSE_AFTER_LOCK_TIMEOUT = Duration.ofSeconds(3);
 
     private Migrations() {}
@@ -53,11 +59,12 @@ final class Migrations {
         var flyway = Flyway.configure()
                 .dataSource(withoutNetworkTimeout(dataSource))
                 .locations(FOLDER + "migration", FOLDER + engine)
-                .table("event_receipts_history")
-                .lockRetryCount(-1) // Another instance may be building an index.
+                .table(HISTORY)
+                .lockRetryCount(LOCK_WAIT_SECONDS) // Flyway retries once per second.
                 .baselineOnMigrate(true) // The schema may have the application's tables already.
                 .baselineVersion("0");
         if (isPostgres) {
+            checkForOtherLedgers(new JdbcTemplate(dataSource));
             // "create index concurrently" waits for all transactions, so Flyway must not hold its lock in one.
             flyway.configuration(Map.of("flyway.postgresql.transactional.lock", "false"))
                     .callbacks(new BeforeEachMigration());
@@ -72,21 +79,26 @@ final class Migrations {
                 .delay(PAUSE_AFTER_LOCK_TIMEOUT)
                 .build();
         try {
-            new RetryTemplate(whileTableIsInUse).execute(() -> migrate(flyway.load(), isPostgres));
+            new RetryTemplate(whileTableIsInUse).execute(() -> {
+                Flyway loaded = flyway.load();
+                return isPostgres ? migratePostgres(loaded) : migrate(loaded, loaded.info(), false);
+            });
         } catch (RetryException e) {
             if (sqlState(e).equals(INSUFFICIENT_PRIVILEGE)) {
                 throw new InvalidSetupException(
                         "The database user lacks a privilege. "
                                 + NestedExceptionUtils.getMostSpecificCause(e).getMessage(),
-                        "Grant it, or set spring.flyway.user and spring.flyway.password to a user who may create tables.");
+                        "Grant it, or set spring.flyway.user and spring.flyway.password to a user who may create tables."
+                                + " The tables are created in the first schema of the search path, which you can choose"
+                                + " with currentSchema in spring.datasource.url. Never use a schema that Supabase or"
+                                + " PostgREST exposes, because its readers would get payloads and the console's sessions.");
             }
             throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e);
         }
     }
 
     /** Returns the number of migrations that it has applied. */
-    private static int migrate(Flyway flyway, boolean isPostgres) {
-        MigrationInfoService history = flyway.info();
+    private static int migrate(Flyway flyway, MigrationInfoService history, boolean isPostgres) {
         requireSameMigrations(history);
         if (isPostgres && Stream.of(history.all()).anyMatch(each -> each.getState() == MigrationState.FAILED)) {
             flyway.repair(); // Only an index build is recorded as failed, and it can safely be repeated.
@@ -97,8 +109,6 @@ final class Migrations {
         if (history.current() != null) {
             log.info(
                     "Migrating the database. If a backup or a query locks a table, the migration fails and is retried");
-        } else if (isPostgres) {
-            return migrateForTheFirstTime(flyway);
         }
         return flyway.migrate().migrationsExecuted;
     }
@@ -120,16 +130,69 @@ final class Migrations {
     }
 
     /**
-     * Flyway looks for its history before it takes its lock, and fails if another instance creates it in between. The
-     * second attempt finds the history. Any other failure simply happens again.
+     * Waits for as long as another instance is migrating, because an index may take hours.
+     *
+     * <p>Two races need one more attempt. Flyway looks for its history before it takes its lock, and fails if another
+     * instance creates the history in between. And the lock may be released just as Flyway gives up.
      */
-    private static int migrateForTheFirstTime(Flyway flyway) {
-        try {
-            return flyway.migrate().migrationsExecuted;
-        } catch (FlywayException e) {
-            log.debug("The first migration failed; trying once more", e);
-            return flyway.migrate().migrationsExecuted;
+    private static int migratePostgres(Flyway flyway) {
+        boolean hasRetried = false;
+        while (true) {
+            MigrationInfoService history = flyway.info();
+            try {
+                return migrate(flyway, history, true);
+            } catch (FlywayException e) {
+                boolean mayBeLocked = sqlState(e).isEmpty() && !(e instanceof FlywayValidateException);
+                boolean isFirstMigration = history.current() == null;
+                if (mayBeLocked && isAnotherInstanceMigrating(flyway.getConfiguration())) {
+                    log.info("Waiting for another instance to finish its migration");
+                } else if (!hasRetried && (mayBeLocked || isFirstMigration)) {
+                    log.debug("The migration failed; trying once more", e);
+                    hasRetried = true;
+                } else {
+                    throw e;
+                }
+            }
         }
+    }
+
+    private static boolean isAnotherInstanceMigrating(Configuration flyway) {
+        var jdbc = new JdbcTemplate(flyway.getDataSource());
+        String schema =
+                jdbc.queryForObject("select coalesce(?, current_schema)", String.class, flyway.getDefaultSchema());
+        return schema != null && MigrationLock.isHeldByMigration(jdbc, schema);
+    }
+
+    /**
+     * A new ledger knows none of the recorded events, so their duplicates would be processed again. A ledger outside
+     * the search path may belong to another application.
+     */
+    private static void checkForOtherLedgers(JdbcTemplate jdbc) {
+        String select = """
+                select nspname from pg_class join pg_namespace on pg_namespace.oid = relnamespace
+                where relname = 'event_receipts_receipt' and relkind in ('r', 'p') order by nspname""";
+        List<String> ledgers = jdbc.queryForList(select, String.class);
+        String schema = jdbc.queryForObject("select current_schema", String.class);
+        if (ledgers.isEmpty() || ledgers.contains(schema)) {
+            return;
+        }
+        for (String onPath : jdbc.queryForList("select unnest(current_schemas(false))", String.class)) {
+            if (ledgers.contains(onPath)) {
+                throw new InvalidSetupException(
+                        ("Event Receipts already has its tables in the schema %s, but the search path begins with %s."
+                                        + " A second, empty ledger there would process recorded events again.")
+                                .formatted(onPath, schema),
+                        ("Put %s first in currentSchema or search_path. Or stop all instances, and move each table whose"
+                                        + " name begins with event_receipts_ with: alter table … set schema %s")
+                                .formatted(onPath, schema));
+            }
+        }
+        log.warn(
+                "Creating an empty ledger in the schema {}, although this database already has one in {}. If that ledger"
+                        + " belongs to this application, recorded events can be processed again: stop the application,"
+                        + " and correct currentSchema in the URL",
+                schema,
+                String.join(", ", ledgers));
     }
 
     private static String sqlState(Throwable failure) {

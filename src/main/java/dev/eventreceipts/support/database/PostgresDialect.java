@@ -40,7 +40,7 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     private static final String REQUIRE_FSYNC =
             "current_setting(case current_setting('fsync') when 'on' then 'fsync' else 'fsync is off' end) <> ''";
 
-    /** No delivery waits longer than this for its answer. */
+    /** Short enough for a webhook to be retried on a new connection while its provider still waits. */
     private static final int SOCKET_TIMEOUT_SECONDS = 5;
 
     private static final Logger log = LoggerFactory.getLogger(PostgresDialect.class);

@@ -295,6 +295,7 @@ github:
     /forkee/id|/package/id|/registry_package/id|/project/id|/project_card/id|/project_column/id|/projects_v2_item/id|\
     /merge_group/head_sha|/alert/id|/member/login|/membership/user/login|/blocked_user/login|/team/slug|/sponsorship/sponsor/login}]"
   extensions: { repository: "{/repository/full_name}" }
+  retries: false
   payload: { names: snake_case, times: seconds }
 
 gitlab:
@@ -306,6 +307,7 @@ gitlab:
   time: "{/object_attributes/updated_at|/status_changed_at|/build_finished_at|/build_started_at|/build_created_at}"
   subject: "{/project/path_with_namespace}"
   extensions: { instance: "{X-Gitlab-Instance}" }
+  retries: false
   payload: { names: snake_case }
 
 gocardless:
@@ -873,6 +875,7 @@ twilio:
   subject: "{/MessageSid|/CallSid}"
   extensions: { query: "{signed query}" }
   answer: { when: "{/SmsStatus=received}", body: "<Response/>", content-type: text/xml }
+  retries: false
   payload: { names: pascal-case }
 
 twitch:
@@ -967,6 +970,7 @@ woocommerce:
   time: "{/date_modified_gmt}Z"
   subject: "{/id}"
   extensions: { shop: "{X-WC-Webhook-Source}" }
+  retries: false
   payload: { names: snake_case }
 
 workos:

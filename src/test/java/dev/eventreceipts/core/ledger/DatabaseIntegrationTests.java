@@ -149,7 +149,9 @@ class DatabaseIntegrationTests {
         String user = "--spring.datasource.hikari.username=restricted";
 
         assertThatException().isThrownBy(() -> RunningReceiver.start(withoutUser, user));
-        assertThat(output).contains("set spring.flyway.user").doesNotContain("at org.flywaydb");
+        assertThat(output)
+                .contains("set spring.flyway.user", "currentSchema", "Supabase")
+                .doesNotContain("at org.flywaydb");
 
         try (RunningReceiver restricted = RunningReceiver.start(withoutUser, user, "--spring.flyway.user=postgres")) {
             assertThat(restricted
@@ -161,7 +163,8 @@ class DatabaseIntegrationTests {
     }
 
     @Test
-    void migrationUserCreatesTheTablesInTheSchemaOfTheReceiver() {
+    @ExtendWith(OutputCaptureExtension.class)
+    void migrationUserCreatesTheTablesInTheSchemaOfTheReceiver(CapturedOutput output) {
         String owner = PostgresServer.newDatabase();
         PostgresServer.execute(owner, """
                 create user tenant;
@@ -179,6 +182,7 @@ class DatabaseIntegrationTests {
                         .query(String.class)
                         .list())
                 .containsExactly("tenant");
+        assertThat(output).contains(", schema \"tenant\".");
     }
 
     @Test

@@ -935,6 +935,7 @@ class WebhookIntegrationTests {
     }
 
     @Test
+    @Tag("slow")
     void webhookMustBeSentAgainWhileTheDatabaseHangs() throws SQLException {
         try (Connection other = PostgresServer.connect(database)) {
             other.setAutoCommit(false);

@@ -1,6 +1,7 @@
 package dev.eventreceipts.support.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.PostgresServer;
@@ -20,14 +21,18 @@ import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.mock.env.MockEnvironment;
 
 /** A made-up next version migrates a PostgreSQL database that this version uses. */
+@ExtendWith(OutputCaptureExtension.class)
 class MigrationsIntegrationTests {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -108,6 +113,73 @@ class MigrationsIntegrationTests {
         try (RunningReceiver rolledBack = RunningReceiver.start(url)) {
             assertAcceptsAnEvent(rolledBack);
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void startupGivesUpOnALockThatWasLeftBehind() throws SQLException {
+        try (Connection pooled = database.getConnection()) {
+            pooled.createStatement().execute("select pg_advisory_lock(" + MigrationLock.key("public") + ")");
+
+            assertThat(startNextVersion(NEW_INDEX))
+                    .failsWithin(TIMEOUT)
+                    .withThrowableThat()
+                    .withMessageContaining("PgBouncer");
+        }
+        assertThat(startNextVersion(NEW_INDEX)).succeedsWithin(TIMEOUT);
+    }
+
+    @Test
+    @Tag("slow")
+    void startupKeepsWaitingForAnInstanceThatBuildsAnIndex(CapturedOutput output) throws SQLException {
+        migrateToThisVersion();
+        try (Connection writer = lockEvents("row exclusive")) {
+            var first = startNextVersion(NEW_INDEX);
+            awaitWaiting("create index");
+            var second = startNextVersion(NEW_INDEX);
+
+            await().atMost(TIMEOUT).until(() -> output.getAll().contains("Waiting for another instance to finish"));
+            writer.rollback();
+
+            assertThat(CompletableFuture.allOf(first, second)).succeedsWithin(TIMEOUT);
+        }
+    }
+
+    @Test
+    void secondLedgerOnTheSearchPathIsRefusedUntilTheTablesAreMoved() {
+        migrateToThisVersion();
+        jdbc.execute("create schema shop");
+
+        assertThatThrownBy(() -> migrateWithSearchPath("shop,public"))
+                .hasMessageContaining("in the schema public, but the search path begins with shop");
+        assertThat(relationsIn("shop")).isEmpty();
+
+        jdbc.queryForList("select tablename from pg_tables where tablename ^@ 'event_receipts_'", String.class)
+                .forEach(table -> jdbc.execute("alter table " + table + " set schema shop"));
+        migrateWithSearchPath("shop,public");
+        assertThat(relationsIn("public")).isEmpty();
+    }
+
+    @Test
+    void secondLedgerElsewhereIsCreatedWithAWarning(CapturedOutput output) {
+        migrateToThisVersion();
+        jdbc.execute("create schema shop");
+
+        migrateWithSearchPath("shop");
+        migrateWithSearchPath("shop,public");
+
+        assertThat(relationsIn("shop")).contains("event_receipts_receipt");
+        assertThat(output).containsOnlyOnce("in the schema shop, although this database already has one in public");
+    }
+
+    private void migrateWithSearchPath(String schemas) {
+        var source = new DriverManagerDataSource(url + "&currentSchema=" + schemas, "postgres", "postgres");
+        Migrations.run(source, "postgresql", new MockEnvironment());
+    }
+
+    private List<String> relationsIn(String schema) {
+        return jdbc.queryForList(
+                "select relname from pg_class where relnamespace = ?::regnamespace", String.class, schema);
     }
 
     private void migrateToThisVersion() {

@@ -1,0 +1,75 @@
+package dev.eventreceipts.inbound.delivery;
+
+import dev.eventreceipts.support.database.DatabaseUnavailableException;
+import java.time.Duration;
+import java.util.function.Function;
+import org.springframework.dao.DataAccessException;
+import org.springframework.transaction.TransactionException;
+
+/** How a delivery waits for the steps that need the database. */
+interface DatabaseWait {
+
+    /** @param step gets the time that it may take */
+    <T> T run(Function<Duration, T> step);
+
+    /** Attempts each step once, and leaves retries to the sender. */
+    record Once(Duration timeout) implements DatabaseWait {
+
+        @Override
+        public <T> T run(Function<Duration, T> step) {
+            return step.apply(timeout);
+        }
+    }
+
+    /**
+     * Retries all steps until one deadline, so that the timeouts of the pool, the socket and the statements can stay
+     * short. If a failed attempt was committed after all, the ledger deduplicates the next one.
+     */
+    final class Retrying implements DatabaseWait {
+
+        private static final Duration PAUSE = Duration.ofMillis(200);
+
+        /** A step gets this time even if the previous step has succeeded only at the deadline. */
+        private static final Duration MIN_TIMEOUT = Duration.ofMillis(500);
+
+        private final long deadline;
+
+        Retrying(Duration timeout) {
+            this.deadline = System.nanoTime() + timeout.toNanos();
+        }
+
+        @Override
+        public <T> T run(Function<Duration, T> step) {
+            while (true) {
+                try {
+                    return step.apply(Duration.ofNanos(Math.max(remainingNanos(), MIN_TIMEOUT.toNanos())));
+                } catch (DatabaseUnavailableException e) {
+                    if (!isWorthRetrying(e) || remainingNanos() < PAUSE.toNanos()) {
+                        throw e;
+                    }
+                    pause();
+                }
+            }
+        }
+
+        private long remainingNanos() {
+            return deadline - System.nanoTime();
+        }
+
+        /** A retry would make an overload worse, and would only repeat a failure that is not the database's. */
+        private static boolean isWorthRetrying(DatabaseUnavailableException failure) {
+            Throwable cause = failure.getCause();
+            return !failure.isOverloaded()
+                    && (cause == null || cause instanceof DataAccessException || cause instanceof TransactionException);
+        }
+
+        private static void pause() {
+            try {
+                Thread.sleep(PAUSE.toMillis());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new DatabaseUnavailableException(false, e);
+            }
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package dev.eventreceipts.support.database;
+
+import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.util.DriverDataSource;
+import com.zaxxer.hikari.util.PropertyElf;
+import com.zaxxer.hikari.util.UtilityElf;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import javax.sql.DataSource;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+
+/**
+ * Retries a refused connection at short intervals, on the pool's thread. HikariCP's own backoff cannot be configured,
+ * and makes no attempt between the fifth and the tenth second of an outage, while webhooks are waiting.
+ */
+final class ReconnectingDataSource extends DelegatingDataSource {
+
+    /** Shorter than the pool's timeout, so that the pool's exception names the cause. */
+    private static final Duration TIMEOUT = Duration.ofMillis(1_500);
+
+    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final String INVALID_AUTHORIZATION = "28";
+
+    private interface Attempt {
+        Connection connect() throws SQLException;
+    }
+
+    private ReconnectingDataSource(DataSource target) {
+        super(target);
+    }
+
+    /** Wraps the source of a pool's connections, unless that source comes from JNDI. */
+    static void install(HikariConfig pool) {
+        DataSource target = pool.getDataSource();
+        if (target == null && pool.getDataSourceClassName() != null) {
+            target = UtilityElf.createInstance(pool.getDataSourceClassName(), DataSource.class);
+            PropertyElf.setTargetFromProperties(target, pool.getDataSourceProperties());
+            pool.setDataSourceClassName(null);
+        } else if (target == null && pool.getJdbcUrl() != null) {
+            target = new DriverDataSource(
+                    pool.getJdbcUrl(),
+                    pool.getDriverClassName(),
+                    pool.getDataSourceProperties(),
+                    pool.getUsername(),
+                    pool.getPassword());
+        }
+        if (target != null) {
+            pool.setDataSource(new ReconnectingDataSource(target));
+        }
+    }
+
+    @Override
+    public Connection getConnection() throws SQLException {
+        return retry(super::getConnection);
+    }
+
+    @Override
+    public Connection getConnection(String username, String password) throws SQLException {
+        return retry(() -> super.getConnection(username, password));
+    }
+
+    private static Connection retry(Attempt attempt) throws SQLException {
+        long start = System.nanoTime();
+        while (true) {
+            try {
+                return attempt.connect();
+            } catch (SQLException e) {
+                boolean isLoginWrong = String.valueOf(e.getSQLState()).startsWith(INVALID_AUTHORIZATION);
+                boolean isOverdue = System.nanoTime() - start > TIMEOUT.toNanos();
+                if (isLoginWrong || isOverdue || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                UtilityElf.quietlySleep(PAUSE.toMillis());
+            }
+        }
+    }
+}
