@@ -212,11 +212,6 @@
       <version>${cloudevents.version}</version>
     </dependency>
     <dependency>
-      <groupId>io.cloudevents</groupId>
-      <artifactId>cloudevents-json-jackson</artifactId>
-      <version>${cloudevents.version}</version>
-    </dependency>
-    <dependency>
       <groupId>com.bucket4j</groupId>
       <artifactId>bucket4j_jdk17-core</artifactId>
       <version>${bucket4j.version}</version>
@@ -225,6 +220,8 @@
       <groupId>com.networknt</groupId>
       <artifactId>json-schema-validator</artifactId>
       <version>${json-schema-validator.version}</version>
+      <!-- would replace the incompatible version 1 or 2 that another library of a host needs -->
+      <optional>true</optional>
       <exclusions>
         <!-- schemas are JSON here, and Spring would offer YAML wherever it finds this -->
         <exclusion>
@@ -402,6 +399,13 @@
     <dependency>
       <groupId>io.cloudevents</groupId>
       <artifactId>cloudevents-kafka</artifactId>
+      <version>${cloudevents.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- only for tests, because a host's Hibernate would switch to the Jackson 2 that it brings -->
+      <groupId>io.cloudevents</groupId>
+      <artifactId>cloudevents-json-jackson</artifactId>
       <version>${cloudevents.version}</version>
       <scope>test</scope>
     </dependency>

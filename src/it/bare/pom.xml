@@ -17,6 +17,13 @@
       <artifactId>spring-boot-starter-webmvc</artifactId>
     </dependency>
     <dependency>
+      <!-- has the same packages as the library's newer Bucket4j, and comes first on the class path -->
+      <groupId>com.bucket4j</groupId>
+      <artifactId>bucket4j-core</artifactId>
+      <version>8.1.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>dev.eventreceipts</groupId>
       <artifactId>event-receipts</artifactId>
       <version>@project.version@</version>

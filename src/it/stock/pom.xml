@@ -36,5 +36,12 @@
       <artifactId>h2</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <!-- for the sender -->
+      <groupId>io.cloudevents</groupId>
+      <artifactId>cloudevents-json-jackson</artifactId>
+      <version>@cloudevents.version@</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -24,7 +24,7 @@ spring:
       # The receiver has its own threads.
       - org.springframework.boot.autoconfigure.task.TaskExecutionAutoConfiguration
       - org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration
-      # Jackson 2 is only here for the CloudEvents SDK.
+      # Jackson 2 is only here for Avro and springdoc.
       - org.springframework.boot.actuate.autoconfigure.endpoint.jackson.Jackson2EndpointAutoConfiguration
   main:
     banner-mode: "off"

@@ -1,5 +1,6 @@
 package dev.eventreceipts.autoconfigure;
 
+import dev.eventreceipts.support.host.Schedulers;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -7,11 +8,13 @@ import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.jpa.autoconfigure.EntityManagerFactoryBuilderCustomizer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ComponentScan;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.FilterType;
+import org.springframework.context.annotation.Primary;
 import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
@@ -54,8 +57,25 @@ class ReceiverConfiguration {
         return Clock.tick(Clock.systemUTC(), Duration.of(1, ChronoUnit.MICROS));
     }
 
+    /** JPA starts in the background, and Spring Boot would not choose one of several executors for that. */
     @Bean
+    EntityManagerFactoryBuilderCustomizer jpaBootstrapExecutor(ThreadPoolTaskScheduler taskScheduler) {
+        return builder -> builder.setBootstrapExecutor(taskScheduler);
+    }
+
+    @Bean
+    @Primary
     ThreadPoolTaskScheduler taskScheduler(ConfigurableApplicationContext context) {
-        return new ReceiverScheduler(context::isClosed);
+        return new ReceiverScheduler("event-receipts-", 3, context::isClosed);
+    }
+
+    @Bean(Schedulers.URGENT)
+    ThreadPoolTaskScheduler urgentScheduler(ConfigurableApplicationContext context) {
+        return new ReceiverScheduler("event-receipts-urgent-", 2, context::isClosed);
+    }
+
+    @Bean(Schedulers.HEARTBEAT)
+    ThreadPoolTaskScheduler heartbeatScheduler(ConfigurableApplicationContext context) {
+        return new ReceiverScheduler("event-receipts-heartbeat-", 1, context::isClosed);
     }
 }

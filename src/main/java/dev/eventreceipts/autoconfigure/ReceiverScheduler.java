@@ -9,24 +9,23 @@ import org.springframework.scheduling.Trigger;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /**
- * Runs all periodic tasks, each wrapped in a {@link PeriodicTask}. Spring's {@code ErrorHandler} is not enough for
- * that, because it learns neither which task has failed nor when the task succeeds again.
+ * Runs periodic tasks, each wrapped in a {@link PeriodicTask}. Spring's {@code ErrorHandler} is not enough for that,
+ * because it learns neither which task has failed nor when the task succeeds again.
  */
 @SuppressWarnings("serial")
 final class ReceiverScheduler extends ThreadPoolTaskScheduler {
 
     private final BooleanSupplier isShuttingDown;
 
-    ReceiverScheduler(BooleanSupplier isShuttingDown) {
+    ReceiverScheduler(String threadNamePrefix, int threads, BooleanSupplier isShuttingDown) {
         this.isShuttingDown = isShuttingDown;
         setTaskDecorator(task -> () -> {
             if (!isShuttingDown.getAsBoolean()) {
                 task.run();
             }
         });
-        setThreadNamePrefix("event-receipts-");
-        // One thread per task, so that the heartbeat still runs when other tasks block on the connection pool.
-        setPoolSize(24);
+        setThreadNamePrefix(threadNamePrefix);
+        setPoolSize(threads);
         // Shutdown waits for running tasks, because an interrupted thread breaks an open H2 database.
         setWaitForTasksToCompleteOnShutdown(true);
         setExecuteExistingDelayedTasksAfterShutdownPolicy(false);

@@ -13,14 +13,12 @@ import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.HostDatabase;
 import dev.eventreceipts.support.security.ApplicationLogin;
 import dev.eventreceipts.support.security.LocalAccess;
-import dev.eventreceipts.support.security.SecurityProperties;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -40,7 +38,6 @@ final class StartupLog {
     private final String path;
     private final Host host;
     private final Environment environment;
-    private final SecurityProperties security;
     private final Producers producers;
     private final boolean isOpen;
     private final boolean hasConsole;
@@ -57,7 +54,6 @@ final class StartupLog {
         this.path = receiver.path();
         this.host = beans.getBean(Host.class);
         this.environment = host.context().getEnvironment();
-        this.security = beans.getBean(SecurityProperties.class);
         this.producers = beans.getBean(Producers.class);
         this.isOpen = beans.getBean(LocalAccess.class).isOpen();
         this.hasConsole = beans.getBeanNamesForType(ReceiverConfiguration.Console.class).length > 0;
@@ -156,11 +152,9 @@ final class StartupLog {
                             + " every request look local: configure event-receipts.producers before you deploy");
         }
         if (beans.getBean(ApplicationLogin.class).isBypassed()) {
-            LOG.atLevel(security.hasOperators() ? Level.INFO : Level.WARN)
-                    .log(
-                            "The application's security rules do not apply to {}/**: the receiver has a login of its own."
-                                    + " To use the application's login and rules, set event-receipts.authorities.viewer and .admin",
-                            path);
+            LOG.info(
+                    "The application's security rules do not apply to {}/**: the receiver has a login of its own",
+                    path);
         }
         if (!isOpen
                 && producers.names().isEmpty()

@@ -151,12 +151,12 @@ public final class DeliveryBuilder {
                 "To send CloudEvents, add the dependency io.cloudevents:cloudevents-spring:4.0.1 with the scope test.");
         HttpHeaders written = new HttpHeaders();
         ByteArrayOutputStream body = new ByteArrayOutputStream();
-        var writer =
-                CloudEventHttpUtils.toWriter(written, bytes -> body.writeBytes(bytes == null ? new byte[0] : bytes));
         if (isStructured || findKey().isPresent() || CloudEventWriter.needsStructuredMode(event.getDataContentType())) {
-            writer.writeStructured(event, CloudEventWriter.MEDIA_TYPE);
+            written.set(HttpHeaders.CONTENT_TYPE, CloudEventWriter.MEDIA_TYPE);
+            body.writeBytes(CloudEventWriter.toJson(event, declaresJson(event)));
         } else {
-            writer.writeBinary(event);
+            CloudEventHttpUtils.toWriter(written, bytes -> body.writeBytes(bytes == null ? new byte[0] : bytes))
+                    .writeBinary(event);
         }
         Map<String, String> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         written.forEach((name, values) -> all.put(name, encode(name, values.get(0))));
@@ -165,6 +165,12 @@ public final class DeliveryBuilder {
                 receiver.path() + "/events",
                 new OutgoingWebhook(StandardWebhooks.DEFINITION, null, all, body.toByteArray()),
                 "");
+    }
+
+    /** Data without a media type is JSON too (JSON event format 1.0.2, section 3.1.1). */
+    private static boolean declaresJson(CloudEvent event) {
+        String type = event.getDataContentType();
+        return type == null || type.matches("(?i)[^;]*[/+]json\\s*(;.*)?");
     }
 
     private DeliveryResult send(String path, OutgoingWebhook outgoing, String hint) {

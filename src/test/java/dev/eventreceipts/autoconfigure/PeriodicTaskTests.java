@@ -73,7 +73,7 @@ class PeriodicTaskTests {
         failure = OUTAGE;
         Runnable method = new ScheduledMethodRunnable(this, "cleanUp");
         Duration delay = Duration.ofMillis(5);
-        ReceiverScheduler scheduler = new ReceiverScheduler(() -> false);
+        ReceiverScheduler scheduler = new ReceiverScheduler("test-", 1, () -> false);
         scheduler.initialize();
         try {
             scheduler.scheduleWithFixedDelay(method, delay);

@@ -1,35 +1,55 @@
 package dev.eventreceipts.core.cloudevent;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.util.RawValue;
+import io.cloudevents.CloudEvent;
+import io.cloudevents.CloudEventData;
 import io.cloudevents.core.builder.CloudEventBuilder;
 import io.cloudevents.http.HttpMessageFactory;
-import io.cloudevents.jackson.JsonCloudEventData;
-import io.cloudevents.jackson.JsonFormat;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 /** Serializes events. Reading the result gives the same event with the same {@linkplain Ids#contentId id}. */
 public final class CloudEventWriter {
 
-    public static final String MEDIA_TYPE = JsonFormat.CONTENT_TYPE;
+    public static final String MEDIA_TYPE = "application/cloudevents+json";
 
-    /** Data that is not JSON becomes {@code data_base64}, whatever its media type. */
-    private static final JsonFormat FORMAT = new JsonFormat().withForceJsonDataToBase64();
+    /** In the order in which they are written. */
+    private static final List<String> ATTRIBUTES =
+            List.of("specversion", "id", "source", "type", "datacontenttype", "dataschema", "subject", "time");
 
     private CloudEventWriter() {}
 
     /** The event as one line of JSON, without a line break at the end. */
     public static byte[] toJson(ValidEvent event) {
-        CloudEventBuilder builder = withTimeAsText(event);
-        if (event.data() != null && !event.json().isMissingNode()) {
-            builder.withData(JsonCloudEventData.wrap(JsonNodeFactory.instance.rawValueNode(toRawValue(event.data()))));
+        return toJson(withTimeAsText(event).build(), !event.json().isMissingNode());
+    }
+
+    /**
+     * Writes an event of the SDK, which need not be valid. The SDK's own JSON format is not used, because it needs
+     * Jackson 2.
+     *
+     * @param isDataJson if not, the data becomes {@code data_base64}, whatever its media type
+     */
+    public static byte[] toJson(CloudEvent event, boolean isDataJson) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ATTRIBUTES.stream()
+                .filter(event.getAttributeNames()::contains)
+                .forEach(name -> json.putPOJO(name, event.getAttribute(name)));
+        event.getExtensionNames().forEach(name -> json.putPOJO(name, event.getExtension(name)));
+        CloudEventData data = event.getData();
+        if (data != null && isDataJson) {
+            json.putRawValue("data", toRawValue(data.toBytes()));
+        } else if (data != null) {
+            json.put("data_base64", data.toBytes());
         }
-        return FORMAT.serialize(builder.build());
+        return JsonMapper.shared().writeValueAsBytes(json);
     }
 
     /** A delivery that carries the event in structured mode. */
@@ -45,8 +65,7 @@ public final class CloudEventWriter {
         byte[] json = toJson(event);
         boolean isReadable = StrictJson.parseCloudEvent(json) != null;
         return Delivery.structured(
-                producer,
-                isReadable ? json : FORMAT.serialize(withTimeAsText(event).build()));
+                producer, isReadable ? json : toJson(withTimeAsText(event).build(), false));
     }
 
     /**
@@ -83,7 +102,7 @@ public final class CloudEventWriter {
     }
 
     /** The event as the CloudEvents SDK's type, with the time of {@link ValidEvent#parseTime}. */
-    public static io.cloudevents.CloudEvent toSdkEvent(ValidEvent event) {
+    public static CloudEvent toSdkEvent(ValidEvent event) {
         return withoutTime(event).withTime(event.parseTime()).build();
     }
 

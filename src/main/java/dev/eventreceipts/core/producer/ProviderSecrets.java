@@ -1,11 +1,11 @@
 package dev.eventreceipts.core.producer;
 
 import dev.eventreceipts.TenantSecrets;
+import dev.eventreceipts.support.host.Buckets;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import io.github.bucket4j.Bucket;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -113,8 +113,6 @@ public class ProviderSecrets {
 
     /** Unauthenticated requests cause these log entries, and must not flood the log. */
     private static Bucket oncePerMinute() {
-        return Bucket.builder()
-                .addLimit(limit -> limit.capacity(1).refillGreedy(1, Duration.ofMinutes(1)))
-                .build();
+        return Buckets.refilledGradually(1, 1);
     }
 }

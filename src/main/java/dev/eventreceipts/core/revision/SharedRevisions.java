@@ -3,6 +3,7 @@ package dev.eventreceipts.core.revision;
 import dev.eventreceipts.core.revision.Instances.Instance;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
+import dev.eventreceipts.support.host.Schedulers;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import java.time.Duration;
@@ -223,7 +224,7 @@ class SharedRevisions implements SmartLifecycle {
         reloadIfChanged();
     }
 
-    @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS)
+    @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS, scheduler = Schedulers.HEARTBEAT)
     synchronized void reloadIfChanged() {
         own.reloadIfChanged();
         try {

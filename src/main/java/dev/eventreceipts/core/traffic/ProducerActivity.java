@@ -7,6 +7,7 @@ import dev.eventreceipts.core.traffic.ProducerState.Requests;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.database.SqlValues;
+import dev.eventreceipts.support.host.Schedulers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -145,7 +146,7 @@ public class ProducerActivity implements AutoCloseable {
         return select("order by name");
     }
 
-    @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS)
+    @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS, scheduler = Schedulers.URGENT)
     public synchronized void run() {
         Stream.of(events, unauthorized, dropped)
                 .flatMap(noted -> noted.keySet().stream())

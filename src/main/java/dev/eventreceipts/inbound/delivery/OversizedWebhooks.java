@@ -9,11 +9,11 @@ import dev.eventreceipts.core.ledger.Ledger;
 import dev.eventreceipts.core.producer.Provider;
 import dev.eventreceipts.core.traffic.Measure;
 import dev.eventreceipts.core.traffic.TrafficCounter;
+import dev.eventreceipts.support.host.Buckets;
 import dev.eventreceipts.support.web.LogLimit;
 import io.github.bucket4j.Bucket;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -72,8 +72,6 @@ class OversizedWebhooks {
     }
 
     private static Bucket newBucket() {
-        return Bucket.builder()
-                .addLimit(limit -> limit.capacity(MAX_PER_MINUTE).refillGreedy(MAX_PER_MINUTE, Duration.ofMinutes(1)))
-                .build();
+        return Buckets.refilledGradually(MAX_PER_MINUTE, MAX_PER_MINUTE);
     }
 }

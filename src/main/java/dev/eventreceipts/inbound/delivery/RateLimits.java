@@ -2,6 +2,7 @@ package dev.eventreceipts.inbound.delivery;
 
 import dev.eventreceipts.core.producer.Producer;
 import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.support.host.Buckets;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.github.bucket4j.Bucket;
@@ -33,10 +34,7 @@ class RateLimits {
     }
 
     private static Bucket newBucket(int eventsPerMinute) {
-        return Bucket.builder()
-                .addLimit(limit -> limit.capacity(Math.max(1, eventsPerMinute / 10))
-                        .refillGreedy(eventsPerMinute, Duration.ofMinutes(1)))
-                .build();
+        return Buckets.refilledGradually(Math.max(1, eventsPerMinute / 10), eventsPerMinute);
     }
 
     /**

@@ -12,8 +12,8 @@ import dev.eventreceipts.core.rejection.RejectionStored;
 import dev.eventreceipts.core.rejection.Rejections;
 import dev.eventreceipts.core.rejection.UnhandledTypes;
 import dev.eventreceipts.operations.compatibility.Proposals;
+import dev.eventreceipts.support.host.Buckets;
 import io.github.bucket4j.Bucket;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -128,12 +128,7 @@ class IncidentLog {
     }
 
     private Bucket limitOf(List<Object> key, int linesPerMinute) {
-        return limits.computeIfAbsent(
-                key,
-                any -> Bucket.builder()
-                        .addLimit(limit ->
-                                limit.capacity(linesPerMinute).refillIntervally(linesPerMinute, Duration.ofMinutes(1)))
-                        .build());
+        return limits.computeIfAbsent(key, any -> Buckets.refilledEachMinute(linesPerMinute));
     }
 
     private String describe(Rejection rejection) {

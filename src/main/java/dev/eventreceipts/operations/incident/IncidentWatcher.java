@@ -6,6 +6,7 @@ import dev.eventreceipts.core.rejection.RejectionStored;
 import dev.eventreceipts.outbound.outbox.AttemptEnded;
 import dev.eventreceipts.outbound.outbox.MessageState;
 import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.host.Schedulers;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
@@ -87,7 +88,7 @@ class IncidentWatcher {
                 .register(registry);
     }
 
-    @Scheduled(fixedDelay = 2, timeUnit = TimeUnit.SECONDS)
+    @Scheduled(fixedDelay = 2, timeUnit = TimeUnit.SECONDS, scheduler = Schedulers.URGENT)
     void watch() {
         long now = System.nanoTime();
         if (now - pausedUntil >= 0 && (now - quietUntil >= 0 || now - alertUntil < 0)) {

@@ -5,6 +5,7 @@ import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.ledger.Ledger;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.support.host.Host;
+import dev.eventreceipts.support.host.Schedulers;
 import dev.eventreceipts.support.host.VitalThreads;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.List;
@@ -91,7 +92,7 @@ public class Outbox implements SmartLifecycle, HealthIndicator {
     }
 
     /** Nothing else wakes a worker when a retry becomes due, or when another instance has recorded a message. */
-    @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS)
+    @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS, scheduler = Schedulers.URGENT)
     void poll() {
         Map<String, TargetWorker> polled = Map.copyOf(workers);
         try {

@@ -18,7 +18,6 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
@@ -107,24 +106,28 @@ final class HandlerTransactions {
                     + " REQUIRES_NEW, with the receipt's id as an idempotency key");
         }
         handlers.stream()
+                .filter(this::isPoolTooSmallFor)
                 .max(Comparator.comparingInt(TargetSettings::concurrency))
-                .filter(target -> share.poolSizeFor(target.concurrency()) > poolSize)
                 .ifPresent(this::logSmallPool);
     }
 
+    /** The default concurrency adapts to the pool, which is then too small only if handlers must run one at a time. */
+    private boolean isPoolTooSmallFor(TargetSettings target) {
+        boolean hasDefaultConcurrency = target.slots() == null;
+        return hasDefaultConcurrency ? share.size() == 1 : share.poolSizeFor(target.concurrency()) > poolSize;
+    }
+
     private void logSmallPool(TargetSettings target) {
-        // With the default settings, several handlers only lack the connection that they leave to each other.
-        log.atLevel(target.concurrency() > share.size() || share.size() == 1 ? Level.WARN : Level.INFO)
-                .log(
-                        "All handlers together use {} of the pool's {} connections, and each gets at most {}. For the"
-                                + " handler {} to get {} without delaying others, set"
-                                + " spring.datasource.hikari.maximum-pool-size to {} or more",
-                        share.size(),
-                        poolSize,
-                        share.maxPerHandler(),
-                        target,
-                        target.concurrency(),
-                        share.poolSizeFor(target.concurrency()));
+        log.warn(
+                "All handlers together use {} of the pool's {} connections, and each gets at most {}. For the"
+                        + " handler {} to get {} without delaying others, set"
+                        + " spring.datasource.hikari.maximum-pool-size to {} or more",
+                share.size(),
+                poolSize,
+                share.maxPerHandler(),
+                target,
+                target.concurrency(),
+                share.poolSizeFor(target.concurrency()));
     }
 
     private static @Nullable DataSource findDataSource(PlatformTransactionManager manager) {

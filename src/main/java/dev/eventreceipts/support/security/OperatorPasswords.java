@@ -1,5 +1,6 @@
 package dev.eventreceipts.support.security;
 
+import dev.eventreceipts.support.host.Buckets;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.github.bucket4j.Bucket;
@@ -35,10 +36,7 @@ class OperatorPasswords extends BCryptPasswordEncoder {
         /** A client's requests take turns, so that each of its concurrent guesses sees the failures before it. */
         final Semaphore turn = new Semaphore(1, true);
 
-        final Bucket failures = Bucket.builder()
-                .addLimit(limit -> limit.capacity(FAILURES_PER_MINUTE)
-                        .refillIntervally(FAILURES_PER_MINUTE, Duration.ofMinutes(1)))
-                .build();
+        final Bucket failures = Buckets.refilledEachMinute(FAILURES_PER_MINUTE);
     }
 
     private final ConcurrentLruCache<String, Client> clients =

@@ -1,7 +1,7 @@
 package dev.eventreceipts.support.web;
 
+import dev.eventreceipts.support.host.Buckets;
 import io.github.bucket4j.Bucket;
-import java.time.Duration;
 
 /**
  * Limits a log entry that unauthenticated requests can cause, so that they cannot fill the log. After the first ten
@@ -9,9 +9,7 @@ import java.time.Duration;
  */
 public final class LogLimit {
 
-    private final Bucket entries = Bucket.builder()
-            .addLimit(limit -> limit.capacity(10).refillGreedy(1, Duration.ofMinutes(1)))
-            .build();
+    private final Bucket entries = Buckets.refilledGradually(10, 1);
 
     public boolean tryAcquire() {
         return entries.tryConsume(1);

@@ -6,7 +6,10 @@ import static dev.eventreceipts.core.cloudevent.Deliveries.structured;
 import static dev.eventreceipts.core.cloudevent.Deliveries.valid;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cloudevents.core.builder.CloudEventBuilder;
 import io.cloudevents.http.HttpMessageFactory;
+import io.cloudevents.jackson.JsonFormat;
+import java.net.URI;
 import java.time.OffsetDateTime;
 import java.util.HashMap;
 import java.util.Map;
@@ -56,6 +59,25 @@ class CloudEventWriterTests {
 
         assertThat(event.getTime()).isEqualTo(expected);
         assertThat(event.getData().toBytes()).asString().isEqualTo(Deliveries.DATA);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"application/json, true", "application/octet-stream, false"})
+    void eventOfTheSdkIsWrittenAsTheSdkWritesIt(String mediaType, boolean isJson) {
+        var event = CloudEventBuilder.v1()
+                .withId("1")
+                .withSource(URI.create("urn:shop"))
+                .withType("order.placed")
+                .withTime(OffsetDateTime.parse("2026-01-02T03:04:00+02:00"))
+                .withExtension("flag", true)
+                .withExtension("count", 1)
+                .withExtension("link", URI.create("urn:link"))
+                .withExtension("bytes", new byte[] {1, 2})
+                .withData(mediaType, new byte[] {'{', '}'})
+                .build();
+
+        assertThat(StrictJson.parse(CloudEventWriter.toJson(event, isJson)))
+                .isEqualTo(StrictJson.parse(new JsonFormat().serialize(event)));
     }
 
     @Test

@@ -26,8 +26,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
-import org.springframework.scheduling.config.ScheduledTaskHolder;
 
 /** Instances with different files share one PostgreSQL. Each test has a consumer of its own, named as its type. */
 class SharedContractsIntegrationTests {
@@ -103,17 +101,6 @@ class SharedContractsIntegrationTests {
     static void stop() {
         one.close();
         two.close();
-    }
-
-    @Test
-    void heartbeatHasAThreadWhileAllOtherTasksWaitForAConnection() {
-        int threads = one.running
-                .bean(ThreadPoolTaskScheduler.class)
-                .getScheduledThreadPoolExecutor()
-                .getCorePoolSize();
-
-        assertThat(one.running.bean(ScheduledTaskHolder.class).getScheduledTasks())
-                .hasSizeLessThan(threads);
     }
 
     @Test

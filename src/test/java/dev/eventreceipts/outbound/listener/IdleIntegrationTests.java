@@ -53,7 +53,7 @@ class IdleIntegrationTests {
                     .filteredOn(thread -> thread.matches("outbox-l\\d+"))
                     .containsOnly("outbox-l1");
             assertThat(threads)
-                    .filteredOn(thread -> thread.matches("event-receipts-\\d+"))
+                    .filteredOn(thread -> thread.matches("event-receipts-(\\w+-)?\\d+"))
                     .hasSizeBetween(1, 20 + 4 * (int) seconds);
         }
     }

@@ -199,7 +199,9 @@ class ApplicationLoginIntegrationTests {
     void withoutAuthoritiesTheLogSaysSoAndTheSessionsStayApart(CapturedOutput log) throws IOException {
         try (var other = start()) {
             String base = "http://localhost:" + port(other);
-            assertThat(log).contains("security rules do not apply to /event-receipts/**", "event-receipts.authorities");
+            assertThat(log)
+                    .contains("security rules do not apply to /event-receipts/**")
+                    .doesNotContain("set event-receipts.authorities");
 
             browser.logIn(base + "/home", "alice");
             String cookie = browser.cookie("SESSION");

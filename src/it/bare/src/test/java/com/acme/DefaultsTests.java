@@ -27,6 +27,8 @@ class DefaultsTests {
             strings = {
                 "org.apache.kafka.common.Uuid",
                 "org.apache.avro.Schema",
+                "com.networknt.schema.Schema",
+                "io.cloudevents.jackson.JsonFormat",
                 "org.postgresql.Driver",
                 "org.thymeleaf.TemplateEngine",
                 "org.springdoc.core.utils.Constants",
@@ -79,6 +81,7 @@ class DefaultsTests {
             targets.a.topic=a                         | event-receipts.targets.a.topic needs the dependency spring-boot-starter-kafka
             targets.a.url=http://a                    | event-receipts.targets.a.url needs the dependency httpclient5
             contracts=classpath:avro                  | needs the dependency avro
+            contracts=classpath:json-schema           | needs the dependency com.networknt:json-schema-validator, version 3
             contracts=classpath:missing               | event-receipts.contracts must be a directory on the class path
             """)
     void startupFailureNamesWhatIsMissing(String settings, String message) {

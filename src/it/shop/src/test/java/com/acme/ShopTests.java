@@ -108,6 +108,7 @@ class ShopTests {
                 .build();
 
         assertThat(webhooks.send("warehouse", event)).isHandledBy("store-returns");
+        assertThat(webhooks.from("warehouse").structured().send(event)).isDuplicate();
 
         assertThat(column("select tenant from returned_article")).containsExactly("acme");
     }
