@@ -88,7 +88,7 @@ final class HandlerSender implements Sender {
     }
 
     /** The limit is lower for calls that hang in a transaction of their own, because each still has a connection. */
-    boolean hasTooManyHangingCalls() {
+    private boolean hasTooManyHangingCalls() {
         hanging.values().removeIf(transaction -> !transaction.isRunning());
         int slots = Math.min(target.concurrency(), transactions.share().maxPerHandler());
         return hanging.size() >= slots * MAX_HANGING_CALLS_PER_SLOT
@@ -149,11 +149,31 @@ final class HandlerSender implements Sender {
         try {
             call.get(target.timeout().plus(ABORT_DELAY).toMillis(), TimeUnit.MILLISECONDS);
             return handled;
+        } catch (ExecutionException e) {
+            if (!transaction.isCommitted()) {
+                throw e;
+            }
+            log.error(
+                    "The handler {} has committed {}, but its work after the commit has failed, and is not retried",
+                    target,
+                    message.describeEvent(),
+                    e.getCause());
+            return handled;
         } catch (TimeoutException e) {
             Throwable location = new TimeoutException("The handler was here at its timeout");
             location.setStackTrace(transaction.stackTrace());
             transaction.abort();
             hanging.put(message.id(), transaction);
+            if (transaction.isCommitted()) {
+                log.error(
+                        "The handler {} has committed {}, but its work after the commit has timed out, and is not"
+                                + " retried. Move that work to a separate listener, or raise the timeout in"
+                                + " event-receipts.targets",
+                        target,
+                        message.describeEvent(),
+                        location);
+                return handled;
+            }
             log.atLevel(message.failureLevel())
                     .log(
                             "The handler {} has timed out on {}. What it has not committed is rolled back. Give the"

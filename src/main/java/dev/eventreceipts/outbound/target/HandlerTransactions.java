@@ -216,6 +216,7 @@ final class HandlerTransactions {
 
         private volatile boolean aborted;
         private volatile boolean isSuspended;
+        private volatile boolean isCommitted;
 
         private Transaction(TransactionDefinition definition) {
             this.template = new TransactionTemplate(manager, definition);
@@ -234,7 +235,7 @@ final class HandlerTransactions {
             return call;
         }
 
-        /** Runs a handler and then its confirmation. Commits both, or throws and commits neither. */
+        /** Runs a handler and then its confirmation. Commits both or neither; see {@link #isCommitted}. */
         void run(Runnable handler, Runnable confirmation) {
             Assert.state( // Joining it would ignore this definition, and leave the commit to the interceptor.
                     !TransactionSynchronizationManager.isActualTransactionActive(),
@@ -274,6 +275,22 @@ final class HandlerTransactions {
         @Override
         public void resume() {
             isSuspended = false;
+        }
+
+        /** Whether the message is confirmed, even if a callback hangs or throws after the commit. */
+        boolean isCommitted() {
+            return isCommitted;
+        }
+
+        @Override
+        public void afterCommit() {
+            isCommitted = true;
+        }
+
+        /** The commit must be noted before the handler's callbacks run. */
+        @Override
+        public int getOrder() {
+            return HIGHEST_PRECEDENCE;
         }
 
         private synchronized void begin() {

@@ -13,7 +13,6 @@ import dev.eventreceipts.outbound.target.TargetProperties.TargetSettings;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
-import dev.eventreceipts.support.host.VitalThreads;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -67,7 +66,6 @@ class Senders implements Sender.Source, AutoCloseable {
             Host host,
             DataSource dataSource,
             Database database,
-            VitalThreads vitalThreads,
             OutboxStore store,
             JsonMapper json,
             Clock clock) {
@@ -98,10 +96,6 @@ class Senders implements Sender.Source, AutoCloseable {
                 Handler handler = Objects.requireNonNull(byName.get(target.handler()));
                 HandlerSender sender = new HandlerSender(target, handler, contracts, transactions, store, interceptor);
                 byTarget.put(target, sender);
-                vitalThreads.failLivenessWhile(
-                        sender::hasTooManyHangingCalls,
-                        "The handler %s gets no events, because too many of its calls have timed out and not returned"
-                                .formatted(target));
             }
             transactions.warnAboutLimits(handlers);
         }

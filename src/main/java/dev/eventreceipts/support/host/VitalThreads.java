@@ -1,10 +1,6 @@
 package dev.eventreceipts.support.host;
 
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,7 +11,7 @@ import org.springframework.stereotype.Component;
 
 /**
  * Makes the application's liveness probe fail if a thread that is never restarted dies of an uncaught exception, for
- * example when the heap is exhausted, and while too many threads hang.
+ * example when the heap is exhausted. Listeners never run on these threads.
  */
 @Component
 public class VitalThreads {
@@ -23,7 +19,6 @@ public class VitalThreads {
     private static final Logger log = LoggerFactory.getLogger(VitalThreads.class);
 
     private final Host host;
-    private final Map<String, BooleanSupplier> conditionsByReason = new ConcurrentHashMap<>();
 
     private volatile @Nullable Throwable cause;
     private volatile @Nullable Thread dead;
@@ -42,32 +37,13 @@ public class VitalThreads {
         });
     }
 
-    /** Checks the condition every second. Liveness recovers with it, because threads that hang may still return. */
-    public void failLivenessWhile(BooleanSupplier condition, String reason) {
-        conditionsByReason.put(reason, condition);
-    }
-
     @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS)
     void report() {
-        Optional<String> reason = findReason();
-        if (reason.isPresent() && !isReported) {
-            AvailabilityChangeEvent.publish(host.context(), LivenessState.BROKEN);
-            log.error("{}, so liveness fails. Restart the application", reason.get(), cause);
-        } else if (reason.isEmpty() && isReported) {
-            AvailabilityChangeEvent.publish(host.context(), LivenessState.CORRECT);
-            log.info("Threads that were hanging have returned, so liveness succeeds again");
-        }
-        isReported = reason.isPresent();
-    }
-
-    private Optional<String> findReason() {
         Thread thread = dead;
-        if (thread != null) {
-            return Optional.of("The thread " + thread.getName() + " has died");
+        if (thread != null && !isReported) {
+            AvailabilityChangeEvent.publish(host.context(), LivenessState.BROKEN);
+            log.error("The thread {} has died, so liveness fails. Restart the application", thread.getName(), cause);
+            isReported = true;
         }
-        return conditionsByReason.entrySet().stream()
-                .filter(entry -> entry.getValue().getAsBoolean())
-                .map(Map.Entry::getKey)
-                .findFirst();
     }
 }

@@ -52,7 +52,9 @@ class SlowListenerIntegrationTests {
         WAITS,
         IGNORES_INTERRUPTS,
         WAITS_IN_NEW_TRANSACTION,
-        WAITS_AFTER_COMMIT
+        WAITS_AFTER_COMMIT,
+        WAITS_IN_FIRST_CALLBACK,
+        FAILS_IN_FIRST_CALLBACK
     }
 
     record Call(String id, Behavior behavior) {}
@@ -88,7 +90,26 @@ class SlowListenerIntegrationTests {
                             gate.join();
                         }
                     });
+                case WAITS_IN_FIRST_CALLBACK -> runFirstAfterCommit(gate::join);
+                case FAILS_IN_FIRST_CALLBACK ->
+                    runFirstAfterCommit(() -> {
+                        throw new IllegalStateException("The mail server is down");
+                    });
             }
+        }
+
+        private static void runFirstAfterCommit(Runnable callback) {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public int getOrder() {
+                    return HIGHEST_PRECEDENCE;
+                }
+
+                @Override
+                public void afterCommit() {
+                    callback.run();
+                }
+            });
         }
 
         /** Swallows the interrupt, and returns as if it had succeeded. */
@@ -147,22 +168,44 @@ class SlowListenerIntegrationTests {
         patiently().untilAsserted(() -> assertThat(handled()).containsExactlyInAnyOrder(first, second, next));
     }
 
+    @Test
+    void callbackAfterTheCommitIsNotReportedAsRolledBack(CapturedOutput log) throws GeneralSecurityException {
+        start("event-receipts.targets.slow.timeout=3s");
+
+        List<String> ids = List.of(
+                send("slow", Behavior.WAITS_AFTER_COMMIT),
+                send("slow", Behavior.WAITS_IN_FIRST_CALLBACK),
+                send("slow", Behavior.FAILS_IN_FIRST_CALLBACK));
+
+        patiently().until(() -> ids.stream().allMatch(log.getOut()::contains));
+        assertThat(log)
+                .doesNotContain("is rolled back")
+                .contains("after the commit has timed out", "after the commit has failed");
+        assertThat(handled()).containsExactlyInAnyOrderElementsOf(ids);
+    }
+
     @ParameterizedTest
     @CsvSource({"IGNORES_INTERRUPTS, 10", "WAITS_IN_NEW_TRANSACTION, 1"})
-    void livenessFailsWhileTooManyCallsHang(Behavior behavior, int limit) throws GeneralSecurityException {
+    void tooManyHangingCallsPauseTheListenerWithoutFailingLiveness(Behavior behavior, int limit)
+            throws GeneralSecurityException {
         start(SHORT_TIMEOUT, ONE_SLOT);
         for (int i = 0; i <= limit; i++) {
             send("slow", behavior);
         }
 
-        patiently().until(() -> {
+        // The last call times out after 2.5 seconds, which frees its slot.
+        patiently().during(Duration.ofSeconds(5)).until(() -> {
             deployment.bean(Outbox.class).probe("slow"); // The circuit breaker would make the test wait.
-            return probe("liveness") == 503;
+            return listeners.started.get() >= limit;
         });
 
+        assertThat(probe("liveness")).isEqualTo(200);
         assertThat(listeners.started).hasValue(limit);
         listeners.gate.complete(true);
-        patiently().until(() -> probe("liveness") == 200);
+        patiently().until(() -> {
+            deployment.bean(Outbox.class).probe("slow");
+            return !handled().isEmpty();
+        });
     }
 
     @Test
