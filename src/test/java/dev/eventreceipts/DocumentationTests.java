@@ -88,6 +88,17 @@ class DocumentationTests {
         }
     }
 
+    /** Spring Boot 4.2 has renamed the setting, and older versions ignore the new name. */
+    @Test
+    void forwardedHeadersAreDocumentedForAllSupportedVersionsOfBoot() throws IOException {
+        for (Path page : pages()) {
+            String text = Files.readString(page);
+            if (text.contains("server.request.header.forwarded")) {
+                assertThat(text).as("%s", page).contains("server.forward-headers-strategy");
+            }
+        }
+    }
+
     @Test
     void readmeHasAtMost200Lines() throws IOException {
         assertThat(Files.readAllLines(README)).hasSizeLessThanOrEqualTo(200);

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.OffsetDateTime;
+import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.DisposableBean;
@@ -84,7 +85,12 @@ class GuideExamplesIntegrationTests {
 
         record Changed(String id) {}
 
-        @WebhookListener(id = "sync", from = "stripe", type = "customer.subscription.*", versions = "*", key = "id")
+        @WebhookListener(
+                id = "sync",
+                from = "stripe",
+                type = "customer.subscription.*",
+                versions = "*",
+                key = "subject")
         void sync(Changed changed) throws StripeException {
             Subscription current = stripe.v1().subscriptions().retrieve(changed.id());
             jdbc.update("update subscription set status = ? where id = ?", current.getStatus(), current.getId());
@@ -155,8 +161,8 @@ class GuideExamplesIntegrationTests {
     @Test
     void eventWithTheVersionOfTheSdkReachesItsListener() {
         String json = """
-                {"id": "evt_2", "type": "checkout.session.completed", "api_version": "%s",
-                 "data": {"object": {"id": "cs_1", "object": "checkout.session"}}}""".formatted(Stripe.API_VERSION);
+                {"id": "evt_%s", "type": "checkout.session.completed", "api_version": "%s",
+                 "data": {"object": {"id": "cs_1", "object": "checkout.session"}}}""".formatted(UUID.randomUUID(), Stripe.API_VERSION);
 
         assertThat(webhooks.send("stripe", json)).isHandledBy("fulfil");
     }

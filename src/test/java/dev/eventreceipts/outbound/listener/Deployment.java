@@ -105,6 +105,12 @@ final class Deployment implements AutoCloseable {
         return new Receiver(port).post("/event-receipts/webhooks/stripe", headers, body);
     }
 
+    /** Starts a replay of all stored events that the consumer has not processed. */
+    void replay(String consumer) {
+        String body = "{\"events\": {\"consumer\": \"%s\"}}".formatted(consumer);
+        operator().post("/replays", Map.of("Content-Type", "application/json"), body);
+    }
+
     /** Logs in to the console, with a browser that has no scripts. */
     HtmlPage open(WebClient browser, String path) throws IOException {
         browser.getOptions().setJavaScriptEnabled(false);

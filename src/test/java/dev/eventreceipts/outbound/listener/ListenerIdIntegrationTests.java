@@ -116,7 +116,7 @@ class ListenerIdIntegrationTests {
         String database = PostgresServer.newDatabase();
         Deployment first = new Deployment(database, OldId.class);
         first.database().execute("create table effect (text varchar)");
-        send(first, "1", "2");
+        send(first, "0", "1", "2");
 
         Deployment second = new Deployment(database, BothIds.class);
         send(first, "1", "3");
@@ -130,10 +130,14 @@ class ListenerIdIntegrationTests {
             send(second, "6");
             second.close();
             send(third, "2", "5", "7");
+            third.replay("new");
+            eventually(() ->
+                    third.operator().get("/receipts?consumer=new").at("/total").equals("8"));
             eventually(() -> !listUnfinished(third).contains("new"));
 
             assertThat(third.database().queryForList("select text from effect", String.class))
                     .containsExactlyInAnyOrder(
+                            "evt_0 by old",
                             "evt_1 by old",
                             "evt_2 by old",
                             "evt_3 by old",

@@ -30,13 +30,21 @@ class ShopTests {
 
     @Test
     void paidInvoiceIsBookedOnce() {
+        String invoice = "in_" + UUID.randomUUID();
         String json = """
-                {"id": "evt_1", "type": "invoice.paid",
-                 "data": {"object": {"id": "in_1", "customer": "cus_1", "amount_paid": 1200}}}""";
+                {"id": "evt_%s", "type": "invoice.paid",
+                 "data": {"object": {"id": "%s", "customer": "cus_1", "amount_paid": 1200}}}""".formatted(UUID.randomUUID(), invoice);
         assertThat(webhooks.send("stripe", json)).isHandledBy("book-invoices");
 
         assertThat(webhooks.send("stripe", json)).isDuplicate();
-        assertThat(jdbc.queryForList("select cents from booking", Long.class)).containsExactly(1200L);
+        String sql = "select cents from booking where invoice = ?";
+        assertThat(jdbc.queryForList(sql, Long.class, invoice)).containsExactly(1200L);
+    }
+
+    @Test
+    void exampleOfTheManualPassesTwiceOnOneDatabase() {
+        paidInvoiceIsBookedOnce();
+        paidInvoiceIsBookedOnce();
     }
 
     @Test

@@ -15,7 +15,7 @@ class Checkouts {
         this.fulfilment = fulfilment;
     }
 
-    @WebhookListener(id = "fulfil", from = "stripe", type = "checkout.session.completed")
+    @WebhookListener(id = "fulfil", from = "stripe", type = "checkout.session.completed", key = "subject")
     void fulfil(Event event, Session session) {
         fulfilment.fulfil(event.getId(), session);
     }
