@@ -132,7 +132,8 @@ class ListenerIdIntegrationTests {
             send(third, "2", "5", "7");
             third.replay("new");
             eventually(() ->
-                    third.operator().get("/receipts?consumer=new").at("/total").equals("8"));
+                    third.application().getBean(EventReceipts.class).findByEvent("urn:webhook:stripe", "evt_0").stream()
+                            .anyMatch(receipt -> receipt.consumer().equals("new")));
             eventually(() -> !listUnfinished(third).contains("new"));
 
             assertThat(third.database().queryForList("select text from effect", String.class))

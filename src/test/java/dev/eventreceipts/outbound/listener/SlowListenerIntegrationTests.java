@@ -201,6 +201,14 @@ class SlowListenerIntegrationTests {
 
         assertThat(probe("liveness")).isEqualTo(200);
         assertThat(listeners.started).hasValue(limit);
+        deployment
+                .database()
+                .update(
+                        "update event_receipts_outbox set due_at = now() - interval '2 minutes' where state = 'pending'");
+        patiently()
+                .untilAsserted(
+                        () -> assertThat(deployment.operator().get("/incidents").text())
+                                .containsAnyOf("consumer-stalled", "target-unreachable"));
         listeners.gate.complete(true);
         patiently().until(() -> {
             deployment.bean(Outbox.class).probe("slow");
