@@ -37,7 +37,7 @@ public class VitalThreads {
         });
     }
 
-    @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS)
+    @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS, scheduler = Schedulers.URGENT)
     void report() {
         Thread thread = dead;
         if (thread != null && !isReported) {
