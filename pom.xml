@@ -319,12 +319,6 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <!-- finds the question mark in List<String?>; a host in Kotlin has it already -->
-      <groupId>org.jetbrains.kotlin</groupId>
-      <artifactId>kotlin-reflect</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
       <!-- the exporter of traces needs it too, and would leave it to the runtime alone -->
       <groupId>org.jetbrains.kotlin</groupId>
       <artifactId>kotlin-stdlib</artifactId>
@@ -722,10 +716,6 @@
             <exclude>
               <groupId>com.google.errorprone</groupId>
               <artifactId>error_prone_annotations</artifactId>
-            </exclude>
-            <exclude>
-              <groupId>org.jetbrains.kotlin</groupId>
-              <artifactId>kotlin-reflect</artifactId>
             </exclude>
             <exclude>
               <groupId>org.springframework</groupId>

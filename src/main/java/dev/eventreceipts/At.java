@@ -17,6 +17,9 @@ import java.lang.annotation.Target;
  *         @At({"/data/object/items/data/0/current_period_end", "/data/object/current_period_end"})
  *         Instant currentPeriodEnd) {}
  * }</pre>
+ *
+ * <p>It also works on the field of a JavaBean. Inside a value that Jackson reads as a whole, such as a polymorphic
+ * type, it fails startup.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

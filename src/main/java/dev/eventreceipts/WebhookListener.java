@@ -18,12 +18,13 @@ import java.lang.annotation.Target;
  * }
  * }</pre>
  *
- * <p><b>The record is the contract.</b> An event is accepted if the record can be built from it without coercing any
- * value. Components are required unless they are {@code @Nullable} or {@code Optional}. An event that does not match
- * the record is rejected and stored, and is replayed after a corrected listener has been deployed. Use {@link At} to
- * specify where a component is found.
+ * <p><b>Your application's Jackson reads the event, without coercion. If it cannot, the event is rejected and
+ * stored.</b> The parameter may be a record, a JavaBean or any other class that Jackson can read. A record's components
+ * are required unless they are {@code Optional} or have JSpecify's {@code @Nullable}. A JavaBean's properties are
+ * optional unless they have a constraint such as {@code @NotNull}. A rejected event is replayed after a corrected
+ * listener has been deployed. Use {@link At} to specify where a component is found.
  *
- * <p>In addition to a record, or instead of one, the method may declare parameters for the {@link Receipt}, the
+ * <p>In addition to that parameter, or instead of it, the method may declare parameters for the {@link Receipt}, the
  * {@link io.cloudevents.CloudEvent}, and the whole body as a {@link tools.jackson.databind.JsonNode} or a
  * {@code String}. The receiver cannot check what the method reads from the body.
  *
@@ -35,8 +36,8 @@ import java.lang.annotation.Target;
  * {@link NonRetryableEventException}.
  *
  * <p>All string attributes may contain <code>${…}</code> placeholders and <code>#{…}</code> expressions. Bean
- * Validation's constraints on the record are part of the contract. Startup fails if an annotation of Spring, Jackson or
- * Bean Validation on the method, a parameter or the record would be ignored.
+ * Validation's constraints on the parameter's class are part of the contract. Startup fails if the method has an
+ * annotation that breaks exactly-once, such as {@code @Async} or {@code @Retryable}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -99,7 +100,8 @@ public @interface WebhookListener {
 
     /**
      * A sequence number, such as a revision, by which events with the same {@link #key} are ordered instead of by their
-     * time. Cannot be combined with {@link EventOrder#STRICT}.
+     * time. Cannot be combined with {@link EventOrder#STRICT}. Declare a numeric timestamp as a {@code long}, because
+     * any type but an integer fails startup.
      *
      * @return the name of an integer component of the record; empty to order by time
      */

@@ -63,6 +63,11 @@ public class Proposals {
         static JavaChange ofAnnotation(String annotation, String component) {
             return new JavaChange(annotation + " on " + component, annotation + " // on the component " + component);
         }
+
+        /** Names the package, because JetBrains' annotation of the same name is invisible at run time. */
+        static JavaChange ofNullable(String component) {
+            return ofAnnotation("@Nullable", component + " (org.jspecify.annotations.Nullable)");
+        }
     }
 
     /** Proposes a consumer for an event to which none subscribes. */
@@ -197,7 +202,7 @@ public class Proposals {
             ListenerCode.at(field, proposed).ifPresent(at -> changes.add(JavaChange.ofAnnotation(at, field.name())));
         }
         List<String> nullFields = findNullFields(proposed, event);
-        nullFields.forEach(field -> changes.add(JavaChange.ofAnnotation("@Nullable", field)));
+        nullFields.forEach(field -> changes.add(JavaChange.ofNullable(field)));
         for (Violation violation : findViolations(proposed, event)) {
             String field = Reason.nameIn(violation.reason());
             if (violation.kind() == Reason.INVALID_DATA_FIELD && !nullFields.contains(field)) {

@@ -12,13 +12,16 @@ import java.lang.reflect.Constructor;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanUtils;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
- * Checks a record with the application's Bean Validation. Only this class uses that optional dependency.
+ * Checks an object with the application's Bean Validation. Only this class uses that optional dependency.
  *
  * <p>Like the checks of a constructor, constraints are not stored in the contract's revision. An instance without the
  * record therefore accepts an event that violates them, and {@link Listener#prepare} keeps it from the listener.
@@ -26,26 +29,21 @@ import org.springframework.core.NestedExceptionUtils;
 final class Constraints {
 
     private final Validator validator;
-    private final Constructor<?> constructor;
-    private final List<String> names;
-    private final boolean checksParameters;
+    private final Class<?> type;
 
-    /**
-     * @param names of the constructor's parameters
-     * @param checksParameters whether these have constraints that the fields do not have, as is usual in Kotlin
-     * @throws IllegalArgumentException if there is no validator, or a constraint does not fit its component
-     */
-    Constraints(Host host, Constructor<?> constructor, List<String> names, boolean checksParameters) {
-        Class<?> type = constructor.getDeclaringClass();
+    /** The constructor whose parameters have constraints, as is usual in Kotlin; otherwise null. */
+    private final @Nullable Constructor<?> constructor;
+
+    /** @throws IllegalArgumentException if there is no validator, or a constraint does not fit its property */
+    Constraints(Host host, Class<?> type) {
         String noValidator =
                 "%s has constraints, but the application has no Validator. Add spring-boot-starter-validation"
                         .formatted(type.getSimpleName());
         this.validator = host.find(Validator.class).orElseThrow(() -> new IllegalArgumentException(noValidator));
-        this.constructor = constructor;
-        this.names = names;
-        this.checksParameters = checksParameters;
+        this.type = type;
         try {
             validator.getConstraintsForClass(type).getConstrainedProperties().forEach(this::tryConstraints);
+            this.constructor = findConstrainedConstructor();
         } catch (IllegalStateException e) { // Spring MVC has a Validator bean even without an implementation.
             throw new IllegalArgumentException(noValidator, e);
         } catch (ValidationException e) {
@@ -57,7 +55,7 @@ final class Constraints {
     /** The validator notices only with a value that a constraint does not fit a type, as {@code @NotBlank long}. */
     private void tryConstraints(PropertyDescriptor property) {
         try {
-            validator.validateValue(constructor.getDeclaringClass(), property.getPropertyName(), null);
+            validator.validateValue(type, property.getPropertyName(), null);
         } catch (UnexpectedTypeException e) {
             throw e;
         } catch (ValidationException e) {
@@ -65,50 +63,47 @@ final class Constraints {
         }
     }
 
-    /**
-     * Reports the violations of a record that was built from these arguments.
-     *
-     * @param components the location of each component, by its name
-     * @return whether the record is valid
-     */
-    boolean check(Object value, @Nullable Object[] arguments, Location location, Map<String, Location> components) {
-        String recordName = constructor.getDeclaringClass().getSimpleName();
+    private @Nullable Constructor<?> findConstrainedConstructor() {
+        Constructor<?> primary = BeanUtils.findPrimaryConstructor(type);
+        boolean isCheckable = primary != null
+                && validator.getConstraintsForClass(type).getConstraintsForConstructor(primary.getParameterTypes())
+                        != null
+                && Stream.of(BeanUtils.getParameterNames(primary))
+                        .allMatch(name -> ReflectionUtils.findField(type, name) != null);
+        return isCheckable ? primary : null;
+    }
+
+    List<Validation.Failure> check(Object value) {
         List<ConstraintViolation<?>> violations = new ArrayList<>();
         try {
             violations.addAll(validator.validate(value));
-            if (checksParameters) {
+            if (constructor != null) {
+                Object[] arguments = Stream.of(BeanUtils.getParameterNames(constructor))
+                        .map(new DirectFieldAccessor(value)::getPropertyValue)
+                        .toArray();
                 violations.addAll(validator.forExecutables().validateConstructorParameters(constructor, arguments));
             }
         } catch (RuntimeException e) { // The event must be stored, whatever the application's own constraint throws.
-            location.reportViolation(
-                    recordName,
-                    "Valid",
-                    NestedExceptionUtils.getMostSpecificCause(e).toString());
-            return false;
+            return List.of(new Validation.Failure(
+                    "", "Valid", NestedExceptionUtils.getMostSpecificCause(e).toString()));
         }
-        violations.sort(Comparator.comparing(this::findProperty).thenComparing(ConstraintViolation::getMessage));
-        for (ConstraintViolation<?> violation : violations) {
-            String property = findProperty(violation);
-            String constraint = violation
-                    .getConstraintDescriptor()
-                    .getAnnotation()
-                    .annotationType()
-                    .getSimpleName();
-            String subject = components.containsKey(property) ? "" : property + " ";
-            components
-                    .getOrDefault(property, location)
-                    .reportViolation(recordName, constraint, (subject + violation.getMessage()).strip());
-        }
-        return violations.isEmpty();
+        return violations.stream()
+                .map(violation -> new Validation.Failure(
+                        findProperty(violation),
+                        violation
+                                .getConstraintDescriptor()
+                                .getAnnotation()
+                                .annotationType()
+                                .getSimpleName(),
+                        violation.getMessage()))
+                .sorted(Comparator.comparing(Validation.Failure::property).thenComparing(Validation.Failure::message))
+                .toList();
     }
 
     /** The name of the component or the getter; empty for a constraint of the whole record. */
-    private String findProperty(ConstraintViolation<?> violation) {
+    private static String findProperty(ConstraintViolation<?> violation) {
         for (Path.Node node : violation.getPropertyPath()) {
-            if (node.getKind() == ElementKind.PARAMETER) {
-                return names.get(node.as(Path.ParameterNode.class).getParameterIndex());
-            }
-            if (node.getKind() == ElementKind.PROPERTY) {
+            if (node.getKind() == ElementKind.PARAMETER || node.getKind() == ElementKind.PROPERTY) {
                 return Objects.toString(node.getName(), "");
             }
         }

@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.listener;
 
+import dev.eventreceipts.At;
 import dev.eventreceipts.NonRetryableEventException;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.WebhookListener;
@@ -12,14 +13,15 @@ import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.producer.Producers;
 import dev.eventreceipts.core.revision.Declaration;
-import dev.eventreceipts.outbound.target.AllowedAnnotations;
 import dev.eventreceipts.outbound.target.Handler;
+import dev.eventreceipts.outbound.target.HandlerAnnotations;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import io.cloudevents.CloudEvent;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,13 +33,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedMethod;
-import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -46,7 +49,7 @@ import tools.jackson.databind.JsonNode;
 /** One {@link WebhookListener} method: the contract that it declares, and how it is called. */
 final class Listener implements Handler {
 
-    /** The parameter types that a method may have in addition to its record. */
+    /** The parameter types that a method may have in addition to the one that Jackson reads. */
     private static final Set<Class<?>> OTHER_PARAMETERS =
             Set.of(Receipt.class, CloudEvent.class, JsonNode.class, String.class);
 
@@ -68,9 +71,11 @@ final class Listener implements Handler {
         try {
             this.invocable = findInvocable();
             checkParameterAnnotations();
+            HandlerAnnotations.check(this, host.context());
             var beans = (ConfigurableBeanFactory) host.context().getAutowireCapableBeanFactory();
             WebhookListener annotation = new Placeholders(beans).resolve(written);
-            this.declared = ListenerContracts.declare(annotation, findRecordType(), findStripeTypes(), producers, host);
+            this.declared =
+                    ListenerContracts.declare(annotation, findPayloadType(), findStripeTypes(), producers, host);
         } catch (IllegalArgumentException | InvalidContractException e) {
             throw new InvalidSetupException("The listener %s is misconfigured: %s.".formatted(this, e.getMessage()));
         }
@@ -104,27 +109,28 @@ final class Listener implements Handler {
 
     private void checkParameterAnnotations() {
         for (MethodParameter parameter : new AnnotatedMethod(method).getMethodParameters()) {
-            AllowedAnnotations.PARAMETER.check(
-                    MergedAnnotations.from(parameter.getParameterAnnotations()),
-                    "its parameter " + (parameter.getParameterIndex() + 1));
+            Assert.isTrue(
+                    !parameter.hasParameterAnnotation(At.class),
+                    "@At on its parameter %d is not supported. Put it on a component of a record"
+                            .formatted(parameter.getParameterIndex() + 1));
         }
     }
 
-    private @Nullable ResolvableType findRecordType() {
-        List<ResolvableType> records = new ArrayList<>();
+    private @Nullable Type findPayloadType() {
+        List<Type> payloads = new ArrayList<>();
         for (int i = 0; i < method.getParameterCount(); i++) {
             ResolvableType type = ResolvableType.forMethodParameter(method, i, beanClass());
             Class<?> raw = method.getParameterTypes()[i];
             if (!OTHER_PARAMETERS.contains(raw) && !isOfStripe(raw)) {
                 Assert.isTrue(
-                        Shapes.isRecord(type.toClass()),
-                        "it has a parameter of the type %s. Use a record, Receipt, CloudEvent, String, Jackson 3's JsonNode or a class of stripe-java"
+                        !BeanUtils.isSimpleValueType(type.toClass()) && raw != byte[].class,
+                        "it has a parameter of the type %s. Use a record or another class with properties, Receipt, CloudEvent, String, Jackson 3's JsonNode or a class of stripe-java"
                                 .formatted(type));
-                records.add(type);
+                payloads.add(GenericTypeResolver.resolveType(method.getGenericParameterTypes()[i], beanClass()));
             }
         }
-        Assert.isTrue(records.size() <= 1, "it has several records as parameters. Nest them in one record");
-        return records.isEmpty() ? null : records.get(0);
+        Assert.isTrue(payloads.size() <= 1, "it has several parameters for Jackson to read. Nest them in one record");
+        return payloads.isEmpty() ? null : payloads.get(0);
     }
 
     private List<Class<?>> findStripeTypes() {

@@ -6,6 +6,7 @@ import dev.eventreceipts.core.cloudevent.OwnEvents;
 import dev.eventreceipts.core.contract.AcceptedVersion;
 import dev.eventreceipts.core.contract.Condition;
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.Field;
 import dev.eventreceipts.core.contract.InvalidContractException;
 import dev.eventreceipts.core.contract.Ordering;
 import dev.eventreceipts.core.producer.CloudEventsProducer;
@@ -14,13 +15,13 @@ import dev.eventreceipts.core.producer.Producers;
 import dev.eventreceipts.core.producer.Provider;
 import dev.eventreceipts.core.provider.PayloadStyle;
 import dev.eventreceipts.support.host.Host;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.ResolvableType;
 import org.springframework.util.Assert;
 
 /** Turns a listener's annotation and record into a contract. */
@@ -29,14 +30,14 @@ final class ListenerContracts {
     private ListenerContracts() {}
 
     /**
-     * @param recordType null if the method has no record parameter and therefore reads no fields
+     * @param payloadType null if the method has no parameter for Jackson, and therefore reads no fields
      * @param stripeTypes the types of those parameters that belong to stripe-java
      * @throws IllegalArgumentException if the annotation or the record is invalid; the message explains the fix
      * @throws InvalidContractException if the contract contradicts itself
      */
     static ConsumerContract declare(
             WebhookListener annotation,
-            @Nullable ResolvableType recordType,
+            @Nullable Type payloadType,
             List<Class<?>> stripeTypes,
             Producers configured,
             Host host) {
@@ -44,8 +45,15 @@ final class ListenerContracts {
                 annotation.id().matches("[\\w@.-]{1,200}"),
                 "its id must consist of letters, digits and the characters @ . _ -");
         List<Producer> producers = findProducers(annotation, configured);
-        RecordBinding binding =
-                recordType == null ? null : new RecordBinding(annotation.id(), recordType, findStyle(producers), host);
+        JacksonBinding binding = payloadType == null
+                ? null
+                : new JacksonBinding(
+                        annotation.id(),
+                        payloadType,
+                        findStyle(producers),
+                        usesApplicationNames(annotation, producers),
+                        host);
+        List<Field> fields = binding == null ? List.of() : binding.fields(annotation.key(), annotation.by());
         return new ConsumerContract(
                 annotation.id(),
                 List.of(annotation.from()),
@@ -57,13 +65,20 @@ final class ListenerContracts {
                 stripeTypes.isEmpty()
                         ? findVersions(annotation, producers)
                         : StripeBinding.findVersions(AcceptedVersion.fromNames(List.of(annotation.versions()))),
-                binding == null ? List.of() : binding.fields(),
-                findOrdering(annotation),
+                fields,
+                findOrdering(annotation, fields),
                 annotation.id(),
                 stripeTypes.isEmpty() ? binding : new StripeBinding(annotation, stripeTypes, binding, producers));
     }
 
-    private static @Nullable Ordering findOrdering(WebhookListener annotation) {
+    /** Providers and the receiver's own notifications have their own names, whatever the application prefers. */
+    private static boolean usesApplicationNames(WebhookListener annotation, List<Producer> producers) {
+        return producers.isEmpty()
+                ? !Stream.of(annotation.type()).allMatch(OwnEvents::isOwnType)
+                : producers.stream().anyMatch(CloudEventsProducer.class::isInstance);
+    }
+
+    private static @Nullable Ordering findOrdering(WebhookListener annotation, List<Field> fields) {
         String by = annotation.by().isEmpty() ? null : annotation.by();
         if (annotation.key().isEmpty()) {
             Assert.isTrue(
@@ -71,6 +86,10 @@ final class ListenerContracts {
                     "order and by need a key, as in key = \"customer\"");
             return null;
         }
+        Assert.isTrue(
+                fields.stream().noneMatch(field -> field.name().equals(by) && field.type() != Field.Type.INTEGER),
+                "by must name an integer, and " + by
+                        + " is none. Declare a numeric timestamp as a long, or remove by to order by the event's time");
         return new Ordering(annotation.key(), annotation.order(), by);
     }
 

@@ -10,9 +10,11 @@ import dev.eventreceipts.support.host.InvalidSetupException;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -38,19 +40,29 @@ class Listeners implements ContractSource, Handler.Source {
 
     private final Map<String, Listener> byId = new TreeMap<>();
 
-    /** @throws InvalidSetupException if a listener is misconfigured */
+    /** @throws InvalidSetupException with all listeners that are misconfigured */
     Listeners(Host host, Producers producers) {
         var beans = (ConfigurableListableBeanFactory) host.context().getAutowireCapableBeanFactory();
+        List<InvalidSetupException> failures = new ArrayList<>();
         for (String name : beans.getBeanNamesForType(Object.class)) {
             if (hidesItsClass(beans, name)) {
                 create(beans, name);
             }
             Class<?> type = AutoProxyUtils.determineTargetClass(beans, name);
             if (type != null && !ScopedProxyUtils.isScopedTarget(name)) {
-                findAnnotations(type)
-                        .forEach((method, annotation) ->
-                                add(new Listener(beans.getBean(name), method, annotation, producers, host)));
+                findAnnotations(type).forEach((method, annotation) -> {
+                    try {
+                        add(new Listener(beans.getBean(name), method, annotation, producers, host));
+                    } catch (InvalidSetupException e) {
+                        failures.add(e);
+                    }
+                });
             }
+        }
+        if (!failures.isEmpty()) {
+            throw new InvalidSetupException(
+                    failures.stream().map(InvalidSetupException::problem).collect(Collectors.joining("\n")),
+                    failures.stream().map(InvalidSetupException::fix).distinct().collect(Collectors.joining("\n")));
         }
     }
 

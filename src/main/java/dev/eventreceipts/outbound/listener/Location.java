@@ -2,6 +2,7 @@ package dev.eventreceipts.outbound.listener;
 
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.Violation;
+import dev.eventreceipts.core.contract.Binding.Found;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,9 @@ final class Location {
     private final String consumer;
     private final JsonNode data;
 
+    /** What the contract has found for the parameter's own properties; empty at a nested location. */
+    private final Map<String, Found> fields;
+
     /** By reason: the same mistake in each item of a list counts once. */
     private final Map<String, Violation> violations;
 
@@ -26,14 +30,20 @@ final class Location {
     private final JsonPointer pointer;
 
     /** The location of a listener's record. */
-    Location(String consumer, JsonNode data, JsonPointer pointer) {
-        this(consumer, data, new LinkedHashMap<>(), "", pointer);
+    Location(String consumer, JsonNode data, Map<String, Found> fields, JsonPointer pointer) {
+        this(consumer, data, fields, new LinkedHashMap<>(), "", pointer);
     }
 
     private Location(
-            String consumer, JsonNode data, Map<String, Violation> violations, String field, JsonPointer pointer) {
+            String consumer,
+            JsonNode data,
+            Map<String, Found> fields,
+            Map<String, Violation> violations,
+            String field,
+            JsonPointer pointer) {
         this.consumer = consumer;
         this.data = data;
+        this.fields = fields;
         this.violations = violations;
         this.field = field;
         this.pointer = pointer;
@@ -48,14 +58,22 @@ final class Location {
         return pointer;
     }
 
+    /**
+     * Finds a property of the object at this location. An absent value stays absent, so that an initial value applies.
+     */
+    Found find(Shape.Property property, JsonNode object) {
+        Found found = fields.get(property.name());
+        return found == null || found.value().isNull() ? property.find(object, this) : found;
+    }
+
     /** Descends to a component of the record that is being read. */
     Location component(String name, JsonPointer at) {
-        return new Location(consumer, data, violations, field.isEmpty() ? name : field + "." + name, at);
+        return new Location(consumer, data, Map.of(), violations, field.isEmpty() ? name : field + "." + name, at);
     }
 
     /** Descends to an item of the list that is being read. */
     Location item(int index) {
-        return new Location(consumer, data, violations, field, pointer.appendIndex(index));
+        return new Location(consumer, data, Map.of(), violations, field, pointer.appendIndex(index));
     }
 
     /**
@@ -63,16 +81,16 @@ final class Location {
      * it.
      */
     Location mapValue() {
-        return new Location(consumer, data, violations, field, pointer.appendProperty("*"));
+        return new Location(consumer, data, Map.of(), violations, field, pointer.appendProperty("*"));
     }
 
     void reportMissing() {
-        report(Reason.MISSING_DATA_FIELD, field, "is absent and has no default");
+        report(Reason.MISSING_DATA_FIELD, name(), "is absent and has no default");
     }
 
     /** @param expectation such as "a string" */
     void reportInvalid(String expectation) {
-        report(Reason.INVALID_DATA_FIELD, field, "must be " + expectation);
+        report(Reason.INVALID_DATA_FIELD, name(), "must be " + expectation);
     }
 
     /**
@@ -91,6 +109,10 @@ final class Location {
     private void reportCheck(String recordName, String check, String message) {
         String problem = check + ": " + StringUtils.truncate(message, MAX_MESSAGE_LENGTH);
         report(Reason.INVALID_DATA_FIELD, field.isEmpty() ? recordName : field, problem);
+    }
+
+    private String name() {
+        return field.isEmpty() ? JacksonBinding.WHOLE_OBJECT : field;
     }
 
     private void report(Reason reason, String name, String problem) {

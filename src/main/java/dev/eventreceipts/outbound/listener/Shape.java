@@ -1,27 +1,125 @@
 package dev.eventreceipts.outbound.listener;
 
+import dev.eventreceipts.core.contract.Binding.Found;
 import dev.eventreceipts.core.contract.Field;
+import dev.eventreceipts.core.contract.JsonValues;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
-/** How one Java type is read from JSON. Nothing is coerced, and an absent value gets no implicit default. */
-interface Shape {
+/**
+ * Which parts of a JSON value Jackson reads for a Java type. Jackson gets only these parts, so the projection contains
+ * everything that can reach the listener. Without properties and items, the value counts as a whole.
+ *
+ * @param jsonType the only JSON type that Jackson can read here; otherwise any
+ * @param properties the only members of an object that are read; null if they are unknown
+ * @param items the items of a collection, or the values of a map; null for other types
+ */
+record Shape(
+        Field.Type jsonType,
+        @Nullable List<Property> properties,
+        @Nullable Shape items) {
 
-    /** The type that the JSON value must have. */
-    Field.Type jsonType();
+    static final Shape WHOLE = new Shape(Field.Type.ANY, null, null);
 
     /**
-     * Reads a value, which may be a JSON null.
+     * A property of a class.
      *
-     * @return null if the value does not match; the violation has then been reported to the location
+     * @param name its name in Java, and in the projection
+     * @param jsonName the name by which Jackson reads it
+     * @param places the pointers of its {@code @At}; or else its name and its aliases, relative to its object
      */
-    @Nullable
-    Read read(JsonNode json, Location location);
+    record Property(
+            String name, String jsonName, List<JsonPointer> places, boolean hasAt, boolean isRequired, Shape shape) {
 
-    /**
-     * A value that was read successfully.
-     *
-     * @param projection the parts of the JSON that it was built from
-     */
-    record Read(@Nullable Object value, JsonNode projection) {}
+        Found find(JsonNode object, Location location) {
+            JsonNode parent = hasAt ? location.data() : object;
+            JsonPointer place = places.size() == 1 ? places.get(0) : Field.choosePlace(places, parent);
+            return new Found(
+                    parent.at(place), hasAt ? place : location.pointer().append(place));
+        }
+    }
+
+    /** The same values twice: by their names in JSON as Jackson's input, and by their names in Java. */
+    record Selection(JsonNode input, JsonNode projection) {}
+
+    /** Selects what is read, and reports to the location what is missing, absurd or cannot be stored. */
+    Selection select(JsonNode json, Location location) {
+        if (properties != null && json.isObject()) {
+            return selectProperties(json, location);
+        }
+        if (items != null && json.isArray()) {
+            ArrayNode input = JsonNodeFactory.instance.arrayNode();
+            ArrayNode projection = input.arrayNode();
+            for (int i = 0; i < json.size(); i++) {
+                Selection item = items.select(json.get(i), location.item(i));
+                input.add(item.input());
+                projection.add(item.projection());
+            }
+            return new Selection(input, projection);
+        }
+        if (items != null && json.isObject()) {
+            ObjectNode input = JsonNodeFactory.instance.objectNode();
+            ObjectNode projection = input.objectNode();
+            json.forEachEntry((key, value) -> {
+                check(StringNode.valueOf(key), location);
+                Selection entry = items.select(value, location.mapValue());
+                input.set(key, entry.input());
+                projection.set(key, entry.projection());
+            });
+            return new Selection(input, projection);
+        }
+        check(json, location);
+        return new Selection(json, json);
+    }
+
+    Selection selectProperties(JsonNode object, Location location) {
+        ObjectNode input = JsonNodeFactory.instance.objectNode();
+        ObjectNode projection = input.objectNode();
+        for (Property property : Objects.requireNonNull(properties)) {
+            Found found = location.find(property, object);
+            Location place = location.component(property.name(), found.place());
+            if (found.value().isMissingNode()) {
+                if (property.isRequired()) {
+                    place.reportMissing();
+                }
+                projection.putNull(property.name());
+            } else {
+                Selection value = property.shape().select(found.value(), place);
+                input.set(property.jsonName(), value.input());
+                projection.set(property.name(), value.projection());
+            }
+        }
+        return new Selection(input, projection);
+    }
+
+    private static void check(JsonNode json, Location location) {
+        if (!JsonValues.isStorable(json)) {
+            location.reportInvalid("a value without NUL and lone surrogates");
+        } else if (hasAbsurdNumber(json)) {
+            location.reportInvalid("a value without numbers of more than 1,000 digits");
+        }
+    }
+
+    private static boolean hasAbsurdNumber(JsonNode json) {
+        return json.isNumber()
+                ? ExactValues.isAbsurd(json.decimalValue())
+                : json.valueStream().anyMatch(Shape::hasAbsurdNumber);
+    }
+
+    Optional<Property> findProperty(Predicate<Property> condition) {
+        return Stream.ofNullable(properties)
+                .flatMap(List::stream)
+                .filter(condition)
+                .findFirst();
+    }
 }

@@ -1,189 +1,303 @@
 package dev.eventreceipts.outbound.listener;
 
-import com.fasterxml.jackson.annotation.JsonAlias;
-import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.Nulls;
 import dev.eventreceipts.At;
-import dev.eventreceipts.core.provider.PayloadStyle;
-import dev.eventreceipts.outbound.listener.RecordShape.Component;
-import dev.eventreceipts.support.host.Host;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
-import java.lang.reflect.Parameter;
-import java.lang.reflect.RecordComponent;
-import java.lang.reflect.Type;
-import java.util.Collection;
+import dev.eventreceipts.core.contract.Field;
+import dev.eventreceipts.outbound.listener.Shape.Property;
+import java.lang.annotation.Annotation;
+import java.net.URI;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
+import java.util.Objects;
+import java.util.UUID;
 import java.util.stream.Stream;
-import org.springframework.beans.BeanUtils;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.NestedExceptionUtils;
-import org.springframework.core.ResolvableType;
 import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.NumberUtils;
 import org.springframework.util.ReflectionUtils;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonPointer;
-import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.PropertyName;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.deser.AbstractDeserializer;
+import tools.jackson.databind.deser.CreatorProperty;
+import tools.jackson.databind.deser.SettableBeanProperty;
+import tools.jackson.databind.deser.ValueInstantiator;
+import tools.jackson.databind.deser.bean.BeanDeserializer;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.deser.bean.BuilderBasedDeserializer;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.type.LogicalType;
 
-/** Derives the shapes of a listener's record and of all types in it. Used only at startup. */
+/** Asks Jackson at startup what it reads for a type, so that a type that it cannot read fails startup. */
 final class Shapes {
 
-    private static final String SUPPORTED = "a record, List, Set, Map<String, …>, Optional, an enum, String, boolean,"
-            + " short, int, long, double, BigDecimal, Instant, OffsetDateTime, LocalDate, UUID, URI or Jackson 3's JsonNode";
+    /** With one of these, a property is not read as its type alone would be. */
+    private static final List<Class<? extends Annotation>> CUSTOMIZATIONS =
+            List.of(JsonDeserialize.class, JsonFormat.class, JsonTypeInfo.class, JsonIgnoreProperties.class);
 
-    private final PayloadStyle style;
-    private final Host host;
+    private final DeserializationContext context;
+    private final boolean hasKotlinModule;
 
-    /** By the name of the type with its type arguments. A record may contain itself. */
-    private final Map<String, RecordShape> records = new HashMap<>();
+    /** A class may contain itself. */
+    private final Map<Visit, Shape> visited = new HashMap<>();
 
-    Shapes(PayloadStyle style, Host host) {
-        this.style = style;
-        this.host = host;
-    }
+    private final Map<JavaType, List<Property>> propertiesByType = new LinkedHashMap<>();
 
-    /**
-     * Whether a class is a record, or a Kotlin class that its primary constructor can build.
-     *
-     * @throws IllegalArgumentException if it is a Kotlin class, and Kotlin's reflection is missing
-     */
-    static boolean isRecord(Class<?> type) {
-        if (type.isRecord() || !KotlinDetector.isKotlinType(type)) {
-            return type.isRecord();
+    /** @param isInWhole whether an enclosing value is passed to Jackson as a whole */
+    private record Visit(JavaType type, boolean isInWhole) {}
+
+    Shapes(JsonMapper mapper) {
+        try (JsonParser parser = mapper.createParser("")) {
+            this.context = (DeserializationContext) parser.objectReadContext();
         }
-        Assert.isTrue(
-                KotlinDetector.isKotlinReflectPresent(),
-                () -> type.getSimpleName()
-                        + " is a Kotlin class. Add the dependency org.jetbrains.kotlin:kotlin-reflect");
-        return !type.isEnum()
-                && !Modifier.isAbstract(type.getModifiers())
-                && !type.getName().startsWith("kotlin.")
-                && BeanUtils.findPrimaryConstructor(type) != null;
+        this.hasKotlinModule = context.getAnnotationIntrospector().allIntrospectors().stream()
+                .anyMatch(each -> each.getClass().getName().startsWith("tools.jackson.module.kotlin."));
     }
 
-    /** @throws IllegalArgumentException if a component cannot be read; the message names the component and the fix */
-    RecordShape forRecord(ResolvableType type) {
-        RecordShape known = records.get(type.toString());
+    /** @throws IllegalArgumentException if the type cannot be read; the message explains the fix */
+    Shape forParameter(JavaType type) {
+        try {
+            return forType(type, false);
+        } catch (JacksonException e) {
+            throw new IllegalArgumentException(
+                    "Jackson cannot read %s: %s".formatted(type.toCanonical(), e.getOriginalMessage()), e);
+        }
+    }
+
+    /** The properties of a class and its subtypes, as far as the parameter contains these. */
+    Stream<Property> propertiesOf(Class<?> type) {
+        return propertiesByType.entrySet().stream()
+                .filter(entry -> entry.getKey().isTypeOrSubTypeOf(type))
+                .flatMap(entry -> entry.getValue().stream());
+    }
+
+    private Shape forType(JavaType type, boolean isInWhole) {
+        var visit = new Visit(type, isInWhole);
+        Shape known = visited.putIfAbsent(visit, Shape.WHOLE);
         if (known != null) {
             return known;
         }
-        Class<?> recordClass = type.toClass();
-        initialize(recordClass);
-        Constructor<?> constructor = BeanUtils.getResolvableConstructor(recordClass);
-        Assert.isTrue( // Kotlin hides a constructor that takes a value class behind a synthetic one.
-                !constructor.isSynthetic(),
-                () -> recordClass.getSimpleName() + " has a value class as a component. Use the type that it wraps");
-        String[] names;
-        if (recordClass.isRecord()) {
-            RecordComponent[] components = recordClass.getRecordComponents();
-            names = Stream.of(components).map(RecordComponent::getName).toArray(String[]::new);
-        } else {
-            names = BeanUtils.getParameterNames(constructor);
-        }
-        var annotations = new RecordAnnotations(constructor, List.of(names));
-        annotations.check();
-        RecordShape shape = new RecordShape(constructor, annotations.findConstraints(host));
-        records.put(type.toString(), shape);
-        for (int i = 0; i < names.length; i++) {
-            shape.add(component(type, annotations, i));
-        }
+        initialize(type.getRawClass());
+        Shape shape = inspect(type, isInWhole);
+        visited.put(visit, shape);
         return shape;
     }
 
-    /**
-     * Runs static initializers at startup. If one failed on the first event instead, that event would be neither
-     * recorded nor stored as a rejection.
-     */
+    private Shape inspect(JavaType type, boolean isInWhole) {
+        ValueDeserializer<?> deserializer = unwrap(context.findContextualValueDeserializer(type, null));
+        boolean isPolymorphic = context.findTypeDeserializer(type) != null;
+        if (isPolymorphic) {
+            DeserializationConfig config = context.getConfig();
+            config.getSubtypeResolver()
+                    .collectAndResolveSubtypesByTypeId(config, context.introspectClassAnnotations(type))
+                    .forEach(subtype -> forType(context.constructType(subtype.getType()), true));
+        }
+        boolean cannotBeCreated = deserializer instanceof AbstractDeserializer
+                || (deserializer instanceof BeanDeserializerBase bean
+                        && !bean.getValueInstantiator().canInstantiate());
+        Assert.isTrue(
+                isPolymorphic || isInWhole || !cannotBeCreated,
+                () ->
+                        "Jackson cannot create a %s. Give it a constructor without parameters, a @JsonCreator or @JsonTypeInfo"
+                                .formatted(type.toCanonical()));
+        if (deserializer instanceof BeanDeserializerBase bean) {
+            return forBean(type, bean, isInWhole || isPolymorphic);
+        }
+        boolean isCustom = isPolymorphic
+                || !PayloadMapper.isBuiltIn(deserializer)
+                || context.introspectClassAnnotations(type).hasAnnotation(JsonDeserialize.class)
+                || !context.getDefaultPropertyFormat(ClassUtils.resolvePrimitiveIfNecessary(type.getRawClass()))
+                        .equals(context.getDefaultPropertyFormat(Object.class));
+        if (type.getContentType() != null) {
+            return forContainer(type, isCustom, isInWhole);
+        }
+        if (isCustom) {
+            // The application's deserializer may delegate to Jackson, but no value would be moved for it.
+            ReflectionUtils.doWithFields(
+                    type.getRawClass(), field -> checkAt(field.getAnnotation(At.class), true, type, field.getName()));
+            return Shape.WHOLE;
+        }
+        return new Shape(findScalarType(type.getRawClass(), deserializer), null, null);
+    }
+
+    private Shape forContainer(JavaType type, boolean isCustom, boolean isInWhole) {
+        boolean isList = type.isCollectionLikeType() || type.isArrayType();
+        boolean mayBeNoArray = context.isEnabled(DeserializationFeature.ACCEPT_SINGLE_VALUE_AS_ARRAY)
+                || type.hasRawClass(byte[].class)
+                || type.hasRawClass(char[].class);
+        boolean isWhole = isCustom || (isList && mayBeNoArray);
+        Shape content = forType(type.getContentType(), isInWhole || isWhole);
+        if (isWhole) {
+            return Shape.WHOLE;
+        }
+        return type.isReferenceType()
+                ? content
+                : new Shape(isList ? Field.Type.ARRAY : Field.Type.OBJECT, null, content);
+    }
+
+    private static Field.Type findScalarType(Class<?> declared, ValueDeserializer<?> deserializer) {
+        Class<?> type = ClassUtils.resolvePrimitiveIfNecessary(declared);
+        if (NumberUtils.STANDARD_NUMBER_TYPES.contains(type)) {
+            return deserializer.logicalType() == LogicalType.Integer ? Field.Type.INTEGER : Field.Type.NUMBER;
+        }
+        if (type == Boolean.class) {
+            return Field.Type.BOOLEAN;
+        }
+        return type == String.class || type == UUID.class || type == URI.class ? Field.Type.STRING : Field.Type.ANY;
+    }
+
+    private Shape forBean(JavaType type, BeanDeserializerBase bean, boolean isInWhole) {
+        Assert.isTrue(
+                hasKotlinModule || !KotlinDetector.isKotlinType(type.getRawClass()),
+                () -> "%s is a Kotlin class. Add the dependency tools.jackson.module:jackson-module-kotlin"
+                        .formatted(type.toCanonical()));
+        BeanDescription description = bean instanceof BuilderBasedDeserializer
+                ? context.introspectBeanDescriptionForBuilder(
+                        bean.getValueType(), context.introspectBeanDescription(type))
+                : context.introspectBeanDescription(bean.getValueType());
+        boolean isWhole = isInWhole || !readsOnlyItsProperties(bean, description);
+        List<Property> properties = new ArrayList<>();
+        Shape shape = isWhole ? Shape.WHOLE : new Shape(Field.Type.OBJECT, properties, null);
+        visited.put(new Visit(type, isInWhole), shape);
+        propertiesByType.put(type, properties);
+        Map<String, String> javaNames = new HashMap<>();
+        for (BeanPropertyDefinition definition : description.findProperties()) {
+            javaNames.put(definition.getName(), definition.getInternalName());
+            if (definition.getPrimaryMember() != null
+                    && definition.getPrimaryMember().hasAnnotation(JsonUnwrapped.class)) {
+                forType(definition.getPrimaryType(), true);
+            }
+        }
+        bean.properties().forEachRemaining(property -> {
+            if (!property.isIgnorable()) {
+                properties.add(toProperty(
+                        type, property, javaNames.getOrDefault(property.getName(), property.getName()), isWhole));
+            }
+        });
+        return shape;
+    }
+
+    private boolean readsOnlyItsProperties(BeanDeserializerBase bean, BeanDescription description) {
+        ValueInstantiator creator = bean.getValueInstantiator();
+        boolean hasOtherCreator = creator.canCreateUsingDelegate()
+                || creator.canCreateUsingArrayDelegate()
+                || creator.canCreateFromString()
+                || creator.canCreateFromInt()
+                || creator.canCreateFromLong()
+                || creator.canCreateFromDouble()
+                || creator.canCreateFromBoolean()
+                || creator.canCreateFromBigDecimal()
+                || creator.canCreateFromBigInteger();
+        Stream<AnnotatedMember> members = Stream.concat(
+                description.findProperties().stream().map(BeanPropertyDefinition::getPrimaryMember),
+                Stream.ofNullable(creator.getFromObjectArguments(context.getConfig()))
+                        .flatMap(Stream::of)
+                        .map(BeanProperty::getMember));
+        return (bean.getClass() == BeanDeserializer.class || bean.getClass() == BuilderBasedDeserializer.class)
+                && !hasOtherCreator
+                && !bean.isCaseInsensitive()
+                && bean.getObjectIdReader(context) == null
+                && description.findAnySetterAccessor() == null
+                && members.filter(Objects::nonNull).noneMatch(Shapes::readsSiblings);
+    }
+
+    private static boolean readsSiblings(AnnotatedMember member) {
+        JsonTypeInfo typeInfo = member.getAnnotation(JsonTypeInfo.class);
+        return member.hasAnnotation(JsonUnwrapped.class)
+                || member.hasAnnotation(JsonAnySetter.class)
+                || (typeInfo != null && typeInfo.include() == JsonTypeInfo.As.EXTERNAL_PROPERTY);
+    }
+
+    private Property toProperty(JavaType owner, SettableBeanProperty property, String name, boolean isInWhole) {
+        var field = ReflectionUtils.findField(owner.getRawClass(), name); // A builder lacks the field's annotations.
+        At at = field != null && field.isAnnotationPresent(At.class)
+                ? field.getAnnotation(At.class)
+                : property.getAnnotation(At.class);
+        checkAt(at, isInWhole, owner, name);
+        List<PropertyName> aliases = property.findAliases(context.getConfig());
+        Assert.isTrue(
+                at == null || aliases.isEmpty(),
+                () -> "%s.%s has both @At and @JsonAlias. List all its locations in @At"
+                        .formatted(owner.getRawClass().getSimpleName(), name));
+        Stream<JsonPointer> places = at != null
+                ? Stream.of(at.value()).map(JsonPointer::compile)
+                : Stream.concat(Stream.of(property.getName()), aliases.stream().map(PropertyName::getSimpleName))
+                        .map(JsonPointer.empty()::appendProperty);
+        boolean rejectsNull = property.getMetadata().getValueNulls() == Nulls.FAIL
+                || KotlinDetector.isKotlinType(owner.getRawClass());
+        boolean isRequired = property instanceof CreatorProperty && property.isRequired() && rejectsNull;
+        return new Property(
+                name, property.getName(), places.toList(), at != null, isRequired, forProperty(property, isInWhole));
+    }
+
+    private Shape forProperty(SettableBeanProperty property, boolean isInWhole) {
+        boolean isCustom = CUSTOMIZATIONS.stream().anyMatch(annotation -> property.getAnnotation(annotation) != null)
+                || (property.hasValueDeserializer()
+                        && !PayloadMapper.isBuiltIn(unwrap(property.getValueDeserializer())));
+        if (!isCustom) {
+            return forType(property.getType(), isInWhole);
+        }
+        try {
+            forType(property.getType(), true);
+        } catch (JacksonException e) {
+            // The property has its own deserializer, so Jackson need not be able to read the type.
+        }
+        return Shape.WHOLE;
+    }
+
+    private static void checkAt(@Nullable At at, boolean isInWhole, JavaType owner, String name) {
+        if (at == null) {
+            return;
+        }
+        String label = "@At on %s.%s".formatted(owner.getRawClass().getSimpleName(), name);
+        Assert.isTrue(
+                at.value().length > 0 && Stream.of(at.value()).allMatch(text -> text.isEmpty() || text.startsWith("/")),
+                label + " must have JSON Pointers, such as \"/data/object/id\"");
+        Assert.isTrue(
+                !isInWhole,
+                label
+                        + " is inside a value that Jackson reads as a whole, such as a polymorphic type. Move it to a plain record around that value");
+    }
+
+    /** Removes only the receiver's own wrappers, because one of the application may read anything. */
+    private static ValueDeserializer<?> unwrap(ValueDeserializer<?> deserializer) {
+        boolean isOwn = deserializer instanceof ExactValues.Exact || deserializer instanceof Validation.Validating;
+        return isOwn ? deserializer.getDelegatee() : deserializer;
+    }
+
+    /** Runs static initializers at startup, because one that fails would otherwise reject every event. */
     private static void initialize(Class<?> type) {
         try {
-            Class.forName(type.getName(), true, type.getClassLoader());
+            if (!type.isPrimitive()) {
+                Class.forName(type.getName(), true, type.getClassLoader());
+            }
         } catch (ClassNotFoundException | LinkageError e) {
             throw new IllegalArgumentException(
                     "the static initialization of %s fails with %s"
                             .formatted(type.getSimpleName(), NestedExceptionUtils.getMostSpecificCause(e)),
                     e);
         }
-    }
-
-    private Component component(ResolvableType owner, RecordAnnotations annotations, int index) {
-        Constructor<?> constructor = annotations.constructor();
-        String name = annotations.names().get(index);
-        Parameter parameter = constructor.getParameters()[index];
-        String label = owner.toClass().getSimpleName() + "." + name;
-        Field field = ReflectionUtils.findField(owner.toClass(), name);
-        // Java 17 finds no type arguments on the parameters of a compact constructor that a newer javac has compiled.
-        Type written = owner.toClass().isRecord()
-                ? owner.toClass().getRecordComponents()[index].getGenericType()
-                : parameter.getParameterizedType();
-        ResolvableType type = ResolvableType.forType(written, owner);
-        Nullability nullability = Nullability.forComponent(constructor, index, field);
-        Shape shape = forType(type, nullability, label);
-        boolean isNullable = nullability.isNullable();
-        Assert.isTrue(
-                !isNullable || !type.toClass().isPrimitive(),
-                () -> "%s is a primitive and cannot be null. Use its wrapper, such as Long".formatted(label));
-
-        JsonProperty property = annotations.find(name, JsonProperty.class);
-        Assert.isTrue(
-                property == null || !property.required() || !(isNullable || shape instanceof OptionalShape),
-                () -> "%s is optional, but its @JsonProperty is required. Remove one of the two".formatted(label));
-        String member = property != null && !property.value().isEmpty()
-                ? property.value()
-                : annotations.translate(name).orElseGet(() -> style.names().translate(name));
-        JsonAlias alias = annotations.find(name, JsonAlias.class);
-        List<JsonPointer> members = Stream.concat(
-                        Stream.of(member), alias == null ? Stream.empty() : Stream.of(alias.value()))
-                .map(JsonPointer.empty()::appendProperty)
-                .toList();
-        At at = annotations.find(name, At.class);
-        Assert.isTrue(
-                at == null || alias == null,
-                () -> "%s has both @At and @JsonAlias. List all its locations in @At".formatted(label));
-        return new Component(
-                name, members, at == null ? List.of() : pointers(at, label), isNullable ? orNull(shape) : shape);
-    }
-
-    private static List<JsonPointer> pointers(At at, String label) {
-        Assert.isTrue(
-                at.value().length > 0 && Stream.of(at.value()).allMatch(text -> text.isEmpty() || text.startsWith("/")),
-                () -> "@At on %s must have JSON Pointers, such as \"/data/object/id\"".formatted(label));
-        return Stream.of(at.value()).map(JsonPointer::compile).toList();
-    }
-
-    private static Shape orNull(Shape shape) {
-        return shape instanceof OptionalShape ? shape : new OptionalShape(shape, false);
-    }
-
-    private Shape forType(ResolvableType type, Nullability nullability, String label) {
-        Class<?> raw = type.toClass();
-        Shape scalar = ScalarShape.find(raw, style.times());
-        if (scalar != null) {
-            return scalar;
-        }
-        if (raw == Optional.class) {
-            return new OptionalShape(forTypeArgument(type, nullability, 0, label), true);
-        }
-        if (raw == List.class || raw == Collection.class || raw == Set.class) {
-            return new ListShape(forTypeArgument(type, nullability, 0, label), raw == Set.class);
-        }
-        if (raw == Map.class && type.resolveGeneric(0) == String.class) {
-            return new MapShape(forTypeArgument(type, nullability, 1, label));
-        }
-        Assert.isTrue(
-                isRecord(raw),
-                () -> "%s has the type %s, which cannot be read. Use %s".formatted(label, type, SUPPORTED));
-        return forRecord(type);
-    }
-
-    private Shape forTypeArgument(ResolvableType type, Nullability nullability, int index, String label) {
-        ResolvableType argument = type.getGeneric(index);
-        Nullability written = nullability.argument(index);
-        Shape shape = forType(argument, written, label);
-        // Map<String, Object> and List<JsonNode> stand for any JSON, which includes null.
-        boolean isAnyJson = argument.toClass() == Object.class || argument.toClass() == JsonNode.class;
-        return isAnyJson || written.isNullable() ? orNull(shape) : shape;
     }
 }

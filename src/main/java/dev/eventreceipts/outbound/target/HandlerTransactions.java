@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
@@ -20,8 +19,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
-import org.springframework.beans.factory.config.ConfigurableBeanFactory;
-import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.boot.jdbc.DataSourceUnwrapper;
 import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadata;
 import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider;
@@ -33,9 +30,6 @@ import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionManager;
-import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
-import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
-import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -50,12 +44,6 @@ final class HandlerTransactions {
 
     /** Assumed for a pool that does not report its size. It is HikariCP's default. */
     private static final int DEFAULT_POOL_SIZE = 10;
-
-    private static final Set<Integer> JOINING_PROPAGATIONS = Set.of(
-            TransactionDefinition.PROPAGATION_REQUIRED,
-            TransactionDefinition.PROPAGATION_SUPPORTS,
-            TransactionDefinition.PROPAGATION_MANDATORY,
-            TransactionDefinition.PROPAGATION_NESTED);
 
     private static final Logger log = LoggerFactory.getLogger(HandlerTransactions.class);
 
@@ -146,12 +134,7 @@ final class HandlerTransactions {
         var definition = new DefaultTransactionDefinition();
         definition.setTimeout(Math.max(1, Math.toIntExact(timeout.toSeconds())));
         try {
-            AllowedAnnotations.HANDLER_CLASS.check(AllowedAnnotations.findAll(type), "its class");
-            AllowedAnnotations.HANDLER_METHOD.check(AllowedAnnotations.findAll(handler.method()), "its method");
-            var source = new AnnotationTransactionAttributeSource(false);
-            source.setEmbeddedValueResolver(
-                    new EmbeddedValueResolver((ConfigurableBeanFactory) application.getAutowireCapableBeanFactory()));
-            TransactionAttribute declared = source.getTransactionAttribute(handler.method(), type);
+            TransactionAttribute declared = HandlerAnnotations.check(handler, application);
             if (declared != null) {
                 apply(declared, definition, handler.name());
             }
@@ -164,22 +147,7 @@ final class HandlerTransactions {
     }
 
     private void apply(TransactionAttribute declared, DefaultTransactionDefinition definition, String name) {
-        Assert.isTrue(
-                joinsTransaction(declared),
-                "its @Transactional leaves the transaction that confirms its events, so its changes could happen twice."
-                        + " Remove the propagation and the transaction manager from the annotation");
-        Assert.isTrue(
-                !declared.isReadOnly(),
-                "its @Transactional is read-only, but the transaction must confirm the event. Annotate the method with"
-                        + " @Transactional, without readOnly");
-        Assert.isTrue(
-                !(declared instanceof RuleBasedTransactionAttribute rules)
-                        || rules.getRollbackRules().stream().noneMatch(NoRollbackRuleAttribute.class::isInstance),
-                "its @Transactional has noRollbackFor or dontRollbackOn, but every exception rolls a handler's"
-                        + " transaction back. Catch the exception in the method instead");
-        Assert.isTrue(
-                declared.getLabels().isEmpty(),
-                "its @Transactional has a label, which would not reach the transaction manager. Remove the label");
+        Assert.isTrue(hasSameManager(declared), HandlerAnnotations.LEAVES_TRANSACTION);
         Assert.isTrue(
                 declared.getTimeout() <= definition.getTimeout(),
                 ("its @Transactional has a timeout of %d s, but the handler is aborted after %d s. Raise"
@@ -191,12 +159,11 @@ final class HandlerTransactions {
         }
     }
 
-    private boolean joinsTransaction(TransactionAttribute declared) {
+    private boolean hasSameManager(TransactionAttribute declared) {
         String qualifier = declared.getQualifier();
-        boolean hasSameManager = !StringUtils.hasText(qualifier)
+        return !StringUtils.hasText(qualifier)
                 || manager.equals(BeanFactoryAnnotationUtils.qualifiedBeanOfType(
                         application.getAutowireCapableBeanFactory(), TransactionManager.class, qualifier));
-        return hasSameManager && JOINING_PROPAGATIONS.contains(declared.getPropagationBehavior());
     }
 
     Transaction newTransaction(TransactionDefinition definition) {

@@ -3,18 +3,13 @@ package dev.eventreceipts.outbound.listener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
 import com.fasterxml.jackson.annotation.JsonAlias;
-import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.annotation.JsonValue;
 import dev.eventreceipts.At;
 import dev.eventreceipts.NonRetryableEventException;
 import dev.eventreceipts.Receipt;
@@ -39,7 +34,6 @@ import jakarta.validation.constraints.Positive;
 import jakarta.validation.constraints.Size;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
-import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,15 +47,11 @@ import org.springframework.aot.hint.annotation.Reflective;
 import org.springframework.beans.BeanUtils;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.MapPropertySource;
-import org.springframework.format.annotation.DateTimeFormat;
-import org.springframework.validation.annotation.Validated;
 import org.springframework.validation.beanvalidation.LocalValidatorFactoryBean;
-import org.springframework.web.bind.annotation.RequestHeader;
 import tools.jackson.databind.PropertyNamingStrategies;
-import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.annotation.JsonNaming;
 
-/** The annotations of a listener's parameters, records and enums are obeyed, or make startup fail. */
+/** Placeholders, Jackson's names and constraints are obeyed, and a misplaced {@code @At} fails startup. */
 @SuppressWarnings("unused") // The listeners are found by their annotations.
 class ListenerAnnotationsTests {
 
@@ -117,21 +107,17 @@ class ListenerAnnotationsTests {
         }
     }
 
-    @com.fasterxml.jackson.databind.annotation.JsonNaming(
-            com.fasterxml.jackson.databind.PropertyNamingStrategies.UpperCamelCaseStrategy.class)
+    @JsonNaming(PropertyNamingStrategies.UpperCamelCaseStrategy.class)
     record Buyer(
             @Nullable String fullName,
             @JsonAlias({"mail", "e_mail"}) @Nullable String email) {}
 
     enum State {
         @JsonAlias("settled")
+        @JsonProperty("P")
         PAID,
-        OPEN;
-
-        @JsonValue
-        String code() {
-            return name().substring(0, 1);
-        }
+        @JsonProperty("O")
+        OPEN
     }
 
     @Test
@@ -281,119 +267,20 @@ class ListenerAnnotationsTests {
         void listen() {}
     }
 
-    static class Header {
-        @WebhookListener(id = "a", from = "github", type = "a")
-        void listen(@RequestHeader("Stripe-Signature") String signature) {}
-    }
-
     static class PointedParameter {
         @WebhookListener(id = "a", from = "github", type = "a")
         void listen(@At("/id") String id) {}
-    }
-
-    interface ConstrainedBody {
-        void listen(@Size(max = 5) String body);
-    }
-
-    static class InheritedConstraint implements ConstrainedBody {
-        @Override
-        @WebhookListener(id = "a", from = "github", type = "a")
-        public void listen(String body) {}
-    }
-
-    static class Groups {
-        @WebhookListener(id = "a", from = "github", type = "a")
-        void listen(@Validated(Groups.class) Price price) {}
-    }
-
-    static class Format extends Reads<Format.Event> {
-        record Event(@JsonFormat(pattern = "dd.MM.yyyy") LocalDate day) {}
-    }
-
-    static class SpringFormat extends Reads<SpringFormat.Event> {
-        record Event(@DateTimeFormat(pattern = "dd.MM.yyyy") LocalDate day) {}
-    }
-
-    static class Ignored extends Reads<Ignored.Event> {
-        record Event(@JsonIgnore boolean admin) {}
-    }
-
-    static class ReadOnly extends Reads<ReadOnly.Event> {
-        record Event(
-                @JsonProperty(access = JsonProperty.Access.READ_ONLY)
-                boolean admin) {}
-    }
-
-    static class RequiredNull extends Reads<RequiredNull.Event> {
-        record Event(
-                @JsonProperty(required = true) @Nullable String id) {}
     }
 
     static class TwoPlaces extends Reads<TwoPlaces.Event> {
         record Event(@At("/a") @JsonAlias("b") String id) {}
     }
 
-    static class Deserializer extends Reads<Deserializer.Event> {
-        record Event(List<Inner> items) {}
-
-        @JsonDeserialize(builder = Object.class)
-        record Inner(String id) {}
-    }
-
-    static class Bundle extends Reads<Bundle.Event> {
-        @JacksonAnnotationsInside
-        @JsonUnwrapped
-        @Retention(RetentionPolicy.RUNTIME)
-        @interface Flat {}
-
-        record Event(@Flat Price price) {}
-    }
-
-    static class Polymorphic extends Reads<Polymorphic.Event> {
+    static class Polymorphic extends Reads<Polymorphic.Typed> {
         @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
-        interface Typed {}
+        sealed interface Typed {}
 
-        record Event(String id) implements Typed {}
-    }
-
-    static class OtherConstructor extends Reads<OtherConstructor.Event> {
-        record Event(String id) {
-            @JsonCreator
-            Event(int id) {
-                this("" + id);
-            }
-        }
-    }
-
-    static class AnySetter extends Reads<AnySetter.Event> {
-        record Event(String id) {
-            @JsonAnySetter
-            void put(String name, Object value) {}
-        }
-    }
-
-    static class EnumFactory extends Reads<EnumFactory.Event> {
-        record Event(Kind kind) {}
-
-        enum Kind {
-            A;
-
-            @JsonCreator
-            static Kind of(String text) {
-                return A;
-            }
-        }
-    }
-
-    static class NumberedEnum extends Reads<NumberedEnum.Event> {
-        record Event(Kind kind) {}
-
-        enum Kind {
-            A;
-
-            @JsonValue
-            private final int number = 1;
-        }
+        record Event(@At("/a") String id) implements Typed {}
     }
 
     static class WrongConstraint extends Reads<WrongConstraint.Event> {
@@ -404,23 +291,9 @@ class ListenerAnnotationsTests {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             UnknownPlaceholder  | when = "/livemode=${shop.live}" cannot be resolved
             BrokenExpression    | type = "#{@nobody.types}" cannot be resolved
-            Header              | @RequestHeader on its parameter 1 is not supported
             PointedParameter    | @At on its parameter 1 is not supported
-            InheritedConstraint | @Size on its parameter 1 is not supported
-            Groups              | @Validated(value) on its parameter 1 is not supported
-            Format              | @JsonFormat on Event.day is not supported
-            SpringFormat        | @DateTimeFormat on Event.day is not supported
-            Ignored             | @JsonIgnore on Event.admin is not supported
-            ReadOnly            | @JsonProperty(access) on Event.admin is not supported
-            RequiredNull        | Event.id is optional, but its @JsonProperty is required
             TwoPlaces           | Event.id has both @At and @JsonAlias
-            Deserializer        | @JsonDeserialize on Inner is not supported
-            Bundle              | @JsonUnwrapped on Event.price is not supported
-            Polymorphic         | @JsonTypeInfo on Event is not supported
-            OtherConstructor    | @JsonCreator on a constructor of Event is not supported
-            AnySetter           | @JsonAnySetter on Event.put is not supported
-            EnumFactory         | @JsonCreator on Kind.of is not supported
-            NumberedEnum        | @JsonValue of Kind must be a String
+            Polymorphic         | @At on Event.id is inside a value that Jackson reads as a whole
             WrongConstraint     | the constraints of Event cannot be checked
             """)
     void annotationThatIsNotObeyedFailsStartup(String name, String message) throws ClassNotFoundException {

@@ -15,6 +15,7 @@ import dev.eventreceipts.core.producer.TestProducers;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import dev.eventreceipts.test.TestReceipts;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
@@ -33,6 +34,8 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.OverridingClassLoader;
 import org.springframework.samples.petclinic.Visits;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.transaction.annotation.Transactional;
 
 /** How annotated methods become contracts, and which mistakes make startup fail. */
 @SuppressWarnings("unused") // The listeners are found by their annotations.
@@ -241,11 +244,11 @@ class ListenersTests {
         void listen(Date date) {}
     }
 
-    record Dated(Date created) {}
+    record Job(Runnable task) {}
 
     static class OtherComponent {
         @WebhookListener(id = "a", from = "github", type = "a")
-        void listen(Dated dated) {}
+        void listen(Job job) {}
     }
 
     static class AnyProducer {
@@ -292,7 +295,7 @@ class ListenersTests {
             Private         | Remove that modifier
             Later           | it returns before its work is done
             OtherParameter  | it has a parameter of the type java.util.Date. Use a record
-            OtherComponent  | Dated.created has the type java.util.Date, which cannot be read. Use
+            OtherComponent  | Jackson cannot create a java.lang.Runnable. Give it
             AnyProducer     | write their payloads in different styles. Specify which producer it listens to
             NoCondition     | when = "/livemode" must compare a JSON Pointer or an attribute with a value
             NoKey           | order and by need a key
@@ -307,6 +310,31 @@ class ListenersTests {
         assertThatExceptionOfType(InvalidSetupException.class)
                 .isThrownBy(() -> find(bean))
                 .withMessageContainingAll(type.getName() + ".", message);
+    }
+
+    static class SeveralMistakes {
+        record Change(String id, Instant changedAt) {}
+
+        @WebhookListener(id = "a", from = "github", type = "a", key = "id", by = "changedAt")
+        void byTime(Change change) {}
+
+        @Async
+        @WebhookListener(id = "b", from = "github", type = "a")
+        void later() {}
+
+        @Transactional(readOnly = true)
+        @WebhookListener(id = "c", from = "github", type = "a")
+        void reading() {}
+    }
+
+    @Test
+    void allInvalidListenersAreReportedInOneStartup() {
+        assertThatExceptionOfType(InvalidSetupException.class)
+                .isThrownBy(() -> find(new SeveralMistakes()))
+                .withMessageContainingAll(
+                        "byTime is misconfigured: by must name an integer",
+                        "later is misconfigured: @Async",
+                        "reading is misconfigured");
     }
 
     private static Listeners find(Object bean) {

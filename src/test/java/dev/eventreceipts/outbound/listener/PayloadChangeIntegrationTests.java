@@ -215,7 +215,8 @@ class PayloadChangeIntegrationTests {
         shared.send(subscription("odd\\u2028\\\"type", "sub_odd", BASIL));
 
         assertThat(awaitWarning(log, "evt_sub_checked")).contains("the constructor of Active rejects");
-        assertThat(awaitWarning(log, "evt_sub_absent")).contains("write @Nullable on plan.product");
+        assertThat(awaitWarning(log, "evt_sub_absent"))
+                .contains("write @Nullable on plan.product (org.jspecify.annotations.Nullable)");
         assertThat(awaitWarning(log, "evt_sub_keyless"))
                 .contains("pause rejects")
                 .doesNotContain("@Nullable");

@@ -17,7 +17,6 @@ import java.math.BigDecimal;
 import java.net.URI;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.context.support.GenericApplicationContext;
-import org.springframework.core.ResolvableType;
 import org.springframework.util.Assert;
 
 /** An event is accepted if the listener's record can be built from it without guessing. */
@@ -112,7 +110,7 @@ class RecordBindingTests {
             status | "PAID"                                 | PAID
             status | "void"                                 | CANCELLED
             list   | [1,2,1]                                | [1, 2, 1]
-            set    | ["b","a","b"]                          | [b, a]
+            set    | ["b","a","b"]                          | [a, b]
             map    | {"Some Key":1}                         | {Some Key=1}
             """)
     void valueIsReadExactly(String field, String json, String expected) {
@@ -126,28 +124,33 @@ class RecordBindingTests {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             count  | "12"                  | an integer or null
             count  | 12.5                  | an integer or null
-            count  | 2147483648            | an integer of 32 bits
-            total  | 9223372036854775808   | an integer of 64 bits
-            total  | 1e999999999           | an integer of 64 bits
-            share  | 1e400                 | a number that a double can hold
+            count  | 2147483648            | a valid Integer
+            total  | 9223372036854775808   | a valid Long
+            total  | 1e999999999           | a value without numbers of more than 1,000 digits
+            share  | 1e400                 | a valid Double
             price  | "12.10"               | a number or null
-            price  | 1e-999999999          | a number of at most 1,000 digits
+            price  | 1e-999999999          | a value without numbers of more than 1,000 digits
             live   | "true"                | a boolean or null
             live   | 1                     | a boolean or null
             text   | 12                    | a string or null
-            text   | "a\\u0000"            | a string, without NUL and lone surrogates
-            key    | "1-2-3-4-5"           | a UUID
-            link   | "a b"                 | a URI
-            day    | "2026-02-30"          | a date
-            time   | "2026-01-01T00:00:00" | seconds since 1970, or an RFC 3339 time
-            time   | "2026-01-01 00:00:00 CST" | seconds since 1970, or an RFC 3339 time
-            time   | "1767225600"          | seconds since 1970, or an RFC 3339 time
-            time   | 1767225600000         | seconds since 1970, or an RFC 3339 time
-            status | "open"                | one of [PAID, PAST_DUE, void]
-            status | "Paid"                | one of [PAID, PAST_DUE, void]
+            text   | "a\\u0000"            | a value without NUL and lone surrogates
+            key    | "1-2-3-4-5"           | a valid UUID
+            link   | "a b"                 | a valid URI
+            day    | "2026-02-30"          | a valid LocalDate
+            day    | 20000                 | a valid LocalDate
+            day    | ""                    | a valid LocalDate
+            status | 0                     | a valid Status
+            status | "0"                   | a valid Status
+            set    | [1]                   | a valid String
+            time   | "2026-01-01T00:00:00" | a valid Instant
+            time   | "2026-01-01 00:00:00 CST" | a valid Instant
+            time   | "1767225600"          | a valid Instant
+            time   | 1767225600000         | a valid Instant
+            status | "open"                | a valid Status
+            status | "Paid"                | a valid Status
             list   | 1                     | an array or null
-            list   | [1,null]              | an integer of 32 bits
-            map    | {"a":"1"}             | an integer of 64 bits
+            list   | [1,null]              | a value other than null
+            map    | {"a":"1"}             | a valid Long
             """)
     void nothingIsGuessed(String field, String json, String expectation) {
         assertThat(rejection(Values.class, "{\"%s\":%s}".formatted(field, json)))
@@ -242,15 +245,15 @@ class RecordBindingTests {
                         "Tree[kind=CARD, children=[null, Tree[kind=OTHER, children=[], any=null]], any={a=null, b=[c]}]");
     }
 
-    record WithDate(Optional<List<Date>> created) {}
+    record WithInterface(Optional<List<Runnable>> tasks) {}
 
     record WithName(@At("data.id") String id) {}
 
     @Test
     void componentThatCannotBeReadIsNamedWithTheFix() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> verdict(WithDate.class, STRIPE, "{}"))
-                .withMessageStartingWith("WithDate.created has the type java.util.Date, which cannot be read. Use a");
+                .isThrownBy(() -> verdict(WithInterface.class, STRIPE, "{}"))
+                .withMessageStartingWith("Jackson cannot create a java.lang.Runnable. Give it");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> verdict(WithName.class, STRIPE, "{}"))
                 .withMessageStartingWith("@At on WithName.id must have JSON Pointers");
@@ -298,8 +301,9 @@ class RecordBindingTests {
     }
 
     static Verdict verdict(Class<?> type, PayloadStyle style, String body) {
-        var binding = new RecordBinding(
-                "shop", ResolvableType.forClass(type), style, new Host(new GenericApplicationContext()));
+        var application = new GenericApplicationContext();
+        application.refresh();
+        var binding = new JacksonBinding("shop", type, style, false, new Host(application));
         List<AcceptedVersion> versions = AcceptedVersion.fromNames(List.of("1"));
         var contract = new ConsumerContract(
                 "shop", List.of(), List.of("*"), List.of(), 1, versions, binding.fields(), null, null, binding);

@@ -190,8 +190,6 @@ class HandlerTransactionsTests {
             RetryingClass     | @Retry on its class      | in a new transaction
             CachedByInterface | @Cacheable on its method | Remove it
             CachedClass       | @Caching(cacheable)      | Remove it
-            Limited           | @ConcurrencyLimit        | concurrency in event-receipts.targets
-            Ordered           | @Order on its method     | Remove it
             ReadOnly          | is read-only             | without readOnly
             NoRollback        | noRollbackFor            | Catch the exception
             JakartaNoRollback | dontRollbackOn           | Catch the exception
@@ -218,7 +216,7 @@ class HandlerTransactionsTests {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {Plain.class, Joining.class, Harmless.class})
+    @ValueSource(classes = {Plain.class, Joining.class, Harmless.class, Limited.class, Ordered.class})
     void handlerThatJoinsItsTransactionStarts(Class<?> handler) {
         assertThatNoException().isThrownBy(() -> check(handler));
     }

@@ -5,6 +5,7 @@ import dev.eventreceipts.At
 import dev.eventreceipts.WebhookListener
 import dev.eventreceipts.test.DeliveryResult
 import dev.eventreceipts.test.WebhookTester
+import jakarta.validation.constraints.Positive
 import java.time.Instant
 import java.util.UUID
 import java.util.concurrent.CopyOnWriteArrayList
@@ -33,8 +34,12 @@ data class Line(val amount: Long, val quantity: Int?) {
 
 data class Page<T>(val data: List<T>)
 
+@JvmInline value class Id(val text: String)
+
+data class Account(val id: Id)
+
 data class Invoice(
-    val amountPaid: Long,
+    @param:Positive val amountPaid: Long,
     val number: String?,
     val status: Status,
     val lines: Page<Line>,
@@ -44,6 +49,7 @@ data class Invoice(
     @JsonProperty("customer") val payer: String,
     @get:JsonProperty("due_date") val due: Instant?,
     @At("/livemode") val isLive: Boolean,
+    val account: Account,
     val currency: String = "usd",
 )
 
@@ -74,14 +80,6 @@ class WithSealedClass {
     @WebhookListener(id = "a", type = ["a"]) fun listen(event: Event) {}
 }
 
-class WithValueClass {
-    @JvmInline value class Id(val text: String)
-
-    data class Event(val id: Id)
-
-    @WebhookListener(id = "a", type = ["a"]) fun listen(event: Event) {}
-}
-
 @SpringBootConfiguration(proxyBeanMethods = false) @EnableAutoConfiguration class Application
 
 @SpringBootTest("event-receipts.producers.stripe.secrets=\${STRIPE_WEBHOOK_SECRET}")
@@ -91,7 +89,7 @@ class KotlinListenerTests(@Autowired val webhooks: WebhookTester, @Autowired val
     private val invoice = """
         {"amount_paid": 1200, "status": "void", "lines": {"data": [{"amount": 1200, "quantity": null}]},
          "notes": ["a", null], "tags": ["b"], "metadata": {"was": ["paid", null]}, "customer": "cus_1",
-         "due_date": 1, "currency": "eur"}"""
+         "due_date": 1, "account": {"id": "acct_1"}}"""
 
     @Test
     fun dataClassIsTheRecord() {
@@ -109,7 +107,8 @@ class KotlinListenerTests(@Autowired val webhooks: WebhookTester, @Autowired val
                 payer = "cus_1",
                 due = Instant.ofEpochSecond(1),
                 isLive = true,
-                currency = "eur",
+                account = Account(Id("acct_1")),
+                currency = "usd",
             )
         )
     }
@@ -120,7 +119,9 @@ class KotlinListenerTests(@Autowired val webhooks: WebhookTester, @Autowired val
         """ ["b"]          | [null]       | /data/object/tags/0""",
         """ "void"         | "open"       | /data/object/status""",
         """ "amount": 1200 | "amount": -1 | amount must not be negative""",
-        """ "currency"     | "other"      | /data/object/currency""",
+        """ "amount_paid"  | "other"      | /data/object/amount_paid""",
+        """ "amount":      | "other":     | /data/object/lines/data/0/amount""",
+        """ 1200, "status" | 0, "status"  | violates @Positive""",
     ])
     fun eventThatDoesNotFitIsRejected(right: String, wrong: String, reason: String) {
         send(invoice.replace(right, wrong)).assertThat().isRejectedByContractOf("book", reason)
@@ -130,8 +131,7 @@ class KotlinListenerTests(@Autowired val webhooks: WebhookTester, @Autowired val
     @CsvSource(
         "com.acme.WithFinalMethod,      declare it open",
         "com.acme.WithSuspendingMethod, Remove suspend",
-        "com.acme.WithSealedClass,      Event.payment has the type",
-        "com.acme.WithValueClass,       Event has a value class",
+        "com.acme.WithSealedClass,      Jackson cannot create",
     )
     fun misconfiguredListenerFailsStartup(bean: Class<*>, fix: String) {
         WebApplicationContextRunner()

@@ -1,0 +1,166 @@
+package dev.eventreceipts.outbound.listener;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import dev.eventreceipts.core.provider.PayloadStyle;
+import dev.eventreceipts.core.provider.ProviderTimes;
+import java.math.BigDecimal;
+import java.sql.Timestamp;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.util.Calendar;
+import java.util.Date;
+import java.util.GregorianCalendar;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.NumberUtils;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.databind.node.StringNode;
+import tools.jackson.databind.type.LogicalType;
+
+/** The rules for numbers and times that Jackson has no setting for. */
+final class ExactValues extends ValueDeserializerModifier {
+
+    private static final long serialVersionUID = 1L;
+
+    /** The most digits before or after the point. {@code 1e999999999} would take gigabytes to print or to add. */
+    private static final int MAX_DIGITS = 1_000;
+
+    /** A later time is probably milliseconds that were read as seconds. */
+    private static final BigDecimal END_OF_YEAR_9999 = BigDecimal.valueOf(253_402_300_800L);
+
+    private static final Map<Class<?>, Function<Instant, Object>> TIMES = Map.of(
+            Instant.class, time -> time,
+            OffsetDateTime.class, time -> time.atOffset(ZoneOffset.UTC),
+            ZonedDateTime.class, time -> time.atZone(ZoneOffset.UTC),
+            Date.class, Date::from,
+            Timestamp.class, Timestamp::from,
+            Calendar.class, time -> GregorianCalendar.from(time.atZone(ZoneOffset.UTC)));
+
+    private final PayloadStyle.@Nullable Unit unit;
+
+    /** @param unit of numeric times; null if times must be strings */
+    ExactValues(PayloadStyle.@Nullable Unit unit) {
+        this.unit = unit;
+    }
+
+    static boolean isAbsurd(BigDecimal number) {
+        return number.scale() > MAX_DIGITS || (long) number.precision() - number.scale() > MAX_DIGITS;
+    }
+
+    @Override
+    public ValueDeserializer<?> modifyDeserializer(
+            DeserializationConfig config, BeanDescription.Supplier bean, ValueDeserializer<?> deserializer) {
+        Class<?> type = ClassUtils.resolvePrimitiveIfNecessary(bean.getBeanClass());
+        boolean isNumber = NumberUtils.STANDARD_NUMBER_TYPES.contains(type);
+        boolean isChecked = TIMES.containsKey(type)
+                || ((isNumber || type == LocalDate.class) && PayloadMapper.isBuiltIn(deserializer));
+        return isChecked ? new Exact(deserializer, type, JsonFormat.Value.empty()) : deserializer;
+    }
+
+    /** Checks a value before the wrapped deserializer reads it. */
+    final class Exact extends DelegatingDeserializer {
+
+        private final Class<?> type;
+        private final JsonFormat.Value format;
+
+        private Exact(ValueDeserializer<?> delegate, Class<?> type, JsonFormat.Value format) {
+            super(delegate);
+            this.type = type;
+            this.format = format;
+        }
+
+        @Override
+        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> delegate) {
+            return new Exact(delegate, type, format);
+        }
+
+        @Override
+        public ValueDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property) {
+            return new Exact(
+                    context.handleSecondaryContextualization(_delegatee, property, context.constructType(type)),
+                    type,
+                    findFormatOverrides(context, property, type));
+        }
+
+        @Override
+        public Object deserialize(JsonParser parser, DeserializationContext context) {
+            if (Number.class.isAssignableFrom(type)) {
+                return readNumber(parser, context);
+            }
+            boolean isNumeric = parser.currentToken().isNumeric();
+            if (isNumeric && !format.getShape().isNumeric()) {
+                Function<Instant, Object> converter = TIMES.get(type);
+                if (unit != null && converter != null) {
+                    return converter.apply(readEpoch(parser));
+                }
+                require(!PayloadMapper.isBuiltIn(_delegatee), parser); // Jackson would guess the unit.
+            }
+            if (parser.hasToken(JsonToken.VALUE_STRING)
+                    && !format.hasPattern()
+                    && PayloadMapper.isBuiltIn(_delegatee)) {
+                require(!parser.getString().strip().matches("-?[\\d.]*+"), parser);
+                boolean hasApplicationFormat = type == Date.class || type == Timestamp.class || type == Calendar.class;
+                if (!hasApplicationFormat) {
+                    return delegate(StringNode.valueOf(ProviderTimes.toRfc3339(parser.getString())), context);
+                }
+            }
+            return super.deserialize(parser, context);
+        }
+
+        /** As in a contract file, 12.0 is an integer. A string is a number only if {@code @JsonFormat} says so. */
+        private Object readNumber(JsonParser parser, DeserializationContext context) {
+            boolean isDeclaredString = format.getShape() == JsonFormat.Shape.STRING
+                    && parser.hasToken(JsonToken.VALUE_STRING)
+                    && parser.getStringLength() <= MAX_DIGITS;
+            require(isDeclaredString || parser.currentToken().isNumeric(), parser);
+            BigDecimal number = isDeclaredString ? new BigDecimal(parser.getString()) : parser.getDecimalValue();
+            require(!isAbsurd(number), parser);
+            if (logicalType() == LogicalType.Integer) {
+                require(number.stripTrailingZeros().scale() <= 0, parser);
+            }
+            try {
+                Number value = NumberUtils.convertNumberToTargetClass(number, type.asSubclass(Number.class));
+                boolean isFloating = value instanceof Double || value instanceof Float;
+                require(!isFloating || Double.isFinite(value.doubleValue()), parser);
+                return value;
+            } catch (IllegalArgumentException e) {
+                return context.reportInputMismatch(type, "The number is out of range");
+            }
+        }
+
+        private Instant readEpoch(JsonParser parser) {
+            BigDecimal seconds = parser.getDecimalValue().movePointLeft(unit == PayloadStyle.Unit.MILLISECONDS ? 3 : 0);
+            require(seconds.abs().compareTo(END_OF_YEAR_9999) < 0, parser);
+            long nanos = seconds.remainder(BigDecimal.ONE).movePointRight(9).longValue();
+            return Instant.ofEpochSecond(seconds.longValue(), nanos);
+        }
+
+        private Object delegate(JsonNode value, DeserializationContext context) {
+            try (JsonParser parser = context.treeAsTokens(value)) {
+                parser.nextToken();
+                return super.deserialize(parser, context);
+            }
+        }
+
+        private void require(boolean condition, JsonParser parser) {
+            if (!condition) {
+                throw MismatchedInputException.from(parser, type, "The value would have to be coerced");
+            }
+        }
+    }
+}

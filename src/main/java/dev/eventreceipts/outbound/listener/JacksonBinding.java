@@ -1,0 +1,204 @@
+package dev.eventreceipts.outbound.listener;
+
+import dev.eventreceipts.core.contract.Binding;
+import dev.eventreceipts.core.contract.Field;
+import dev.eventreceipts.core.provider.PayloadStyle;
+import dev.eventreceipts.outbound.listener.Shape.Property;
+import dev.eventreceipts.support.host.Host;
+import java.lang.reflect.Type;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.springframework.core.NestedExceptionUtils;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.databind.exc.ValueInstantiationException;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.NullNode;
+
+/**
+ * A listener's parameter as the contract. Its properties become the contract's {@link #fields}, so the console shows
+ * them, and can suggest where one has moved. The contract finds their values, and Jackson builds the argument.
+ */
+final class JacksonBinding implements Binding {
+
+    /** The field that stands for the whole object, if it is unknown which members the parameter's type reads. */
+    static final String WHOLE_OBJECT = "data";
+
+    private final String consumer;
+    private final JsonPointer object;
+    private final Validation validation;
+    private final ObjectReader reader;
+    private final Shape shape;
+    private final List<Property> ownProperties;
+
+    /** The names that the application's code declares. A violation quotes no others. */
+    private final Map<String, String> javaNamesByJsonName = new HashMap<>();
+
+    /**
+     * @param usesApplicationNames whether the application's naming strategy applies instead of the style's
+     * @throws IllegalArgumentException if the type cannot be read; the message explains the fix
+     */
+    JacksonBinding(String consumer, Type parameter, PayloadStyle style, boolean usesApplicationNames, Host host) {
+        this.consumer = consumer;
+        this.object = JsonPointer.compile(style.object());
+        this.validation = new Validation(host);
+        JsonMapper mapper = PayloadMapper.create(
+                host, usesApplicationNames ? null : style.names(), new ExactValues(style.times()), validation);
+        JavaType type = mapper.constructType(parameter);
+        validation.findConstraints(type.getRawClass());
+        var shapes = new Shapes(mapper);
+        this.shape = shapes.forParameter(type);
+        this.reader = mapper.readerFor(type);
+        this.ownProperties = shapes.propertiesOf(type.getRawClass()).toList();
+        shapes.propertiesOf(Object.class)
+                .forEach(each -> javaNamesByJsonName.putIfAbsent(each.jsonName(), each.name()));
+    }
+
+    /**
+     * Returns one field per property, or else one for the whole object. Instances without the listener's code validate
+     * by these fields, so a field never demands more than Jackson does.
+     *
+     * @param orderedBy the properties that must be fields in either case
+     */
+    List<Field> fields(String... orderedBy) {
+        if (shape.properties() != null) {
+            return shape.properties().stream()
+                    .map(each -> toField(each, each.isRequired()))
+                    .toList();
+        }
+        var whole = new Field(WHOLE_OBJECT, shape.jsonType(), object, List.of(), List.of(), null, null, null);
+        Stream<Field> ordering = Stream.of(orderedBy)
+                .distinct()
+                .flatMap(name -> ownProperties.stream()
+                        .filter(each -> each.name().equals(name))
+                        .limit(1))
+                .map(property -> toField(property, true));
+        return Stream.concat(Stream.of(whole), ordering).toList();
+    }
+
+    private Field toField(Property property, boolean isRequired) {
+        List<JsonPointer> places = property.hasAt()
+                ? property.places()
+                : property.places().stream().map(object::append).toList();
+        return new Field(
+                property.name(),
+                property.shape().jsonType(),
+                places.get(0),
+                places.subList(1, places.size()),
+                List.of(),
+                isRequired ? null : NullNode.getInstance(),
+                null,
+                null);
+    }
+
+    @Override
+    public Result bind(Map<String, Found> fields, JsonNode data) {
+        var location = new Location(consumer, data, fields, object);
+        JsonNode json = data.at(object);
+        try {
+            Shape.Selection selection = select(json, location);
+            if (location.violations().isEmpty()) {
+                // From text, Jackson chooses the same classes for untyped numbers as in a request body.
+                Object value = reader.readValue(selection.input().toString());
+                validation.check(Objects.requireNonNull(value)); // Jackson does not wrap a class's own deserializer.
+                return new Result(value, selection.projection(), List.of());
+            }
+        } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
+            // The event must be stored, whatever the application's code throws.
+            report(e, new Position(shape, json, location));
+        }
+        return new Result(null, MissingNode.getInstance(), location.violations());
+    }
+
+    private Shape.Selection select(JsonNode json, Location location) {
+        if (shape.properties() == null) {
+            Shape.Selection whole = shape.select(json, location);
+            return new Shape.Selection(
+                    whole.input(), JsonNodeFactory.instance.objectNode().set(WHOLE_OBJECT, whole.projection()));
+        }
+        boolean isOtherValue = !json.isObject() && !json.isMissingNode() && !json.isNull();
+        if (isOtherValue && shape.findProperty(each -> !each.hasAt()).isPresent()) {
+            location.reportInvalid("an object");
+        }
+        return shape.selectProperties(json, location);
+    }
+
+    /** A value on the path to a failure. */
+    private record Position(Shape shape, JsonNode json, Location location) {
+
+        Position enter(Property property) {
+            Found found = location.find(property, json);
+            return new Position(property.shape(), found.value(), location.component(property.name(), found.place()));
+        }
+    }
+
+    private Position follow(Position from, JacksonException.Reference step) {
+        Shape items = Objects.requireNonNullElse(from.shape().items(), Shape.WHOLE);
+        Location location = from.location();
+        String member = step.getPropertyName();
+        if (member == null) {
+            int index = step.getIndex();
+            return from.json().has(index) ? new Position(items, from.json().get(index), location.item(index)) : from;
+        }
+        String name = from.shape().items() == null ? javaNamesByJsonName.get(member) : null;
+        Location next = name == null
+                ? location.mapValue()
+                : location.component(name, location.pointer().appendProperty(member));
+        return from.shape()
+                .findProperty(each -> each.jsonName().equals(member))
+                .map(from::enter)
+                .orElseGet(() -> new Position(items, from.json().path(member), next));
+    }
+
+    /** Jackson's messages quote the payload, so only the path and the expected type are used. */
+    private void report(Throwable failure, Position root) {
+        Position at = root;
+        if (failure instanceof JacksonException jackson) {
+            for (JacksonException.Reference step : jackson.getPath()) {
+                at = follow(at, step);
+            }
+        }
+        Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
+        if (cause instanceof Validation.InvalidObjectException invalid) {
+            reportConstraints(invalid, at);
+        } else if (failure instanceof ValueInstantiationException thrown) {
+            String message = Objects.requireNonNullElse(
+                    cause.getMessage(), cause.getClass().getSimpleName());
+            at.location()
+                    .reportConstructorFailure(thrown.getType().getRawClass().getSimpleName(), message);
+        } else if (at.json().isMissingNode()) {
+            at.location().reportMissing();
+        } else if (at.json().isNull()) {
+            at.location().reportInvalid("a value other than null");
+        } else if (failure instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null) {
+            at.location().reportInvalid("a valid " + mismatch.getTargetType().getSimpleName());
+        } else {
+            at.location()
+                    .reportInvalid("a value that Jackson can read (it fails with %s)"
+                            .formatted(cause.getClass().getSimpleName()));
+        }
+    }
+
+    private static void reportConstraints(Validation.InvalidObjectException invalid, Position at) {
+        for (Validation.Failure failure : invalid.failures) {
+            Optional<Position> property = at.shape()
+                    .findProperty(each -> each.name().equals(failure.property()))
+                    .map(at::enter);
+            String subject = property.isPresent() ? "" : failure.property() + " ";
+            property.orElse(at)
+                    .location()
+                    .reportViolation(
+                            invalid.type.getSimpleName(), failure.constraint(), (subject + failure.message()).strip());
+        }
+    }
+}
