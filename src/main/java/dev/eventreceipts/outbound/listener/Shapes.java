@@ -45,6 +45,7 @@ import tools.jackson.databind.deser.ValueInstantiator;
 import tools.jackson.databind.deser.bean.BeanDeserializer;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.bean.BuilderBasedDeserializer;
+import tools.jackson.databind.introspect.AnnotatedConstructor;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.json.JsonMapper;
@@ -115,8 +116,7 @@ final class Shapes {
                     .forEach(subtype -> forType(context.constructType(subtype.getType()), true));
         }
         boolean cannotBeCreated = deserializer instanceof AbstractDeserializer
-                || (deserializer instanceof BeanDeserializerBase bean
-                        && !bean.getValueInstantiator().canInstantiate());
+                || (deserializer instanceof BeanDeserializerBase bean && !canCreate(bean));
         Assert.isTrue(
                 isPolymorphic || isInWhole || !cannotBeCreated,
                 () ->
@@ -140,6 +140,14 @@ final class Shapes {
             return Shape.WHOLE;
         }
         return new Shape(findScalarType(type.getRawClass(), deserializer), null, null);
+    }
+
+    /** Jackson's Kotlin module offers even the constructor of a sealed class. */
+    private static boolean canCreate(BeanDeserializerBase bean) {
+        ValueInstantiator creator = bean.getValueInstantiator();
+        boolean usesConstructor = creator.getWithArgsCreator() instanceof AnnotatedConstructor;
+        return creator.canInstantiate()
+                && !(usesConstructor && bean.getValueType().isAbstract());
     }
 
     private Shape forContainer(JavaType type, boolean isCustom, boolean isInWhole) {

@@ -45,7 +45,7 @@ data class Invoice(
     val lines: Page<Line>,
     val notes: List<String?>,
     val tags: List<String>?,
-    val metadata: Map<String, List<Status?>>?,
+    val metadata: Map<String, List<Status?>?>?, // Jackson applies the outer items' nullability to all levels.
     @JsonProperty("customer") val payer: String,
     @get:JsonProperty("due_date") val due: Instant?,
     @At("/livemode") val isLive: Boolean,
