@@ -10,19 +10,24 @@ import org.springframework.util.StringUtils;
  * How a provider writes its payloads. With this, a listener's record needs no annotations.
  *
  * @param object a JSON Pointer to the object that the event is about; by default the whole body
- * @param names how the names of fields are written
+ * @param names how the names of fields are written; without it, the application's naming strategy applies
  * @param times the unit of times that are numbers; without it, times must be RFC 3339 texts
  */
 public record PayloadStyle(
         @DefaultValue("") String object,
-        @DefaultValue("camel-case") Names names,
+        @Nullable Names names,
         @Nullable Unit times) {
 
-    /** The style of CloudEvents: the record represents the whole data, and uses the same field names. */
-    public static final PayloadStyle PLAIN = new PayloadStyle("", Names.CAMEL_CASE, null);
+    /** The style of CloudEvents: the record represents the whole data, and uses the application's names. */
+    public static final PayloadStyle PLAIN = new PayloadStyle("", null, null);
 
     public PayloadStyle {
         Assert.isTrue(object.isEmpty() || object.startsWith("/"), "object must be a JSON Pointer, such as /data");
+    }
+
+    /** This style, with camel case unless it has names of its own. */
+    public PayloadStyle orCamelCase() {
+        return names == null ? new PayloadStyle(object, Names.CAMEL_CASE, times) : this;
     }
 
     /** How the provider spells the Java name {@code amountPaid}. */

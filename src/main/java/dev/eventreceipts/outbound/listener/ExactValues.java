@@ -48,6 +48,7 @@ final class ExactValues extends ValueDeserializerModifier {
             OffsetDateTime.class, time -> time.atOffset(ZoneOffset.UTC),
             ZonedDateTime.class, time -> time.atZone(ZoneOffset.UTC),
             Date.class, Date::from,
+            java.sql.Date.class, time -> new java.sql.Date(time.toEpochMilli()),
             Timestamp.class, Timestamp::from,
             Calendar.class, time -> GregorianCalendar.from(time.atZone(ZoneOffset.UTC)));
 
@@ -114,7 +115,7 @@ final class ExactValues extends ValueDeserializerModifier {
                     && !format.hasPattern()
                     && PayloadMapper.isBuiltIn(_delegatee)) {
                 require(!parser.getString().strip().matches("-?[\\d.]*+"), parser);
-                boolean hasApplicationFormat = type == Date.class || type == Timestamp.class || type == Calendar.class;
+                boolean hasApplicationFormat = Date.class.isAssignableFrom(type) || type == Calendar.class;
                 if (!hasApplicationFormat) {
                     return delegate(StringNode.valueOf(ProviderTimes.toRfc3339(parser.getString())), context);
                 }

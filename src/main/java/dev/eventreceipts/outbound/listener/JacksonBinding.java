@@ -44,16 +44,12 @@ final class JacksonBinding implements Binding {
     /** The names that the application's code declares. A violation quotes no others. */
     private final Map<String, String> javaNamesByJsonName = new HashMap<>();
 
-    /**
-     * @param usesApplicationNames whether the application's naming strategy applies instead of the style's
-     * @throws IllegalArgumentException if the type cannot be read; the message explains the fix
-     */
-    JacksonBinding(String consumer, Type parameter, PayloadStyle style, boolean usesApplicationNames, Host host) {
+    /** @throws IllegalArgumentException if the type cannot be read; the message explains the fix */
+    JacksonBinding(String consumer, Type parameter, PayloadStyle style, Host host) {
         this.consumer = consumer;
         this.object = JsonPointer.compile(style.object());
         this.validation = new Validation(host);
-        JsonMapper mapper = PayloadMapper.create(
-                host, usesApplicationNames ? null : style.names(), new ExactValues(style.times()), validation);
+        JsonMapper mapper = PayloadMapper.create(host, style.names(), new ExactValues(style.times()), validation);
         JavaType type = mapper.constructType(parameter);
         validation.findConstraints(type.getRawClass());
         var shapes = new Shapes(mapper);

@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Turns a listener's annotation and record into a contract. */
 final class ListenerContracts {
@@ -47,12 +48,7 @@ final class ListenerContracts {
         List<Producer> producers = findProducers(annotation, configured);
         JacksonBinding binding = payloadType == null
                 ? null
-                : new JacksonBinding(
-                        annotation.id(),
-                        payloadType,
-                        findStyle(producers),
-                        usesApplicationNames(annotation, producers),
-                        host);
+                : new JacksonBinding(annotation.id(), payloadType, findStyle(annotation, producers, host), host);
         List<Field> fields = binding == null ? List.of() : binding.fields(annotation.key(), annotation.by());
         return new ConsumerContract(
                 annotation.id(),
@@ -69,13 +65,6 @@ final class ListenerContracts {
                 findOrdering(annotation, fields),
                 annotation.id(),
                 stripeTypes.isEmpty() ? binding : new StripeBinding(annotation, stripeTypes, binding, producers));
-    }
-
-    /** Providers and the receiver's own notifications have their own names, whatever the application prefers. */
-    private static boolean usesApplicationNames(WebhookListener annotation, List<Producer> producers) {
-        return producers.isEmpty()
-                ? !Stream.of(annotation.type()).allMatch(OwnEvents::isOwnType)
-                : producers.stream().anyMatch(CloudEventsProducer.class::isInstance);
     }
 
     private static @Nullable Ordering findOrdering(WebhookListener annotation, List<Field> fields) {
@@ -111,11 +100,19 @@ final class ListenerContracts {
         return producers;
     }
 
-    private static PayloadStyle findStyle(List<Producer> producers) {
+    private static PayloadStyle findStyle(WebhookListener annotation, List<Producer> producers, Host host) {
+        if (producers.isEmpty()) {
+            boolean readsNotifications = Stream.of(annotation.type()).allMatch(OwnEvents::isOwnType);
+            return readsNotifications ? PayloadStyle.PLAIN.orCamelCase() : PayloadStyle.PLAIN;
+        }
+        boolean hasNamingStrategy = host.find(JsonMapper.class)
+                .map(mapper -> mapper.deserializationConfig().getPropertyNamingStrategy())
+                .isPresent();
         Set<PayloadStyle> styles = producers.stream()
                 .map(producer -> producer instanceof Provider provider
                         ? provider.definition().payload()
                         : PayloadStyle.PLAIN)
+                .map(style -> hasNamingStrategy ? style : style.orCamelCase())
                 .collect(Collectors.toSet());
         Assert.isTrue(
                 styles.size() <= 1,
@@ -128,7 +125,7 @@ final class ListenerContracts {
                                                 .findFirst()
                                                 .orElse(producers.get(0))
                                                 .name()));
-        return styles.isEmpty() ? PayloadStyle.PLAIN : styles.iterator().next();
+        return styles.iterator().next();
     }
 
     private static List<AcceptedVersion> findVersions(WebhookListener annotation, List<Producer> producers) {

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -185,9 +186,10 @@ final class Shapes {
                 ? context.introspectBeanDescriptionForBuilder(
                         bean.getValueType(), context.introspectBeanDescription(type))
                 : context.introspectBeanDescription(bean.getValueType());
-        boolean isWhole = isInWhole || !readsOnlyItsProperties(bean, description);
+        boolean isWhole = isInWhole || !readsOnlyItsProperties(bean, description) || hasAmbiguousNames(description);
         List<Property> properties = new ArrayList<>();
-        Shape shape = isWhole ? Shape.WHOLE : new Shape(Field.Type.OBJECT, properties, null);
+        Field.Type jsonType = readsScalars(bean.getValueInstantiator()) ? Field.Type.ANY : Field.Type.OBJECT;
+        Shape shape = isWhole ? Shape.WHOLE : new Shape(jsonType, properties, null);
         visited.put(new Visit(type, isInWhole), shape);
         propertiesByType.put(type, properties);
         Map<String, String> javaNames = new HashMap<>();
@@ -207,17 +209,21 @@ final class Shapes {
         return shape;
     }
 
+    /** Of two properties with the same name in Java, one would replace the other in the projection. */
+    private static boolean hasAmbiguousNames(BeanDescription description) {
+        List<String> names = description.findProperties().stream()
+                .filter(BeanPropertyDefinition::couldDeserialize)
+                .map(BeanPropertyDefinition::getInternalName)
+                .toList();
+        return Set.copyOf(names).size() < names.size();
+    }
+
     private boolean readsOnlyItsProperties(BeanDeserializerBase bean, BeanDescription description) {
         ValueInstantiator creator = bean.getValueInstantiator();
+        boolean readsObjects = creator.canCreateFromObjectWith() || creator.canCreateUsingDefault();
         boolean hasOtherCreator = creator.canCreateUsingDelegate()
                 || creator.canCreateUsingArrayDelegate()
-                || creator.canCreateFromString()
-                || creator.canCreateFromInt()
-                || creator.canCreateFromLong()
-                || creator.canCreateFromDouble()
-                || creator.canCreateFromBoolean()
-                || creator.canCreateFromBigDecimal()
-                || creator.canCreateFromBigInteger();
+                || (readsScalars(creator) && !readsObjects);
         Stream<AnnotatedMember> members = Stream.concat(
                 description.findProperties().stream().map(BeanPropertyDefinition::getPrimaryMember),
                 Stream.ofNullable(creator.getFromObjectArguments(context.getConfig()))
@@ -229,6 +235,17 @@ final class Shapes {
                 && bean.getObjectIdReader(context) == null
                 && description.findAnySetterAccessor() == null
                 && members.filter(Objects::nonNull).noneMatch(Shapes::readsSiblings);
+    }
+
+    /** Jackson uses each public constructor with a single string, number or boolean in this way. */
+    private static boolean readsScalars(ValueInstantiator creator) {
+        return creator.canCreateFromString()
+                || creator.canCreateFromInt()
+                || creator.canCreateFromLong()
+                || creator.canCreateFromDouble()
+                || creator.canCreateFromBoolean()
+                || creator.canCreateFromBigDecimal()
+                || creator.canCreateFromBigInteger();
     }
 
     private static boolean readsSiblings(AnnotatedMember member) {
@@ -286,7 +303,8 @@ final class Shapes {
         Assert.isTrue(
                 !isInWhole,
                 label
-                        + " is inside a value that Jackson reads as a whole, such as a polymorphic type. Move it to a plain record around that value");
+                        + " is inside a value that Jackson reads as a whole, such as a polymorphic type. Move it to a plain record around that value."
+                        + " Jackson also reads objects as a whole with ACCEPT_CASE_INSENSITIVE_PROPERTIES, and lists with ACCEPT_SINGLE_VALUE_AS_ARRAY");
     }
 
     /** Removes only the receiver's own wrappers, because one of the application may read anything. */

@@ -38,7 +38,7 @@ adyen:
   subject: "{/NotificationRequestItem/originalReference|/NotificationRequestItem/pspReference|/data/id}"
   extensions: { live: "{../live}" }
   changes-in-retries: [/NotificationRequestItem/eventDate, /NotificationRequestItem/additionalData/hmacSignature]
-  payload: { object: /NotificationRequestItem }
+  payload: { object: /NotificationRequestItem, names: camel-case }
 
 anthropic:
   signature: *standard
@@ -117,6 +117,7 @@ cal-com:
   type: "{/triggerEvent}"
   time: "{/createdAt}"
   subject: "{/payload/uid|/uid}"
+  payload: { names: camel-case }
 
 calendly:
   signature: { header: Calendly-Webhook-Signature, value: "v1={hex}", content: "{Calendly-Webhook-Signature:t}.{body}", timestamp: "{Calendly-Webhook-Signature:t}" }
@@ -240,7 +241,7 @@ docusign:
   subject: "{/data/envelopeId}"
   schema-version: "{/apiVersion}"
   changes-in-retries: [/retryCount]
-  payload: { object: /data }
+  payload: { object: /data, names: camel-case }
 
 dodo:
   signature: *standard
@@ -271,12 +272,13 @@ fingerprint:
   type: "identification"
   time: "{/timestamp}"
   subject: "{/visitorId|/identification/visitor_id}"
-  payload: { times: milliseconds }
+  payload: { names: camel-case, times: milliseconds }
 
 firecrawl:
   signature: { header: X-Firecrawl-Signature, value: "sha256={hex}" }
   type: "{/type}"
   subject: "{/id}"
+  payload: { names: camel-case }
 
 github:
   signature: { header: X-Hub-Signature-256, value: "sha256={hex}" }
@@ -350,7 +352,7 @@ hubspot:
   time: "{/occurredAt}"
   subject: "{/objectId|/fromObjectId|/vid}"
   changes-in-retries: [/attemptNumber]
-  payload: { times: milliseconds }
+  payload: { names: camel-case, times: milliseconds }
 
 imagekit:
   signature: { <<: *standard, key: "{text}" }
@@ -358,6 +360,7 @@ imagekit:
   type: "{/type}"
   time: "{/created_at}"
   subject: "{/data/fileId}"
+  payload: { names: camel-case }
 
 increase:
   signature: { <<: *standard, key: "{text}" }
@@ -373,7 +376,7 @@ infisical:
   type: "{/event}"
   time: "{/timestamp}"
   subject: "{/project/projectId|/project/workspaceId}"
-  payload: { times: milliseconds }
+  payload: { names: camel-case, times: milliseconds }
 
 intercom:
   signature: { header: X-Hub-Signature, value: "sha1={hex}", algorithm: HmacSHA1 }
@@ -391,7 +394,7 @@ jira:
   type: "{/webhookEvent}"
   time: "{/timestamp}"
   subject: "{/issue/key}"
-  payload: { times: milliseconds }
+  payload: { names: camel-case, times: milliseconds }
 
 klarna:
   # The Notifications API only: the older push URLs are not signed.
@@ -418,6 +421,7 @@ langfuse:
   time: "{/timestamp}"
   subject: "{/prompt/name}"
   schema-version: "{/apiVersion}"
+  payload: { names: camel-case }
 
 lemonsqueezy:
   signature: { header: X-Signature }
@@ -443,7 +447,7 @@ line:
   subject: "{/source/groupId|/source/roomId|/source/userId}"
   extensions: { destination: "{../destination}" }
   changes-in-retries: [/deliveryContext]
-  payload: { times: milliseconds }
+  payload: { names: camel-case, times: milliseconds }
 
 linear:
   signature: { header: Linear-Signature, timestamp: "{/webhookTimestamp}", timestamp-format: milliseconds }
@@ -452,7 +456,7 @@ linear:
   time: "{/createdAt}"
   subject: "{/data/id}"
   changes-in-retries: [/webhookTimestamp]
-  payload: { times: milliseconds }
+  payload: { names: camel-case, times: milliseconds }
 
 linq:
   signature: *standard
@@ -474,7 +478,7 @@ liveblocks:
   id: "{webhook-id|svix-id}"
   type: "{/type}"
   subject: "{/data/roomId}"
-  payload: { object: /data }
+  payload: { object: /data, names: camel-case }
 
 loops:
   signature: *standard
@@ -483,7 +487,7 @@ loops:
   time: "{/eventTime}"
   subject: "{/contactIdentity/id}"
   schema-version: "{/webhookSchemaVersion}"
-  payload: { times: seconds }
+  payload: { names: camel-case, times: seconds }
 
 mailersend:
   signature: { header: Signature }
@@ -548,6 +552,7 @@ mollie:
   type: "{/type}"
   time: "{/createdAt}"
   subject: "{/entityId}"
+  payload: { names: camel-case }
 
 mux:
   signature: { header: Mux-Signature, value: "v1={hex}", content: "{Mux-Signature:t}.{body}", timestamp: "{Mux-Signature:t}" }
@@ -580,6 +585,7 @@ okta:
   subject: "{/target/0/id}"
   extensions: { hook: "{../source}" }
   verification: { method: GET, answer: '{"verification":"{X-Okta-Verification-Challenge}"}' }
+  payload: { names: camel-case }
 
 onfido:
   signature: { header: X-SHA2-Signature }
@@ -645,7 +651,7 @@ plain:
   subject: "{/payload/thread/id|/payload/customer/id}"
   schema-version: "{/webhookMetadata/webhookTargetVersion}"
   changes-in-retries: [/webhookMetadata/webhookDeliveryAttemptId, /webhookMetadata/webhookDeliveryAttemptNumber, /webhookMetadata/webhookDeliveryAttemptTimestamp]
-  payload: { object: /payload }
+  payload: { object: /payload, names: camel-case }
 
 planetscale:
   signature: { header: X-PlanetScale-Signature }
@@ -670,7 +676,7 @@ portone:
   type: "{/type}"
   time: "{/timestamp}"
   subject: "{/data/paymentId}"
-  payload: { object: /data }
+  payload: { object: /data, names: camel-case }
 
 postmark:
   signature: { header: Authorization, value: "Basic {basic}" }
@@ -765,6 +771,7 @@ sentry:
   type: "{Sentry-Hook-Resource}[.{/action}]"
   time: "{Sentry-Hook-Timestamp}"
   subject: "{/data/issue/id}"
+  payload: { names: camel-case }
 
 shopify:
   # The headers without X- belong to the newer Shopify Events.
@@ -848,6 +855,7 @@ tailscale:
   time: "{/timestamp}"
   subject: "{/data/nodeID}"
   schema-version: "{/version}"
+  payload: { names: camel-case }
 
 telegram:
   # Ids are counted for each bot: configure one producer for each.
@@ -904,7 +912,7 @@ vapi:
   type: "{/message/type}"
   time: "{/message/timestamp}"
   subject: "{/message/call/id}"
-  payload: { object: /message, times: milliseconds }
+  payload: { object: /message, names: camel-case, times: milliseconds }
 
 vercel:
   signature: { header: x-vercel-signature, algorithm: HmacSHA1 }
@@ -912,7 +920,7 @@ vercel:
   type: "{/type}"
   time: "{/createdAt}"
   subject: "{/payload/deployment/id|/payload/project/id}"
-  payload: { object: /payload, times: milliseconds }
+  payload: { object: /payload, names: camel-case, times: milliseconds }
 
 viber:
   signature: { header: X-Viber-Content-Signature }
@@ -925,7 +933,7 @@ webflow:
   signature: { header: X-Webflow-Signature, content: "{X-Webflow-Timestamp}:{body}", timestamp: "{X-Webflow-Timestamp}", timestamp-format: milliseconds }
   type: "{/triggerType}"
   subject: "{/payload/id}"
-  payload: { object: /payload }
+  payload: { object: /payload, names: camel-case }
 
 whatsapp:
   signature: { header: X-Hub-Signature-256, value: "sha256={hex}" }
@@ -989,6 +997,7 @@ worldline:
   time: "{/created}"
   subject: "{/payment/id|/refund/id|/payout/id|/token/id}"
   schema-version: "{/apiVersion}"
+  payload: { names: camel-case }
 
 zendesk:
   signature: { header: X-Zendesk-Webhook-Signature, value: "{base64}", content: "{X-Zendesk-Webhook-Signature-Timestamp}{body}", timestamp: "{X-Zendesk-Webhook-Signature-Timestamp}", timestamp-format: rfc-3339 }

@@ -1,6 +1,7 @@
 package dev.eventreceipts.outbound.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
@@ -15,6 +16,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
+import dev.eventreceipts.At;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.ConsumerContract;
@@ -53,6 +55,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.ResolvableType;
@@ -60,6 +63,7 @@ import org.springframework.http.converter.json.JacksonJsonHttpMessageConverter;
 import org.springframework.mock.http.MockHttpInputMessage;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.ValueDeserializer;
@@ -71,6 +75,8 @@ import tools.jackson.databind.module.SimpleModule;
 /** A listener gets what a {@code @RequestBody} parameter of the same application would. */
 @SuppressWarnings("unused") // Jackson and the receiver use reflection.
 class OrdinaryTypesTests {
+
+    private static final String SECRET = "whsec_" + "made".repeat(8);
 
     private static final JsonMapper APPLICATION_MAPPER = JsonMapper.builder()
             .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
@@ -84,6 +90,8 @@ class OrdinaryTypesTests {
 
     @AutoClose
     private final GenericApplicationContext application = new GenericApplicationContext();
+
+    private JsonMapper mapper = APPLICATION_MAPPER;
 
     abstract static class Reads<T> {
         @Nullable
@@ -237,6 +245,19 @@ class OrdinaryTypesTests {
     @JsonFormat(with = JsonFormat.Feature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)
     record AnyCase(String id) {}
 
+    /** Both properties have the same name in Java. */
+    static class Unpacking {
+        @JsonProperty("customer_id")
+        public long customer;
+
+        private @Nullable String email;
+
+        @JsonProperty("customer")
+        void setCustomer(Map<String, String> details) {
+            email = details.get("email");
+        }
+    }
+
     /** Each type with two events that differ in a value that it reads. */
     static Stream<Arguments> types() {
         return Stream.of(
@@ -311,6 +332,13 @@ class OrdinaryTypesTests {
                         new Reads<External>() {},
                         "{'kind':'line','item':{'unit_price':1}}",
                         "{'kind':'line','item':{'unit_price':2}}"),
+                row(new Reads<Unpacking>() {}, "{'customer_id':1,'customer':{'email':'a'}}", "{'customer_id':2}"),
+                row(new Reads<Box<Unpacking>>() {}, "{'value':{'customer_id':1}}", "{'value':{'customer_id':2}}"),
+                row(
+                        new Reads<Box<Unpacking>>() {},
+                        "{'value':{'customer':{'email':'a'}}}",
+                        "{'value':{'customer':{}}}"),
+                row(new Reads<Box<Price>>() {}, "{'value':1}", "{'value':2}"),
                 row(new Reads<AnyCase>() {}, "{'ID':'1'}", "{'ID':'2'}"),
                 row(new Reads<Map<String, Object>>() {}, "{'a':1.5,'b':null}", "{'a':2.5,'b':null}"),
                 row(new Reads<List<Line>>() {}, "[{'unit_price':1}]", "[{'unit_price':2}]"));
@@ -360,6 +388,7 @@ class OrdinaryTypesTests {
                 row(new Reads<Box<Duration>>() {}, "{'value':''}", "invalid-data-value"),
                 row(new Reads<Box<LocalDateTime>>() {}, "{'value':''}", "invalid-data-value"),
                 row(new Reads<Box<Date>>() {}, "{'value':1767225600}", "invalid-data-value"),
+                row(new Reads<Box<java.sql.Date>>() {}, "{'value':1767225600}", "invalid-data-value"),
                 row(new Reads<Box<int[]>>() {}, "{'value':['1']}", "invalid-data-value"),
                 row(new Reads<Box<List<Boolean>>>() {}, "{'value':[1]}", "invalid-data-value"),
                 row(
@@ -378,6 +407,59 @@ class OrdinaryTypesTests {
                 .asString()
                 .contains(reason)
                 .doesNotContain("secret");
+    }
+
+    @Test
+    void unknownSubtypeIsNoSilentNullWithALenientMapper() {
+        mapper = JsonMapper.builder()
+                .disable(DeserializationFeature.FAIL_ON_INVALID_SUBTYPE)
+                .build();
+
+        rejectionNamesTheFieldAndQuotesNothing(
+                new Reads<Box<Payment>>() {}, "{'value':{'kind':'secret'}}", "invalid-data-value");
+    }
+
+    @Test
+    void nullableComponentMayBeMissingWithAStrictMapper() {
+        mapper = JsonMapper.builder()
+                .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
+                .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+                .build();
+        Listener listener = find(new Reads<Order>() {});
+
+        assertThat(accept(listener.declaration().contract(), "{}").value()).isEqualTo(new Order(null));
+    }
+
+    public record Price(long cents, @At("/shop/currency") String currency) {
+        public Price(long cents) {
+            this(cents, "usd");
+        }
+    }
+
+    @Test
+    void recordWithAConvenienceConstructorKeepsItsFields() {
+        ConsumerContract contract = find(new Reads<Price>() {}).declaration().contract();
+
+        Verdict.Accepted verdict = accept(contract, "{'cents':1,'shop':{'currency':'eur'},'unread':2}");
+
+        assertThat(verdict.value()).isEqualTo(new Price(1, "eur"));
+        assertThat(JsonValues.parse(verdict.projection()).propertyNames()).containsExactly("cents", "currency");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"standard, coupon_code", "svix, coupon_code", "linear, couponCode"})
+    void applicationsNamesApplyUnlessTheProviderHasItsOwn(String provider, String name) {
+        Listener listener = find(new Reads<Order>() {}, provider + ".secrets=" + SECRET);
+
+        assertThat(accept(listener.declaration().contract(), "{'%s':'a'}".formatted(name))
+                        .value())
+                .isEqualTo(new Order("a"));
+    }
+
+    @Test
+    void listenerCannotMixTheApplicationsNamesWithThoseOfAProvider() {
+        assertThatThrownBy(() -> find(new Reads<Order>() {}, "standard.secrets=" + SECRET, "mollie.secrets=" + SECRET))
+                .hasMessageContaining("different styles");
     }
 
     record Paid(Date paidAt, OffsetDateTime dueAt) {}
@@ -441,7 +523,7 @@ class OrdinaryTypesTests {
 
     private Listener find(Object bean, String... producers) {
         application.getBeanFactory().registerSingleton("bean", bean);
-        application.getBeanFactory().registerSingleton("mapper", APPLICATION_MAPPER);
+        application.getBeanFactory().registerSingleton("mapper", mapper);
         application.refresh();
         return new Listeners(new Host(application), TestProducers.of(producers))
                 .handlers()

@@ -303,7 +303,7 @@ class RecordBindingTests {
     static Verdict verdict(Class<?> type, PayloadStyle style, String body) {
         var application = new GenericApplicationContext();
         application.refresh();
-        var binding = new JacksonBinding("shop", type, style, false, new Host(application));
+        var binding = new JacksonBinding("shop", type, style, new Host(application));
         List<AcceptedVersion> versions = AcceptedVersion.fromNames(List.of("1"));
         var contract = new ConsumerContract(
                 "shop", List.of(), List.of("*"), List.of(), 1, versions, binding.fields(), null, null, binding);
