@@ -210,7 +210,8 @@ public class Proposals {
                         .getNodeType()
                         .name()
                         .toLowerCase(Locale.ROOT);
-                String advice = "a type or a check for %s that allows this %s".formatted(field, jsonType);
+                String value = jsonType.equals("missing") ? "a missing value" : "this " + jsonType;
+                String advice = "a type or a check for %s that allows %s".formatted(field, value);
                 changes.add(new JavaChange(advice, "// Write " + advice));
             }
         }

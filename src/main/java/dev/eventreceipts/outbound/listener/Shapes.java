@@ -121,7 +121,7 @@ final class Shapes {
         Assert.isTrue(
                 isPolymorphic || isInWhole || !cannotBeCreated,
                 () ->
-                        "Jackson cannot create a %s. Give it a constructor without parameters, a @JsonCreator or @JsonTypeInfo"
+                        "Jackson cannot create a %s. Give it a constructor without parameters, a @JsonCreator or @JsonTypeInfo. If it has @JsonDeserialize or Lombok's @Jacksonized, use the annotation of Jackson 3"
                                 .formatted(type.toCanonical()));
         if (deserializer instanceof BeanDeserializerBase bean) {
             return forBean(type, bean, isInWhole || isPolymorphic);

@@ -168,9 +168,10 @@ final class Migrations {
      * the search path may belong to another application.
      */
     private static void checkForOtherLedgers(JdbcTemplate jdbc) {
+        // Unlike Flyway's history, this table exists only if the first migration has succeeded.
         String select = """
                 select nspname from pg_class join pg_namespace on pg_namespace.oid = relnamespace
-                where relname = 'event_receipts_receipt' and relkind in ('r', 'p') order by nspname""";
+                where relname = 'event_receipts_turn' and relkind in ('r', 'p') order by nspname""";
         List<String> ledgers = jdbc.queryForList(select, String.class);
         String schema = jdbc.queryForObject("select current_schema", String.class);
         if (ledgers.isEmpty() || ledgers.contains(schema)) {
