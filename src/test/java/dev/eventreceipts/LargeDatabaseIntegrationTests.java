@@ -271,7 +271,7 @@ class LargeDatabaseIntegrationTests {
 
             assertThat(submit("/console/outbox", decision))
                     .contains("applied to 1,000 messages at once", "follow in the background");
-            submit("/console/incident/dismiss" + LARGEST_INCIDENT, "why=old&newest=" + Instant.now());
+            submit("/console/incident/dismiss" + LARGEST_INCIDENT, "why=old&shownAt=" + Instant.now());
 
             awaitEmpty("/outbox?target=billing&state=failed");
             awaitEmpty("/rejections" + LARGEST_INCIDENT + "&resolution=open");

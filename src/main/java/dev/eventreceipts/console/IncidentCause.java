@@ -1,19 +1,42 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.core.rejection.RejectionCause;
+import dev.eventreceipts.operations.incident.RejectionGroups;
+import dev.eventreceipts.operations.incident.RejectionGroups.Group;
 import dev.eventreceipts.operations.search.RejectionFilter;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.springframework.web.util.UriComponentsBuilder;
 
-/** What the rejections of an incident have in common, as the parameters of its page. */
+/** A {@link RejectionCause} as the parameters of a link or a button. */
 record IncidentCause(String reason, String consumer, String type, String schemaVersion, String producer) {
 
     /** In a filter, null matches any value. So an attribute that the incident lacks becomes an empty string. */
-    IncidentCause {
-        consumer = Objects.toString(consumer, "");
-        type = Objects.toString(type, "");
-        schemaVersion = Objects.toString(schemaVersion, "");
-        producer = Objects.toString(producer, "");
+    IncidentCause(
+            @Nullable String reason,
+            @Nullable String consumer,
+            @Nullable String type,
+            @Nullable String schemaVersion,
+            @Nullable String producer) {
+        this.reason = Objects.toString(reason, "");
+        this.consumer = Objects.toString(consumer, "");
+        this.type = Objects.toString(type, "");
+        this.schemaVersion = Objects.toString(schemaVersion, "");
+        this.producer = Objects.toString(producer, "");
+    }
+
+    static IncidentCause of(Group group) {
+        return new IncidentCause(
+                group.reason(), group.consumer(), group.type(), group.schemaVersion(), group.producer());
+    }
+
+    static IncidentCause of(RejectionFilter filter) {
+        return new IncidentCause(
+                filter.reason(), filter.consumer(), filter.type(), filter.schemaVersion(), filter.producer());
+    }
+
+    String incidentKey() {
+        return RejectionGroups.incidentOf(toRejectionCause());
     }
 
     RejectionCause toRejectionCause() {
@@ -22,6 +45,12 @@ record IncidentCause(String reason, String consumer, String type, String schemaV
 
     RejectionFilter filter() {
         return RejectionFilter.ALL.withCause(reason, consumer, producer, type, schemaVersion);
+    }
+
+    /** All rejections of the incident, also those of other event types. */
+    RejectionFilter wholeIncident() {
+        String onlyType = toRejectionCause().sharesIncidentWithOtherTypes() ? null : type;
+        return RejectionFilter.ALL.withCause(reason, consumer, producer, onlyType, schemaVersion);
     }
 
     /** The address of the page, relative to the context path. */

@@ -51,7 +51,13 @@ class IncidentEvents {
 
     /** Those with which a replay begins. */
     Stream<Rejection> oldest(IncidentCause cause) {
-        return searchOpen(cause).oldestFirst().stream().limit(MAX_PREVIEW);
+        return rejections
+                .search()
+                .where(cause.wholeIncident().openRejections())
+                .withPayloads("input")
+                .oldestFirst()
+                .stream()
+                .limit(MAX_PREVIEW);
     }
 
     private Search<Rejection> searchOpen(IncidentCause cause) {

@@ -79,9 +79,6 @@ class OverviewPage {
         addStatuses(targets, model);
         model.addAttribute("open", open)
                 .addAttribute("rejected", open.rejected())
-                .addAttribute(
-                        "links",
-                        open.page().items().stream().map(OverviewPage::linkTo).toList())
                 .addAttribute("next", nextAddress(open.page()))
                 .addAttribute(
                         "closed",
@@ -114,12 +111,6 @@ class OverviewPage {
                                 .sorted(Comparator.comparing(ConsumerContract::id))
                                 .map(each -> snapshot.ofConsumer(each, byName.get(each.deliverTo())))
                                 .toList());
-    }
-
-    private static String linkTo(Incidents.Item item) {
-        return Objects.toString(
-                IncidentHistoryPages.findRepairPage(item),
-                "/console/incidents/" + item.incident().id());
     }
 
     private static CappedCount countUndelivered(List<TargetStatus> targets, Set<String> failing) {

@@ -67,9 +67,10 @@ class RejectionDiagnosis {
      * What a replay would answer.
      *
      * @param accepted how many inputs every consumer would accept
+     * @param filtered how many others every consumer would filter
      * @param reasons how many others would be rejected for each reason
      */
-    record Forecast(long accepted, Map<String, Long> reasons) {
+    record Forecast(long accepted, long filtered, Map<String, Long> reasons) {
 
         public long rejected() {
             return reasons.values().stream().mapToLong(Long::longValue).sum();
@@ -84,6 +85,7 @@ class RejectionDiagnosis {
     /** @param rejected with their inputs */
     Forecast forecast(Stream<Rejection> rejected) {
         long accepted = 0;
+        long filtered = 0;
         Map<String, Long> reasons = new TreeMap<>();
         Iterator<Rejection> rest = rejected.iterator();
         while (rest.hasNext()) {
@@ -93,14 +95,16 @@ class RejectionDiagnosis {
             }
             for (DryRun run : dryRuns.tryReplay(batch)) {
                 DeliveryService.Result result = run.result();
-                if (result.isAccepted()) {
+                if (result.isFiltered()) {
+                    filtered++;
+                } else if (result.isAccepted()) {
                     accepted++;
                 } else {
                     reasons.merge(result.summary(), 1L, Long::sum);
                 }
             }
         }
-        return new Forecast(accepted, reasons);
+        return new Forecast(accepted, filtered, reasons);
     }
 
     /**

@@ -58,11 +58,14 @@ class ReplayPage {
         return show(replay.selection(), model.addAttribute("replay", replay));
     }
 
-    /** Pauses, resumes or cancels the replay. */
+    /** Pauses, resumes or cancels the replay, and returns to the incident whose page had the button. */
     @PostMapping("/{id}")
-    String changeState(@PathVariable UUID id, @RequestParam Job.State state) {
+    String changeState(
+            @PathVariable UUID id,
+            @RequestParam Job.State state,
+            @RequestParam(required = false) @Nullable UUID incident) {
         replays.changeState(id, state, Operators.actingAs(null), null);
-        return "redirect:/console/replay/" + id;
+        return "redirect:" + (incident == null ? "/console/replay/" + id : IncidentPages.addressOf(incident));
     }
 
     private String show(Selection selection, Model model) {

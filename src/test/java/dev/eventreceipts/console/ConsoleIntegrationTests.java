@@ -288,6 +288,34 @@ class ConsoleIntegrationTests {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"Replay, ships", "Dismiss, boats"})
+    void buttonCoversAllEventTypesOfTheIncident(String verb, String consumer) throws IOException {
+        deploy(consumer, CONTRACT.formatted(consumer, consumer + ".*", 1));
+        deliverAll(consumer + ".left", 8, n -> Receiver.data(2, "paid"));
+        deliverAll(consumer + ".arrived", 7, n -> Receiver.data(2, n < 2 ? "open" : "paid"));
+        deploy(consumer, CONTRACT.formatted(consumer, consumer + ".*", 2) + "when: [/status=paid]");
+        try (WebClient browser = browser()) {
+            HtmlPage incident = open(browser, "/console")
+                    .getAnchorByText(consumer + " does not accept schema version 2")
+                    .click();
+            assertThat(texts(incident, ".tally li"))
+                    .map(String::strip)
+                    .containsExactly("13of 15 rejected events will be accepted", "2will be filtered");
+            incident.<HtmlInput>getElementByName("why").setValue("not needed");
+
+            HtmlPage after = button(incident, verb + " 15 events").click();
+
+            assertThat(after.getUrl()).hasPath(incident.getUrl().getPath());
+            await().untilAsserted(() -> assertThat(texts(browser.getPage(after.getUrl()), "h1 .chip"))
+                    .containsExactly("closed"));
+            assertThat(receiver.get("/shop/rejections?resolution=open&consumer=" + consumer)
+                            .body()
+                            .path("items"))
+                    .isEmpty();
+        }
+    }
+
     @Test
     void incidentIsDismissedWithAReason() throws IOException {
         deliver("letter.sent", Receiver.newId(), Receiver.data(2, "sent"), 422);

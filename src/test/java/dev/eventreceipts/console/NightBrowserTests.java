@@ -134,8 +134,9 @@ class NightBrowserTests {
         logIn();
         reloadUntil("2 open incidents", "63 messages need a decision", "200 unhandled types");
 
+        click("Messages for billing need a decision", "See the messages of");
         click(
-                "Messages for billing need a decision",
+                "See the messages of",
                 "60 messages may have arrived: status 500",
                 "3 messages may have arrived: No answer");
         assertThat(browser.findElement(By.cssSelector(".timeline a")).getCssValue("text-decoration-line"))
@@ -167,7 +168,7 @@ class NightBrowserTests {
                 .isEqualTo(true);
         click("Replay 150 events", "150 of 150 events accepted");
 
-        assertThat(clicks).isLessThanOrEqualTo(10);
+        assertThat(clicks).isLessThanOrEqualTo(11);
         await().atMost(Duration.ofMinutes(1)).until(() -> bookings.size() >= orders.size());
         reloadUntil("No open incidents");
         assertThat(bookings).containsExactlyInAnyOrderElementsOf(orders);

@@ -120,8 +120,8 @@ class DatabasePauseIntegrationTests {
 
         await().atMost(TIMEOUT).until(() -> output.getAll().contains("Events from github may be missing"));
         ProducerActivity activity = running.bean(ProducerActivity.class);
-        assertThat(activity.findGap("github").map(Gap::deliveries)).contains(1L);
-        assertThat(activity.findGap("retrying")).isEmpty();
+        assertThat(activity.findGaps("github")).map(Gap::deliveries).containsExactly(1L);
+        assertThat(activity.findGaps("retrying")).isEmpty();
     }
 
     private static int countReceipts() {

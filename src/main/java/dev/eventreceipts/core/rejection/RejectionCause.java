@@ -1,5 +1,6 @@
 package dev.eventreceipts.core.rejection;
 
+import dev.eventreceipts.core.cloudevent.Reason;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 
@@ -16,6 +17,11 @@ public record RejectionCause(
         producer = nullIfEmpty(producer);
         schemaVersion = nullIfEmpty(schemaVersion);
         type = nullIfEmpty(type);
+    }
+
+    /** A new schema version is one incident of its consumer, however many types it affects. */
+    public boolean sharesIncidentWithOtherTypes() {
+        return reason.equals(Reason.SCHEMA_VERSION_NOT_ACCEPTED.code());
     }
 
     /** The value of the column {@code cause}. */

@@ -7,7 +7,6 @@ import dev.eventreceipts.support.web.Slice;
 import jakarta.persistence.EntityManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
@@ -18,9 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.Limit;
 import org.springframework.data.jpa.domain.Specification;
@@ -36,16 +32,6 @@ public class RejectionQueries {
 
     /** How many rejections one statement reads where no index serves the filter. From the disk, that took 0.35 s. */
     private static final int SLICE = 50_000;
-
-    private static final int TREND_LENGTH = 24;
-    private static final Duration TREND_INTERVAL = Duration.ofMinutes(5);
-
-    /** One count for each interval. Counting ranges of the index is faster than rounding the time of each row. */
-    private static final String TREND_COUNTS = IntStream.range(0, TREND_LENGTH)
-            .mapToObj(interval -> """
-                    (select count(*) from event_receipts_rejection t where t.resolution in (:resolutions) and t.cause = :cause
-                        and t.first_seen_at >= :time%s and t.first_seen_at < :time%s)""".formatted(interval, interval + 1))
-            .collect(Collectors.joining(", "));
 
     private final JdbcClient jdbc;
     private final EntityManager entities;
@@ -165,41 +151,30 @@ public class RejectionQueries {
         return counts;
     }
 
-    /**
-     * How many rejections have one cause, and when they were seen.
-     *
-     * @param trend how many were first seen in each five minutes of the last two hours, the oldest first
-     */
-    public record CauseCount(long count, Instant firstSeenAt, Instant lastSeenAt, List<Long> trend) {}
+    /** How many rejections have one cause, and when they were seen. */
+    public record CauseCount(long count, Instant firstSeenAt, Instant lastSeenAt) {}
 
     /** Empty if no rejection has this cause and one of these resolutions. */
     public Optional<CauseCount> countCause(RejectionCause cause, List<Resolution> resolutions) {
         String select = """
-                select c.*, array[%s] as trend
+                select c.*
                 from (select count(*) as inputs, min(first_seen_at) as first_at, max(last_seen_at) as last_at
                     from event_receipts_rejection where resolution in (:resolutions) and cause = :cause) c
-                where inputs > 0""".formatted(TREND_COUNTS);
-        JdbcClient.StatementSpec query = jdbc.sql(select)
+                where inputs > 0""";
+        return jdbc.sql(select)
                 .param(
                         "resolutions",
                         resolutions.stream().map(Resolution::toString).toList())
-                .param("cause", cause.hash());
-        long seconds = TREND_INTERVAL.toSeconds();
-        long firstInterval = Instant.now().getEpochSecond() / seconds - TREND_LENGTH + 1;
-        for (int interval = 0; interval <= TREND_LENGTH; interval++) {
-            Instant start = Instant.ofEpochSecond((firstInterval + interval) * seconds);
-            query = query.param("time" + interval, start.atOffset(ZoneOffset.UTC));
-        }
-        return query.query(RejectionQueries::readCauseCount).optional();
+                .param("cause", cause.hash())
+                .query(RejectionQueries::readCauseCount)
+                .optional();
     }
 
     private static CauseCount readCauseCount(ResultSet row, int number) throws SQLException {
-        Object[] trend = (Object[]) row.getArray("trend").getArray();
         return new CauseCount(
                 row.getLong("inputs"),
                 row.getTimestamp("first_at").toInstant(),
-                row.getTimestamp("last_at").toInstant(),
-                Stream.of(trend).map(Long.class::cast).toList());
+                row.getTimestamp("last_at").toInstant());
     }
 
     /**

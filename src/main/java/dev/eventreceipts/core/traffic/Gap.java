@@ -1,5 +1,6 @@
 package dev.eventreceipts.core.traffic;
 
+import dev.eventreceipts.core.detection.IncidentKind;
 import java.time.Instant;
 
 /**
@@ -9,4 +10,4 @@ import java.time.Instant;
  *
  * @param deliveries how many deliveries were turned away, including retries
  */
-public record Gap(String producer, Instant from, Instant until, long deliveries) {}
+public record Gap(IncidentKind kind, String producer, Instant from, Instant until, long deliveries) {}

@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -112,12 +111,11 @@ public class ProducerActivity implements AutoCloseable {
                 .collect(Collectors.toMap(ProducerState::name, ProducerState::lastEventAt));
     }
 
-    /** The period whose events the producer must redeliver. While its secret is still wrong, that is not included. */
-    public Optional<Gap> findGap(String producer) {
-        return select("where name = ? and gap_count > 0", producer).stream()
-                .map(ProducerState::gap)
-                .map(gap -> new Gap(producer, gap.first(), gap.last(), gap.count()))
-                .findFirst();
+    /** The periods whose events the producer must redeliver, at most one of each kind. */
+    public List<Gap> findGaps(String producer) {
+        return select("where name = ?", producer).stream()
+                .flatMap(state -> state.gaps().stream())
+                .toList();
     }
 
     /**
@@ -126,18 +124,21 @@ public class ProducerActivity implements AutoCloseable {
      * @return false if the gap has grown or was closed since it was read
      */
     public boolean closeGap(Gap gap) {
-        String update = "update event_receipts_producer set gap_count = 0"
-                + " where name = ? and gap_count = ? and gap_until = ?";
-        return database.inWriteTransaction(() -> database.shared()
-                        .jdbc()
-                        .update(update, gap.producer(), gap.deliveries(), SqlValues.timestamp(gap.until()))
-                == 1);
+        return database.inWriteTransaction(() -> {
+            ProducerState state = lock(gap.producer());
+            boolean isUnchanged = state.gaps().contains(gap);
+            if (isUnchanged) {
+                store(state.without(gap));
+            }
+            return isUnchanged;
+        });
     }
 
     private List<ProducerState> select(String condition, Object... values) {
         String select = """
                 select name, created_at, last_event_at, expect_every_seconds, expected_until,
-                    failure_count, failure_from, failure_until, gap_count, gap_from, gap_until
+                    failure_count, failure_from, failure_until, gap_count, gap_from, gap_until,
+                    mismatch_count, mismatch_from, mismatch_until, mismatch_after, mismatch_confirmed
                 from event_receipts_producer\s""";
         return database.shared().jdbc().query(select + condition, ProducerState::read, values);
     }
@@ -200,7 +201,8 @@ public class ProducerActivity implements AutoCloseable {
     private void store(ProducerState state) {
         String update = """
                 update event_receipts_producer set last_event_at = ?, failure_count = ?, failure_from = ?,
-                    failure_until = ?, gap_count = ?, gap_from = ?, gap_until = ?
+                    failure_until = ?, gap_count = ?, gap_from = ?, gap_until = ?, mismatch_count = ?,
+                    mismatch_from = ?, mismatch_until = ?, mismatch_after = ?, mismatch_confirmed = ?
                 where name = ?""";
         database.shared()
                 .jdbc()
@@ -213,6 +215,11 @@ public class ProducerActivity implements AutoCloseable {
                         state.gap().count(),
                         SqlValues.timestamp(state.gap().first()),
                         SqlValues.timestamp(state.gap().last()),
+                        state.mismatch().requests().count(),
+                        SqlValues.timestamp(state.mismatch().requests().first()),
+                        SqlValues.timestamp(state.mismatch().requests().last()),
+                        SqlValues.timestamp(state.mismatch().after()),
+                        state.mismatch().isConfirmed(),
                         state.name());
     }
 

@@ -4,32 +4,39 @@ import dev.eventreceipts.core.detection.Finding;
 import dev.eventreceipts.core.detection.IncidentDetector;
 import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.core.producer.Producer;
+import dev.eventreceipts.core.producer.ProducerProperties;
 import dev.eventreceipts.core.producer.Producers;
 import dev.eventreceipts.core.traffic.ProducerState.Requests;
 import dev.eventreceipts.support.database.DatabaseClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.springframework.format.annotation.DurationFormat;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.stereotype.Component;
 
-/** Detects the incidents of producers: a secret that no longer matches, the gap that this leaves, and silence. */
+/**
+ * Detects the incidents of producers: a secret that no longer matches, deliveries that were not stored, and silence.
+ */
 @Component
 class ProducerDetector implements IncidentDetector {
 
-    /** How long failures count for a producer that this instance does not know, which may have been removed. */
-    private static final Duration UNKNOWN_PRODUCER_PERIOD = Duration.ofMinutes(10);
+    /** A producer dates an event before it sends it, and by its own clock. */
+    private static final Duration MARGIN = Duration.ofMinutes(1);
 
     private final ProducerActivity activity;
     private final Producers producers;
+    private final ProducerProperties properties;
     private final DatabaseClock clock;
 
-    ProducerDetector(ProducerActivity activity, Producers producers, DatabaseClock clock) {
+    ProducerDetector(
+            ProducerActivity activity, Producers producers, ProducerProperties properties, DatabaseClock clock) {
         this.activity = activity;
         this.producers = producers;
+        this.properties = properties;
         this.clock = clock;
     }
 
@@ -45,13 +52,8 @@ class ProducerDetector implements IncidentDetector {
         List<Finding> findings = new ArrayList<>();
         for (ProducerState state : all) {
             Optional<Producer> producer = producers.find(state.name());
-            if (state.isSecretWrong()
-                    && (producer.isPresent()
-                            || state.failures()
-                                    .last()
-                                    .plus(UNKNOWN_PRODUCER_PERIOD)
-                                    .isAfter(now))) {
-                findings.add(describeWrongSecret(state.name(), state.failures()));
+            if (state.hasSecretIncident()) {
+                findings.add(describeWrongSecret(state));
             }
             if (state.gap().count() > 0) {
                 findings.add(describeGap(state.name(), state.gap()));
@@ -67,25 +69,34 @@ class ProducerDetector implements IncidentDetector {
         return findings;
     }
 
-    private static Finding describeWrongSecret(String producer, Requests failures) {
+    private Finding describeWrongSecret(ProducerState state) {
+        String producer = state.name();
+        Requests wrong = state.mismatch().requests();
         String setting = producer.equals(ProducerActivity.ANY_CLOUD_EVENTS_PRODUCER) ? "" : "." + producer;
-        String detail =
-                "Requests with a wrong signature or token have come since %s, and no valid one. Their events are not"
-                        + " stored. You can fix it: configure the current secret or token under event-receipts.producers%s.";
+        String repair = state.isSecretWrong()
+                ? "Requests have a wrong signature or token, so their events are not stored. Configure the current"
+                        + " secret or token under event-receipts.producers%s. ".formatted(setting)
+                : "Valid requests arrive again. ";
+        ProducerProperties.Entry entry = properties.producers().get(producer);
+        String recovery = entry != null && entry.redelivery() != null
+                ? "Everything since %s is redelivered automatically, and this incident closes when nothing is missing."
+                : "When all instances have the right secret, redeliver everything since %s, and then dismiss this incident.";
+        Instant since = Collections.min(List.of(state.mismatch().after(), wrong.first()))
+                .minus(MARGIN);
         return new Finding(
                 IncidentKind.SECRET_MISMATCH,
                 producer,
-                "The secret of %s no longer matches".formatted(producer),
-                detail.formatted(Finding.format(failures.first()), setting),
-                failures.count(),
-                failures.first());
+                "A wrong secret has blocked events from " + producer,
+                repair + recovery.formatted(Finding.format(since)),
+                wrong.count(),
+                wrong.first());
     }
 
     private static Finding describeGap(String producer, Requests gap) {
         String detail =
                 "Deliveries from %s to %s were not stored, because they got an error that producers may not retry"
-                        + " (such as 413 or 403; the log has the details), the secret did not match, or they could not be"
-                        + " redelivered automatically. Have the events of that period redelivered, and then close this incident in the console.";
+                        + " (such as 413 or 403; the log has the details), or they could not be"
+                        + " redelivered automatically. Have the events of that period redelivered, and then dismiss this incident.";
         return new Finding(
                 IncidentKind.EVENTS_MISSING,
                 producer,

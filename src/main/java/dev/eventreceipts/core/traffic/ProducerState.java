@@ -1,10 +1,13 @@
 package dev.eventreceipts.core.traffic;
 
+import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.support.database.SqlValues;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lastEventAt the start of 1970 if no event has come
  * @param failures the requests with wrong credentials since the last event
- * @param gap the deliveries that were turned away, and that nobody has declared as redelivered
+ * @param gap the deliveries that were turned away for other reasons, and that nobody has declared as redelivered
  */
 record ProducerState(
         String name,
@@ -21,10 +24,27 @@ record ProducerState(
         Duration expectEvery,
         Instant expectedUntil,
         Requests failures,
+        Mismatch mismatch,
         Requests gap) {
 
     private static final int FAILURES_UNTIL_WRONG = 3;
     private static final Duration TIME_UNTIL_WRONG = Duration.ofMinutes(1);
+
+    /** After this time without a failure, a valid request shows that no rolling restart is changing the secret. */
+    private static final Duration TIME_UNTIL_RIGHT = Duration.ofHours(1);
+
+    /**
+     * A series of requests with wrong credentials. A valid request does not end it, because instances have different
+     * secrets during a rolling restart.
+     *
+     * @param after the last event before the series. An instance that is killed loses its latest notes, so there may
+     *     have been failures between this time and the first known one
+     * @param isConfirmed whether the secret has been wrong during the series, which then lasts until it is closed
+     */
+    record Mismatch(Requests requests, Instant after, boolean isConfirmed) {
+
+        static final Mismatch NONE = new Mismatch(Requests.NONE, Instant.EPOCH, false);
+    }
 
     /** A number of requests, and the times of the first and the last one. */
     record Requests(long count, Instant first, Instant last) {
@@ -61,6 +81,10 @@ record ProducerState(
                 Duration.ofSeconds(row.getLong("expect_every_seconds")),
                 SqlValues.readInstant(row, "expected_until"),
                 Requests.read(row, "failure"),
+                new Mismatch(
+                        Requests.read(row, "mismatch"),
+                        SqlValues.readInstant(row, "mismatch_after"),
+                        row.getBoolean("mismatch_confirmed")),
                 Requests.read(row, "gap"));
     }
 
@@ -75,26 +99,57 @@ record ProducerState(
                 && !failures.first.plus(TIME_UNTIL_WRONG).isAfter(failures.last);
     }
 
-    /** Instances write up to a second late, so failures may be older than the last event. They no longer count then. */
-    ProducerState withFailures(Requests more) {
-        return more.last.isAfter(lastEventAt) ? with(lastEventAt, failures.plus(more), gap) : this;
+    /** Whether the secret is or was wrong, and nobody has said since that no events are missing. */
+    boolean hasSecretIncident() {
+        return mismatch.isConfirmed || isSecretWrong();
     }
 
-    /** An event ends a series of failures. If the secret was wrong, their period becomes a gap. */
+    /** Instances write up to a second late. Failures before the last event do not show that the secret is wrong now. */
+    ProducerState withFailures(Requests more) {
+        Instant after = mismatch.requests.count == 0 ? silentSince() : mismatch.after;
+        return with(
+                lastEventAt,
+                more.last.isAfter(lastEventAt) ? failures.plus(more) : failures,
+                new Mismatch(mismatch.requests.plus(more), after, mismatch.isConfirmed),
+                gap);
+    }
+
     ProducerState withEvent(@Nullable Instant time) {
         if (time == null || !time.isAfter(lastEventAt)) {
             return this;
         }
-        return time.isBefore(failures.first)
-                ? with(time, failures, gap)
-                : with(time, new Requests(0, Instant.EPOCH, failures.last), isSecretWrong() ? gap.plus(failures) : gap);
+        boolean wasHarmless = !hasSecretIncident()
+                && mismatch.requests.last.plus(TIME_UNTIL_RIGHT).isBefore(time);
+        return with(
+                time,
+                time.isBefore(failures.first) ? failures : new Requests(0, Instant.EPOCH, failures.last),
+                wasHarmless ? Mismatch.NONE : new Mismatch(mismatch.requests, mismatch.after, hasSecretIncident()),
+                gap);
     }
 
     ProducerState withDropped(Requests dropped) {
-        return with(lastEventAt, failures, gap.plus(dropped));
+        return with(lastEventAt, failures, mismatch, gap.plus(dropped));
     }
 
-    private ProducerState with(Instant lastEventAt, Requests failures, Requests gap) {
-        return new ProducerState(name, createdAt, lastEventAt, expectEvery, expectedUntil, failures, gap);
+    List<Gap> gaps() {
+        List<Gap> gaps = new ArrayList<>();
+        if (hasSecretIncident()) {
+            Requests wrong = mismatch.requests;
+            gaps.add(new Gap(IncidentKind.SECRET_MISMATCH, name, wrong.first, wrong.last, wrong.count));
+        }
+        if (gap.count > 0) {
+            gaps.add(new Gap(IncidentKind.EVENTS_MISSING, name, gap.first, gap.last, gap.count));
+        }
+        return gaps;
+    }
+
+    ProducerState without(Gap closed) {
+        return closed.kind() == IncidentKind.SECRET_MISMATCH
+                ? with(lastEventAt, new Requests(0, Instant.EPOCH, failures.last), Mismatch.NONE, gap)
+                : with(lastEventAt, failures, mismatch, Requests.NONE);
+    }
+
+    private ProducerState with(Instant lastEventAt, Requests failures, Mismatch mismatch, Requests gap) {
+        return new ProducerState(name, createdAt, lastEventAt, expectEvery, expectedUntil, failures, mismatch, gap);
     }
 }

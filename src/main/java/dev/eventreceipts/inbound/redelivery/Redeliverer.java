@@ -2,6 +2,7 @@ package dev.eventreceipts.inbound.redelivery;
 
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.core.ledger.Ledger;
 import dev.eventreceipts.core.producer.ProducerProperties;
 import dev.eventreceipts.core.revision.ContractRegistry;
@@ -221,14 +222,15 @@ class Redeliverer {
         activity.noteMissing(hook.producer, missed.deliveredAt());
     }
 
-    /** Closes the incident "events may be missing" if its whole period was listed, and all its events have arrived. */
+    /** Closes the incident of a gap if its whole period was listed, and all its events have arrived. */
     private void finish(Check check) {
-        activity.findGap(check.producer())
+        activity.findGaps(check.producer()).stream()
+                .filter(gap -> gap.kind() != IncidentKind.SECRET_MISMATCH || !activity.isSecretWrong(gap.producer()))
                 .filter(gap -> !gap.from().isBefore(check.reliableFrom())
                         && gap.from().isAfter(clock.instant().minus(maxAge))
                         && gap.until().isBefore(check.listedUntil())
                         && !tables.hasMissedSince(check, gap.from().minus(OVERLAP)))
-                .ifPresent(activity::closeGap);
+                .forEach(activity::closeGap);
         tables.storeSuccess(check);
     }
 }

@@ -82,6 +82,12 @@ public record Incident(
         return closedAt == null;
     }
 
+    /** Whether it is about deliveries that were not stored, so that there are no events to replay or to dismiss. */
+    @JsonIgnore
+    public boolean isAboutGap() {
+        return kind == IncidentKind.SECRET_MISMATCH || (kind == IncidentKind.EVENTS_MISSING && cause.isEmpty());
+    }
+
     Key key() {
         return new Key(kind, subject, cause);
     }
@@ -156,10 +162,7 @@ public record Incident(
         if (closedAt == null) {
             return detail;
         }
-        String period = "from %s to %s".formatted(Finding.format(startedAt), Finding.format(closedAt));
-        return kind == IncidentKind.SECRET_MISMATCH
-                ? "The events that were sent %s must be redelivered.".formatted(period)
-                : "It lasted %s.".formatted(period);
+        return "It lasted from %s to %s.".formatted(Finding.format(startedAt), Finding.format(closedAt));
     }
 
     /** The text for the log and for chats. */

@@ -1,11 +1,16 @@
 package dev.eventreceipts.operations.incident;
 
+import dev.eventreceipts.support.security.Operators;
 import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.Paging;
+import dev.eventreceipts.support.web.ProblemType;
 import java.time.Instant;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -35,6 +40,26 @@ class IncidentController {
     /** One incident, open or closed. */
     @GetMapping("/incidents/{id}")
     Incidents.Item getIncident(@PathVariable UUID id) {
+        return incidents.get(id);
+    }
+
+    /**
+     * Who dismisses an incident, and why.
+     *
+     * @param count if set, the incident is dismissed only if this is still its count
+     */
+    record IncidentDismissal(
+            @Nullable String operator,
+            @Nullable String reason,
+            @Nullable Long count) {}
+
+    /** Closes an incident about a wrong secret or about deliveries that were not stored; requires a reason. */
+    @PostMapping("/incidents/{id}/dismiss")
+    Incidents.Item dismissIncident(@PathVariable UUID id, @RequestBody IncidentDismissal request) {
+        boolean isDismissed =
+                incidents.dismiss(id, request.count(), Operators.actingAs(request.operator()), request.reason());
+        ProblemType.INVALID_PARAMETER.throwIf(
+                !isDismissed, "The incident has closed, or its count has changed. Read it again.");
         return incidents.get(id);
     }
 

@@ -77,7 +77,6 @@ public class RejectionGroups implements IncidentDetector {
      * @param schemaVersion the schema version that the events name; null if they name none
      * @param producer null if no producers are configured
      * @param count the number of rejected inputs, not counting duplicates
-     * @param trend the number of new inputs in each five minutes of the last two hours, oldest first
      */
     public record Group(
             String title,
@@ -89,8 +88,7 @@ public class RejectionGroups implements IncidentDetector {
             @Nullable String producer,
             long count,
             Instant firstSeenAt,
-            Instant lastSeenAt,
-            List<Long> trend) {
+            Instant lastSeenAt) {
 
         private static String title(
                 @Nullable String consumer, String reason, @Nullable String type, @Nullable String schemaVersion) {
@@ -154,9 +152,9 @@ public class RejectionGroups implements IncidentDetector {
                 && !rejections.hasOpenBefore(cause, clock.instant().minus(RejectionResolver.TIME_FOR_COPY));
     }
 
-    /** A new schema version is one incident of its consumer, however many types it affects. */
-    private static String incidentOf(RejectionCause cause) {
-        String type = cause.reason().equals(Reason.SCHEMA_VERSION_NOT_ACCEPTED.code()) ? null : cause.type();
+    /** The {@link Incident#cause} of the incident to which rejections with this cause belong. */
+    public static String incidentOf(RejectionCause cause) {
+        String type = cause.sharesIncidentWithOtherTypes() ? null : cause.type();
         long hash = new RejectionCause(cause.reason(), cause.consumer(), cause.producer(), cause.schemaVersion(), type)
                 .hash();
         return (OwnEvents.PRODUCER.equals(cause.producer()) ? OWN_EVENTS : "") + Long.toHexString(hash);
@@ -214,17 +212,6 @@ public class RejectionGroups implements IncidentDetector {
         return read(findCauses(incident), Paging.first(MAX_GROUPS_PER_INCIDENT)).items();
     }
 
-    /** The open rejections of other types that belong to the same incident, the largest first. */
-    public List<Group> findOtherTypes(RejectionCause cause) {
-        if (!cause.reason().equals(Reason.SCHEMA_VERSION_NOT_ACCEPTED.code())) {
-            return List.of();
-        }
-        List<RejectionCause> others = latest.byIncident.getOrDefault(incidentOf(cause), List.of()).stream()
-                .filter(other -> !other.equals(cause))
-                .toList();
-        return read(others, Paging.first(MAX_GROUPS_PER_INCIDENT)).items();
-    }
-
     /** Sorts incidents as {@link RejectionQueries#countOpenByCause} sorts their causes. */
     Comparator<Incident> order() {
         Map<String, Integer> ranks = new HashMap<>();
@@ -271,8 +258,7 @@ public class RejectionGroups implements IncidentDetector {
                         cause.producer(),
                         found.count(),
                         found.firstSeenAt(),
-                        found.lastSeenAt(),
-                        found.trend()));
+                        found.lastSeenAt()));
     }
 
     /** The cause in a few words. */
@@ -308,14 +294,6 @@ public class RejectionGroups implements IncidentDetector {
                 isProvider(producer) ? "contract" : "producer";
             default -> "producer";
         };
-    }
-
-    /** Whether the group has only unhandled events, and is therefore not an incident. */
-    public boolean isUnhandled(Group group) {
-        var cause = new RejectionCause(group.reason, group.consumer, group.producer, group.schemaVersion, group.type);
-        return cause.consumer() == null
-                && rejections.countUnhandledByCause().containsKey(cause)
-                && !rejections.countOpenByCause().containsKey(cause);
     }
 
     /** Whether a producer sends a provider's webhooks instead of CloudEvents. */

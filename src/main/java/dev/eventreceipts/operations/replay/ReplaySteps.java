@@ -163,6 +163,8 @@ class ReplaySteps implements JobKind<Selection> {
     }
 
     private static List<String> summaries(List<Result> results) {
-        return results.stream().map(Result::summary).toList();
+        return results.stream()
+                .map(result -> result.isFiltered() ? EventReplayer.FILTERED : result.summary())
+                .toList();
     }
 }

@@ -58,7 +58,7 @@ public record RejectionFilter(
 
     /** The rejections of one incident. An empty string matches the rejections that lack the attribute. */
     public RejectionFilter withCause(
-            String reason, String consumer, String producer, String type, String schemaVersion) {
+            String reason, String consumer, String producer, @Nullable String type, String schemaVersion) {
         return new RejectionFilter(
                 state, resolution, reason, consumer, producer, source, id, type, subject, schemaVersion, from, to);
     }

@@ -902,7 +902,7 @@ class WebhookIntegrationTests {
                 + incident.path("reason").asString();
 
         assertThat(incident.path("fixedBy").asString()).isEqualTo("contract");
-        assertThat(consolePage(page)).contains("you, in the contract").doesNotContain("Contact stripe-test");
+        assertThat(consolePage(page)).contains("Change the consumer").doesNotContain("Contact stripe-test");
     }
 
     @Test

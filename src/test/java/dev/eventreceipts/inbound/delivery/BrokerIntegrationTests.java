@@ -67,7 +67,7 @@ class BrokerIntegrationTests {
         assertThat(withBearer("shop-token", TOO_LARGE).status()).isEqualTo(413);
 
         awaitIncident("shop");
-        assertThat(running.bean(ProducerActivity.class).findGap("payments")).isEmpty();
+        assertThat(running.bean(ProducerActivity.class).findGaps("payments")).isEmpty();
         assertThat(log).contains("A delivery from shop was not stored, and was answered 413");
     }
 

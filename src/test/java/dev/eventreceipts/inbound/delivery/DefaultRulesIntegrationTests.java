@@ -115,10 +115,7 @@ class DefaultRulesIntegrationTests {
         for (JsonNode incident : running.client().get("/incidents").body().required("items")) {
             Response page = running.client()
                     .get("/console/incidents/" + incident.path("id").asString());
-            String location = page.headers().get("Location");
-            Response shown =
-                    location == null ? page : running.client().get(location.substring(location.indexOf("/console")));
-            assertThat(shown.status()).isEqualTo(200);
+            assertThat(page.status()).isEqualTo(200);
         }
     }
 

@@ -464,7 +464,7 @@ class RedeliveryIntegrationTests {
         }
 
         private Optional<Gap> findGap() {
-            return activity().findGap("github");
+            return activity().findGaps("github").stream().findFirst();
         }
 
         private ProducerActivity activity() {

@@ -174,8 +174,7 @@ class NightIntegrationTests {
     }
 
     private void secretsAreRotatedOnlyAtTheProviders() throws Exception {
-        String wrongSecret = "The secret of %s no longer matches";
-        String gap = "Events from %s may be missing";
+        String wrongSecret = "A wrong secret has blocked events from %s";
         flushActivity();
         stripeSecret = "whsec_another-made-up-secret";
         github.signWith("another-made-up-secret");
@@ -189,7 +188,7 @@ class NightIntegrationTests {
         for (String producer : List.of("stripe", "github")) {
             assertThat(awaitOpened(wrongSecret.formatted(producer), "secret-mismatch", "critical", producer)
                             .asNormalizedText())
-                    .contains("You can fix it", "event-receipts.producers." + producer);
+                    .contains("Configure the current secret", "event-receipts.producers." + producer);
         }
         RedeliveryChecks.run(next());
 
@@ -197,22 +196,20 @@ class NightIntegrationTests {
         github.signWith(GitHubStandIn.SECRET);
         pay(1);
         openIssues(1);
-        for (String producer : List.of("stripe", "github")) {
-            assertThat(awaitClosed(wrongSecret.formatted(producer))).containsPattern("from .* must be redelivered");
-        }
+        flushActivity();
 
         // GitHub's events come back by themselves. One check asks for them, and the next sees that they have arrived.
-        awaitOpened(gap.formatted("github"), "events-missing", "critical", "github");
+        assertThat(follow(wrongSecret.formatted("github")).asNormalizedText()).contains("redelivered automatically");
         RedeliveryChecks.run(next());
         RedeliveryChecks.run(next());
-        awaitClosed(gap.formatted("github"));
+        awaitClosed(wrongSecret.formatted("github"));
 
         // Stripe retries by itself, but only a person can say that it has.
-        HtmlPage page = awaitOpened(gap.formatted("stripe"), "events-missing", "critical", "stripe");
+        HtmlPage page = follow(wrongSecret.formatted("stripe"));
         assertThat(unacknowledgedPayments).hasSize(3).allMatch(this::deliverPayment);
         assertThat(unacknowledgedPayments).as("duplicates").allMatch(this::deliverPayment);
-        press(page, "The events have been redelivered");
-        awaitClosed(gap.formatted("stripe"));
+        press(page, "Dismiss");
+        awaitClosed(wrongSecret.formatted("stripe"));
         awaitAllEffects();
     }
 
@@ -230,7 +227,7 @@ class NightIntegrationTests {
             passTime("incident", "started_at", "kind = 'target-unreachable'");
             assertThat(chat).anyMatch(text -> text.contains(outage));
         });
-        HtmlPage page = awaitOpened(outage, "target-unreachable", "critical", "billing");
+        HtmlPage page = openMessages(awaitOpened(outage, "target-unreachable", "critical", "billing"));
         assertThat(page.asNormalizedText()).contains("status 429", "2 messages may have arrived");
 
         billing = Billing.WORKS;
@@ -238,8 +235,8 @@ class NightIntegrationTests {
         eventually(() -> assertThat(effects).hasSize(sent.size() - 1));
         awaitClosed(outage);
 
-        decide(follow(undecided), withEffect, "It arrived");
-        decide(follow(undecided), withoutEffect, "Send it again");
+        decide(openMessages(follow(undecided)), withEffect, "It arrived");
+        decide(openMessages(follow(undecided)), withoutEffect, "Send it again");
         awaitClosed(undecided);
         awaitAllEffects();
     }
@@ -323,6 +320,10 @@ class NightIntegrationTests {
 
     private HtmlPage follow(String title) throws IOException {
         return open(findInChat(title).get(0).split(LINK, -1)[1]);
+    }
+
+    private static HtmlPage openMessages(HtmlPage incident) throws IOException {
+        return incident.getAnchorByText("See the messages of payments").click();
     }
 
     private HtmlPage open(String path) throws IOException {

@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -379,8 +378,8 @@ class NotificationIntegrationTests {
 
     @Test
     @Tag("variant")
-    void rotatedSecretIsOneIncidentEverywhereAndLeavesAGapThatAPersonCloses(CapturedOutput log) throws IOException {
-        String title = "The secret of ci no longer matches";
+    void rotatedSecretIsOneIncidentEverywhereUntilAPersonDismissesIt(CapturedOutput log) throws IOException {
+        String title = "A wrong secret has blocked events from ci";
         String event = "{\"id\":\"rotated\",\"type\":\"builds.ok\",\"branch\":\"main\"}";
         post(TOKEN, event);
         checkForChanges();
@@ -400,37 +399,50 @@ class NotificationIntegrationTests {
         post("the-new-secret", event);
 
         eventually(() ->
-                assertThat(messagesAbout(title)).singleElement().asString().contains("You can fix it"));
+                assertThat(messagesAbout(title)).singleElement().asString().contains("redeliver everything since"));
         assertThat(log.getOut()).containsOnlyOnce("Incident opened: " + title);
         for (RunningReceiver each : List.of(first, second)) {
-            assertThat(findOpen(each, title).path("count").asInt()).isEqualTo(3);
+            assertThat(findOpen(each, title).path("count").asInt())
+                    .as("also those before the last valid request")
+                    .isEqualTo(6);
             assertThat(asAda(each).get("/actuator/prometheus").text())
                     .contains(gauge("secret-mismatch", "critical", "ci"));
         }
         String page = "/console" + messagesAbout(title).get(0).split(LINK, -1)[1];
         assertThat(first.consolePage(page)).contains(title, "event-receipts.producers.ci");
 
+        post(TOKEN, event); // During the rolling restart, one instance still has the old secret.
+        first.client().post("/webhooks/ci", Map.of("X-Token", "the-new-secret"), event);
         post(TOKEN, event);
-
-        eventually(() -> assertThat(messagesAbout(title))
-                .hasSize(2)
-                .last()
-                .asString()
-                .containsPattern("from .* to .* must be redelivered"));
-        assertThat(first.consolePage(page)).contains("must be redelivered");
-        assertThat(first.consolePage("/console/incidents")).contains(title);
-        assertThat(ada.get("/incidents/closed").text()).containsPattern(title + "[^}]*\"count\":3");
-
-        UUID id = UUID.fromString(
-                findOpen(first, "Events from ci may be missing").path("id").asString());
-        assertThat(first.consolePage("/console/incidents/" + id)).contains("The events have been redelivered");
-        Incidents incidents = first.bean(Incidents.class);
-        assertThat(incidents.confirmRedelivery(incidents.get(id).incident(), 2, "ada", "outdated"))
-                .isFalse();
-        assertThat(incidents.confirmRedelivery(incidents.get(id).incident(), 3, "ada", "sent again"))
-                .isTrue();
+        checkForChanges();
+        assertThat(first.consolePage(page))
+                .contains("Valid requests arrive again", "7 requests", ">Dismiss<")
+                .doesNotContain("chip bad");
         assertThat(ada.get("/incidents").text()).doesNotContain("may be missing");
-        assertThat(first.consolePage("/console/activity")).contains("missing events were redelivered");
+
+        for (int i = 0; i < 3; i++) {
+            post("a-third-secret", event);
+        }
+        checkForChanges();
+        backdate("producer", "failure_from", "name = 'ci'", "61 seconds");
+        eventually(() -> assertThat(messagesAbout(title)).hasSize(2).allMatch(text -> text.contains("Configure the")));
+
+        String dismiss = page.replace("/console", "") + "/dismiss";
+        var json = Map.of("Content-Type", "application/json");
+        assertThat(ada.post(dismiss, json, "{}").status()).isEqualTo(400);
+        assertThat(ada.post(dismiss, json, "{\"reason\":\"outdated\",\"count\":7}")
+                        .status())
+                .isEqualTo(400);
+        assertThat(ada.post(dismiss, json, "{\"reason\":\"redelivered\",\"count\":10}")
+                        .status())
+                .isEqualTo(200);
+
+        eventually(() ->
+                assertThat(messagesAbout(title)).hasSize(3).last().asString().startsWith("Incident closed"));
+        assertThat(first.consolePage(page)).contains(">closed<").doesNotContain(">Dismiss<");
+        assertThat(first.consolePage("/console/incidents")).contains(title);
+        assertThat(ada.get("/incidents/closed").text()).containsPattern(title + "[^}]*\"count\":10");
+        assertThat(first.consolePage("/console/activity")).contains("dismissed an incident");
     }
 
     @Test
@@ -529,7 +541,9 @@ class NotificationIntegrationTests {
         String title = "api does not accept schema version 1 from ci";
         List.of("api.a", "api.b", "api.c").forEach(NotificationIntegrationTests::send);
 
-        assertThat(findOpen(first, title).path("count").asInt()).isEqualTo(3);
+        assertThat(findOpen(first, title).path("count").asInt())
+                .as("also those before the last valid request")
+                .isEqualTo(6);
         eventually(() -> assertThat(messagesAbout(title)).hasSize(1));
         assertThat(first.consolePage("/console" + messagesAbout(title).get(0).split(LINK, -1)[1]))
                 .contains("api.b (1)", "api.c (1)");

@@ -263,10 +263,7 @@ class QueryIntegrationTests {
                     .satisfies(incident -> {
                         assertThat(incident.path("title").stringValue()).isEqualTo("No consumer subscribes to " + type);
                         assertThat(incident.path("count").longValue()).isEqualTo(2);
-                        assertThat(incident.at("/rejections/0/trend")
-                                        .valueStream()
-                                        .mapToLong(JsonNode::longValue)
-                                        .sum())
+                        assertThat(incident.at("/rejections/0/count").longValue())
                                 .isEqualTo(2);
                     });
         }

@@ -112,7 +112,7 @@ class UnhandledTypesIntegrationTests {
             assertThat(running.consolePage(
                             "/console/incident?reason=type-not-in-contract&type=other.1&producer=ci&schemaVersion=1"))
                     .contains("unhandled type", "Stored", "See what arrived")
-                    .doesNotContain(">open<", "Who can fix it");
+                    .doesNotContain(">open<", "Severity");
             assertThat(readAll("/unhandled-types?producer=ci&limit=20"))
                     .hasSize(55)
                     .doesNotHaveDuplicates();

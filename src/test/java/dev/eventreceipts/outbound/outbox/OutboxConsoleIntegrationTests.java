@@ -111,8 +111,7 @@ class OutboxConsoleIntegrationTests {
             assertThat(incident.asNormalizedText()).contains("Next attempt\n2100-01-01", "retried automatically");
             assertThat(incident.asXml()).contains("/console/runbooks#target-unreachable");
             assertThat(open("/console").asNormalizedText())
-                    .contains("circuit breaker open, next attempt at 2100-01-01")
-                    .containsPattern("serial\\s*has to recover");
+                    .contains("circuit breaker open, next attempt at 2100-01-01");
 
             submit(incident, "Send 5 messages again");
 

@@ -6,94 +6,75 @@ import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.rejection.Rejection;
-import dev.eventreceipts.core.rejection.Resolution;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.compatibility.ContractDraft.MissingField;
 import dev.eventreceipts.operations.incident.RejectionGroups;
 import dev.eventreceipts.operations.incident.RejectionGroups.Group;
-import dev.eventreceipts.operations.replay.ReplayJobs;
-import dev.eventreceipts.support.web.ProblemException;
-import dev.eventreceipts.support.web.ProblemType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.springframework.stereotype.Controller;
+import org.springframework.stereotype.Component;
 import org.springframework.ui.Model;
-import org.springframework.web.bind.annotation.GetMapping;
 
-/** The page of an incident about rejected events: why they were rejected, who can fix it, and their replay. */
-@Controller
-class IncidentPage {
+/** Adds to an incident's page why its events were rejected, and how to repair that. */
+@Component
+class IncidentDiagnosis {
 
     private final RejectionGroups incidents;
     private final IncidentEvents events;
     private final RejectionDiagnosis diagnosis;
     private final ContractProposal proposal;
     private final ContractRegistry contracts;
-    private final ReplayJobs replays;
     private final Texts texts;
 
-    IncidentPage(
+    IncidentDiagnosis(
             RejectionGroups incidents,
             IncidentEvents events,
             RejectionDiagnosis diagnosis,
             ContractProposal proposal,
             ContractRegistry contracts,
-            ReplayJobs replays,
             Texts texts) {
         this.incidents = incidents;
         this.events = events;
         this.diagnosis = diagnosis;
         this.proposal = proposal;
         this.contracts = contracts;
-        this.replays = replays;
         this.texts = texts;
     }
 
-    @GetMapping("/console/incident")
-    String show(IncidentCause cause, Model model) {
-        Group incident = incidents
-                .find(cause.toRejectionCause(), Resolution.OPEN)
-                .or(() -> incidents.find(cause.toRejectionCause(), Resolution.RESOLVED, Resolution.DISMISSED))
-                .orElseThrow(() -> new ProblemException(
-                        ProblemType.NOT_FOUND, "There is no such incident, or retention has removed it."));
+    void describe(Group group, Model model) {
+        IncidentCause cause = IncidentCause.of(group);
         ConsumerContract contract = findContract(cause);
         List<Rejection> newest = events.newest(cause);
         boolean isFixed = newest.stream().anyMatch(diagnosis::isFixed);
         model.addAttribute("cause", cause)
-                .addAttribute("incident", incident)
-                .addAttribute("otherTypes", incidents.findOtherTypes(cause.toRejectionCause()))
-                .addAttribute("byProducer", incident.fixedBy().equals("producer"))
+                .addAttribute("group", group)
+                .addAttribute("filter", cause.wholeIncident())
+                .addAttribute("byProducer", group.fixedBy().equals("producer"))
                 .addAttribute("contract", contract)
-                .addAttribute("tried", incident.count() > IncidentEvents.MAX_PREVIEW ? "oldest " : "")
-                .addAttribute("isOpen", !newest.isEmpty()) // A replay may just have closed the last one.
                 .addAttribute("isFixed", isFixed);
-        replays.findLatest().stream()
-                .filter(replay -> cause.filter().equals(replay.selection().rejections()))
-                .findFirst()
-                .ifPresent(replay -> model.addAttribute("replay", replay));
-        if (newest.isEmpty()) {
-            return "incident";
+        if (newest.isEmpty()) { // A replay has just closed the last one.
+            return;
         }
         model.addAttribute("newest", newest.get(0)).addAttribute("why", texts.firstViolation(newest.get(0)));
         boolean isConflict = cause.reason().equals(Reason.IDENTITY_CONFLICT.code());
         if (isFixed) {
             model.addAttribute("forecast", diagnosis.forecast(events.oldest(cause)));
-            return "incident";
+            return;
         }
         model.addAttribute("ids", events.findIds(cause))
-                .addAttribute("hasAllIds", incident.count() <= IncidentEvents.MAX_IDS)
+                .addAttribute("hasAllIds", group.count() <= IncidentEvents.MAX_IDS)
                 .addAttribute("isBatch", events.isBatch(newest.get(0)));
-        List<ValidEvent> samples = isConflict ? List.of() : events.readSamples(cause, incident, newest.get(0));
+        List<ValidEvent> samples = isConflict ? List.of() : events.readSamples(cause, group, newest.get(0));
         if (!samples.isEmpty() && contract == null) {
-            proposal.proposeConsumer(samples.get(0), incident.producer(), model);
+            proposal.proposeConsumer(samples.get(0), group.producer(), model);
         } else if (!samples.isEmpty() && contract != null) {
             explain(cause, contract, newest, samples, model);
         }
-        return "incident";
     }
 
     /** The contract that rejects the events, or another one that subscribes to their type from their producer. */
-    private @Nullable ConsumerContract findContract(IncidentCause cause) {
+    @Nullable
+    ConsumerContract findContract(IncidentCause cause) {
         return contracts.current().all().stream()
                 .filter(each -> cause.consumer().isEmpty()
                         ? !cause.type().isEmpty() && each.subscribesTo(cause.type(), cause.producer())

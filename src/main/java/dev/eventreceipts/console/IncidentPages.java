@@ -1,0 +1,188 @@
+package dev.eventreceipts.console;
+
+import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.rejection.Resolution;
+import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.operations.incident.Incident;
+import dev.eventreceipts.operations.incident.Incidents;
+import dev.eventreceipts.operations.incident.RejectionGroups;
+import dev.eventreceipts.operations.incident.RejectionGroups.Group;
+import dev.eventreceipts.operations.replay.Dismissals;
+import dev.eventreceipts.operations.replay.ReplayJob;
+import dev.eventreceipts.operations.replay.ReplayJobs;
+import dev.eventreceipts.operations.replay.Selection;
+import dev.eventreceipts.operations.search.RejectionFilter;
+import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.security.Operators;
+import dev.eventreceipts.support.web.Page;
+import dev.eventreceipts.support.web.Paging;
+import dev.eventreceipts.support.web.ProblemException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BinaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Controller;
+import org.springframework.ui.Model;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.servlet.mvc.support.RedirectAttributes;
+
+/** The page of an incident of any kind, its buttons, and the list of closed incidents. */
+@Controller
+@RequestMapping("/console")
+class IncidentPages {
+
+    private final Incidents incidents;
+    private final RejectionGroups groups;
+    private final IncidentDiagnosis diagnosis;
+    private final ContractRegistry contracts;
+    private final ReplayJobs replays;
+    private final Dismissals dismissals;
+    private final DatabaseClock clock;
+
+    IncidentPages(
+            Incidents incidents,
+            RejectionGroups groups,
+            IncidentDiagnosis diagnosis,
+            ContractRegistry contracts,
+            ReplayJobs replays,
+            Dismissals dismissals,
+            DatabaseClock clock) {
+        this.incidents = incidents;
+        this.groups = groups;
+        this.diagnosis = diagnosis;
+        this.contracts = contracts;
+        this.replays = replays;
+        this.dismissals = dismissals;
+        this.clock = clock;
+    }
+
+    @GetMapping("/incidents")
+    String closed(Paging paging, Model model) {
+        Page<Incident> page = paging.cut(incidents.findClosedSince(Instant.EPOCH));
+        model.addAttribute("incidents", page.items()).addAttribute("next", OverviewPage.nextAddress(page));
+        return "closed-incidents";
+    }
+
+    /** @param type which event type to explain; by default the most frequent one */
+    @GetMapping("/incidents/{id}")
+    String incident(@PathVariable UUID id, @RequestParam(required = false) @Nullable String type, Model model) {
+        model.addAttribute("shownAt", clock.instant());
+        Incidents.Item item = incidents.get(id);
+        Incident incident = item.incident();
+        List<Group> rejected = item.rejections();
+        model.addAttribute("incident", incident)
+                .addAttribute(
+                        "title",
+                        rejected.isEmpty() ? incident.title() : rejected.get(0).title())
+                .addAttribute("address", addressOf(id))
+                .addAttribute("groups", rejected)
+                .addAttribute("count", rejected.size() == 1 ? rejected.get(0).count() : incident.count())
+                .addAttribute("consumers", findConsumers(incident));
+        rejected.stream()
+                .filter(group -> Objects.equals(group.type(), type))
+                .findFirst()
+                .or(() -> rejected.stream().findFirst())
+                .ifPresent(group -> diagnosis.describe(group, model));
+        Instant start = rejected.stream()
+                .map(Group::firstSeenAt)
+                .reduce(incident.startedAt(), BinaryOperator.minBy(Instant::compareTo));
+        addReplay(incident.cause(), start, Objects.requireNonNullElse(incident.closedAt(), Instant.MAX), model);
+        return "incident";
+    }
+
+    /**
+     * The events of an unhandled type have the same page. They are found by their cause, because they have no incident.
+     */
+    @GetMapping("/incident")
+    String storedEvents(IncidentCause cause, Model model) {
+        Optional<Incident> open = incidents.findOpen(cause.toRejectionCause());
+        if (open.isPresent()) {
+            return incident(open.get().id(), cause.type(), model);
+        }
+        model.addAttribute("shownAt", clock.instant());
+        Group group = groups.find(cause.toRejectionCause(), Resolution.OPEN)
+                .or(() -> groups.find(cause.toRejectionCause(), Resolution.RESOLVED, Resolution.DISMISSED))
+                .orElseThrow(() -> ProblemException.notFound("incident"));
+        model.addAttribute("title", group.title())
+                .addAttribute("address", cause.address(""))
+                .addAttribute("count", group.count());
+        diagnosis.describe(group, model);
+        addReplay(cause.incidentKey(), group.firstSeenAt(), Instant.MAX, model);
+        return "incident";
+    }
+
+    /** The consumers whose pages have the incident's messages. */
+    private List<String> findConsumers(Incident incident) {
+        return contracts.current().all().stream()
+                .filter(contract -> switch (incident.kind()) {
+                    case CONSUMER_STALLED, TARGET_UNREACHABLE, MESSAGES_NEED_DECISION ->
+                        incident.subject().equals(contract.deliverTo());
+                    default -> false;
+                })
+                .map(ConsumerContract::id)
+                .sorted()
+                .toList();
+    }
+
+    /** Adds the latest replay of this cause that ran in this period. Others belong to another incident. */
+    private void addReplay(String incidentKey, Instant from, Instant until, Model model) {
+        for (ReplayJob replay : replays.findLatest()) {
+            RejectionFilter filter = replay.selection().rejections();
+            boolean ranInPeriod = replay.createdAt().isBefore(until)
+                    && Objects.requireNonNullElse(replay.endedAt(), Instant.MAX).isAfter(from);
+            if (filter != null
+                    && ranInPeriod
+                    && IncidentCause.of(filter).incidentKey().equals(incidentKey)) {
+                model.addAttribute("replay", replay)
+                        .addAttribute("contract", diagnosis.findContract(IncidentCause.of(filter)));
+                return;
+            }
+        }
+    }
+
+    @PostMapping("/incident/replay")
+    String replay(IncidentCause cause) {
+        String page = findPage(cause);
+        replays.start(
+                Selection.ofRejections(cause.wholeIncident()), ReplayJobs.DEFAULT_RATE, Operators.actingAs(null), null);
+        return "redirect:" + page;
+    }
+
+    /** @param shownAt when the page was made; the operator has not seen later events */
+    @PostMapping("/incident/dismiss")
+    String dismissEvents(
+            IncidentCause cause, @RequestParam String why, @RequestParam Instant shownAt, RedirectAttributes redirect) {
+        String page = findPage(cause);
+        if (!dismissals
+                .dismissAll(cause.wholeIncident().withTo(shownAt), Operators.actingAs(null), why)
+                .hasEnded()) {
+            redirect.addAttribute("dismissing", true);
+        }
+        return "redirect:" + page;
+    }
+
+    @PostMapping("/incidents/{id}/dismiss")
+    String dismissGap(
+            @PathVariable UUID id, @RequestParam(required = false) @Nullable Long count, @RequestParam String reason) {
+        boolean isClosed = incidents.dismiss(id, count, Operators.actingAs(null), reason);
+        return "redirect:" + addressOf(id) + (isClosed ? "" : "?changed=true");
+    }
+
+    private String findPage(IncidentCause cause) {
+        return incidents
+                .findOpen(cause.toRejectionCause())
+                .map(open -> addressOf(open.id()))
+                .orElse(cause.address(""));
+    }
+
+    static String addressOf(UUID incident) {
+        return "/console/incidents/" + incident;
+    }
+}
