@@ -1,8 +1,6 @@
 package dev.eventreceipts.console;
 
-import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.rejection.Resolution;
-import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.incident.Incident;
 import dev.eventreceipts.operations.incident.Incidents;
 import dev.eventreceipts.operations.incident.RejectionGroups;
@@ -41,7 +39,6 @@ class IncidentPages {
     private final Incidents incidents;
     private final RejectionGroups groups;
     private final IncidentDiagnosis diagnosis;
-    private final ContractRegistry contracts;
     private final ReplayJobs replays;
     private final Dismissals dismissals;
     private final DatabaseClock clock;
@@ -50,14 +47,12 @@ class IncidentPages {
             Incidents incidents,
             RejectionGroups groups,
             IncidentDiagnosis diagnosis,
-            ContractRegistry contracts,
             ReplayJobs replays,
             Dismissals dismissals,
             DatabaseClock clock) {
         this.incidents = incidents;
         this.groups = groups;
         this.diagnosis = diagnosis;
-        this.contracts = contracts;
         this.replays = replays;
         this.dismissals = dismissals;
         this.clock = clock;
@@ -83,8 +78,7 @@ class IncidentPages {
                         rejected.isEmpty() ? incident.title() : rejected.get(0).title())
                 .addAttribute("address", addressOf(id))
                 .addAttribute("groups", rejected)
-                .addAttribute("count", rejected.size() == 1 ? rejected.get(0).count() : incident.count())
-                .addAttribute("consumers", findConsumers(incident));
+                .addAttribute("count", rejected.size() == 1 ? rejected.get(0).count() : incident.count());
         rejected.stream()
                 .filter(group -> Objects.equals(group.type(), type))
                 .findFirst()
@@ -116,19 +110,6 @@ class IncidentPages {
         diagnosis.describe(group, model);
         addReplay(cause.incidentKey(), group.firstSeenAt(), Instant.MAX, model);
         return "incident";
-    }
-
-    /** The consumers whose pages have the incident's messages. */
-    private List<String> findConsumers(Incident incident) {
-        return contracts.current().all().stream()
-                .filter(contract -> switch (incident.kind()) {
-                    case CONSUMER_STALLED, TARGET_UNREACHABLE, MESSAGES_NEED_DECISION ->
-                        incident.subject().equals(contract.deliverTo());
-                    default -> false;
-                })
-                .map(ConsumerContract::id)
-                .sorted()
-                .toList();
     }
 
     /** Adds the latest replay of this cause that ran in this period. Others belong to another incident. */

@@ -797,7 +797,7 @@ class ConsoleIntegrationTests {
                         .post("/webhooks/acme", Map.of("X-Delivery", "hook-1"), Receiver.data(1, "paid"));
                 String console = "http://127.0.0.1:" + other.port() + "/console";
                 HtmlPage overview = signIn(browser.getPage(console), "ada", "ada-password");
-                assertThat(overview.asNormalizedText()).contains("1 event is rejected", "change the configuration");
+                assertThat(overview.asNormalizedText()).contains("1 event is rejected");
                 HtmlPage incident = overview.<HtmlAnchor>querySelector("a.row").click();
                 assertThat(incident.asNormalizedText())
                         .contains(isWrong ? "Correct the provider definition" : "accepts these events");

@@ -134,11 +134,8 @@ class NightBrowserTests {
         logIn();
         reloadUntil("2 open incidents", "63 messages need a decision", "200 unhandled types");
 
-        click("Messages for billing need a decision", "See the messages of");
-        click(
-                "See the messages of",
-                "60 messages may have arrived: status 500",
-                "3 messages may have arrived: No answer");
+        click("Messages for billing need a decision", "See the messages");
+        click("See the messages", "60 messages may have arrived: status 500", "3 messages may have arrived: No answer");
         assertThat(browser.findElement(By.cssSelector(".timeline a")).getCssValue("text-decoration-line"))
                 .isEqualTo("underline");
         inspect("target");

@@ -88,6 +88,14 @@ public record Incident(
         return kind == IncidentKind.SECRET_MISMATCH || (kind == IncidentKind.EVENTS_MISSING && cause.isEmpty());
     }
 
+    /** Whether its subject is a target. */
+    @JsonIgnore
+    public boolean isAboutMessages() {
+        return kind == IncidentKind.CONSUMER_STALLED
+                || kind == IncidentKind.TARGET_UNREACHABLE
+                || kind == IncidentKind.MESSAGES_NEED_DECISION;
+    }
+
     Key key() {
         return new Key(kind, subject, cause);
     }

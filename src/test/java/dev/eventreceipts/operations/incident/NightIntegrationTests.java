@@ -323,7 +323,7 @@ class NightIntegrationTests {
     }
 
     private static HtmlPage openMessages(HtmlPage incident) throws IOException {
-        return incident.getAnchorByText("See the messages of payments").click();
+        return incident.getAnchorByText("See the messages").click();
     }
 
     private HtmlPage open(String path) throws IOException {
