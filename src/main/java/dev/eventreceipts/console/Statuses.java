@@ -4,6 +4,9 @@ import dev.eventreceipts.console.Chart.Axis;
 import dev.eventreceipts.console.Chart.Layer;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.detection.IncidentKind;
+import dev.eventreceipts.core.ledger.ReceiptQueries;
+import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.core.revision.RevisionPeriod;
 import dev.eventreceipts.core.traffic.Measure;
 import dev.eventreceipts.core.traffic.ProducerActivity;
 import dev.eventreceipts.core.traffic.Traffic;
@@ -14,9 +17,10 @@ import dev.eventreceipts.operations.incident.Incidents;
 import dev.eventreceipts.operations.incident.RejectionGroups;
 import dev.eventreceipts.outbound.outbox.TargetStatus;
 import dev.eventreceipts.support.database.DatabaseClock;
-import java.time.Duration;
+import dev.eventreceipts.support.web.Position;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,6 +36,11 @@ class Statuses {
     private static final Set<IncidentKind> OF_TARGETS =
             Set.of(IncidentKind.CONSUMER_STALLED, IncidentKind.TARGET_UNREACHABLE, IncidentKind.MESSAGES_NEED_DECISION);
 
+    /** A revision that has filtered this many events, and passed none, probably has a wrong condition. */
+    private static final int MANY_FILTERED = 20;
+
+    private final ContractRegistry contracts;
+    private final ReceiptQueries receipts;
     private final Traffic traffic;
     private final ProducerActivity activity;
     private final Incidents incidents;
@@ -39,11 +48,15 @@ class Statuses {
     private final DatabaseClock clock;
 
     Statuses(
+            ContractRegistry contracts,
+            ReceiptQueries receipts,
             Traffic traffic,
             ProducerActivity activity,
             Incidents incidents,
             RejectionGroups rejections,
             DatabaseClock clock) {
+        this.contracts = contracts;
+        this.receipts = receipts;
         this.traffic = traffic;
         this.activity = activity;
         this.incidents = incidents;
@@ -59,6 +72,7 @@ class Statuses {
      * @param lastEventAt null if no event has come lately
      * @param lastHour how many events came in the last hour, without duplicates
      * @param unauthorized how many requests of the last hour had a wrong signature or token
+     * @param effect null for a producer
      * @param target null for a producer, and for a consumer without a target
      */
     record Status(
@@ -67,6 +81,7 @@ class Statuses {
             @Nullable Instant lastEventAt,
             long lastHour,
             long unauthorized,
+            @Nullable Effect effect,
             Chart trend,
             @Nullable TargetStatus target) {
 
@@ -77,6 +92,14 @@ class Statuses {
                     .sum();
         }
     }
+
+    /**
+     * What became of a consumer's events in the last hour.
+     *
+     * @param delivered for a consumer without a target, how many events it has recorded and not filtered
+     * @param filtersAll whether the active revision has filtered all of many events, at any time
+     */
+    record Effect(long delivered, long filtered, boolean filtersAll) {}
 
     /** Reads what the statuses of all producers and consumers need, so that a page's cost does not grow with them. */
     Snapshot read() {
@@ -95,11 +118,15 @@ class Statuses {
                 .toList();
         private final Map<String, Instant> lastOfProducer = new HashMap<>(activity.findLastEvents());
         private final Map<String, Instant> lastOfConsumer = new HashMap<>();
+        private final Set<String> filtering = new HashSet<>();
 
         private Snapshot() {
-            for (LastReceipt last : traffic.findLastReceipts(now.minus(Duration.ofDays(30)))) {
+            for (LastReceipt last : traffic.findLastReceipts(now)) {
                 lastOfProducer.merge(Objects.toString(last.producer(), ""), last.at(), Statuses::later);
                 lastOfConsumer.merge(last.consumer(), last.at(), Statuses::later);
+                if (last.filtered()) {
+                    filtering.add(last.consumer());
+                }
             }
         }
 
@@ -111,6 +138,7 @@ class Statuses {
                     lastOfProducer.get(name),
                     total(name, Measure.ACCEPTED, Measure.UNHANDLED, Measure.REJECTED),
                     total(name, Measure.UNAUTHORIZED),
+                    null,
                     Chart.of(axis, Layer.OF_PRODUCER, sums.getOrDefault(name, List.of()), own),
                     null);
         }
@@ -124,8 +152,39 @@ class Statuses {
                     lastOfConsumer.get(id),
                     total(id, Measure.ACCEPTED_BY_CONSUMER, Measure.REJECTED_BY_CONSUMER),
                     0,
+                    findEffect(contract),
                     Chart.of(axis, layersOf(contract), sums.getOrDefault(id, List.of()), own),
                     target);
+        }
+
+        private Effect findEffect(ConsumerContract contract) {
+            String id = contract.id();
+            long filtered = total(id, Measure.FILTERED);
+            long delivered = contract.deliverTo() == null
+                    ? Math.max(0, total(id, Measure.ACCEPTED_BY_CONSUMER) - filtered)
+                    : total(id, Measure.DELIVERED);
+            return new Effect(delivered, filtered, filtering.contains(id) && hasFilteredAll(id));
+        }
+
+        private boolean hasFilteredAll(String consumer) {
+            Instant activeSince = contracts.periods().stream()
+                    .filter(period -> period.consumer().equals(consumer))
+                    .map(RevisionPeriod::from)
+                    .reduce(Instant.EPOCH, Statuses::later);
+            List<Traffic.Row> kinds =
+                    traffic.find(new Traffic.Filter(consumer, null, null, null, null, activeSince, null)).stream()
+                            .filter(row -> row.last().isAfter(activeSince))
+                            .toList();
+            if (!kinds.stream().allMatch(row -> row.kind().filtered())) {
+                return false;
+            }
+            // The counter of a kind includes the events of earlier revisions.
+            int filtered = kinds.stream()
+                    .limit(MANY_FILTERED)
+                    .mapToInt(row -> receipts.findNewestOfKind(row.id(), activeSince, Position.END, MANY_FILTERED)
+                            .size())
+                    .sum();
+            return filtered >= MANY_FILTERED;
         }
 
         private long total(String name, Measure... measures) {

@@ -71,8 +71,9 @@ class OverviewIntegrationTests {
 
         assertThat(row("stripe")).matches("stripe healthy .* UTC 2 none");
         assertThat(row("github")).matches("github 2 unhandled types healthy 1 unauthorized request .* UTC 4 none");
-        assertThat(row("extend-subscriptions")).isEqualTo("extend-subscriptions no recent events 0 none");
-        await().untilAsserted(() -> assertThat(row("book-invoices")).matches(".* to billing healthy .* UTC 2 none"));
+        assertThat(row("extend-subscriptions")).isEqualTo("extend-subscriptions no recent events 0 recorded none");
+        await().untilAsserted(() ->
+                assertThat(row("book-invoices")).matches(".* to billing healthy .* UTC 2 delivered none"));
         assertThat(text("/console/chart", ".legend")).isEqualTo("accepted 3 duplicates 1 unhandled 3 unauthorized 1");
         assertThat(text("/console/chart?producer=stripe&hours=24", ".legend")).isEqualTo("accepted 2 duplicates 1");
         assertThat(open("/console/chart").querySelectorAll(".alarm")).isEmpty();

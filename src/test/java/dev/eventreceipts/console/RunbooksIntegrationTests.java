@@ -46,7 +46,7 @@ class RunbooksIntegrationTests {
     @ParameterizedTest
     @EnumSource
     void everyKindOfIncidentHasARunbook(IncidentKind kind) {
-        assertThat(findRunbook(kind.toString())).contains(kind.severity());
+        assertThat(findRunbook(kind.toString())).contains(kind.isAlwaysCritical() ? "critical" : "warning");
     }
 
     @Test

@@ -13,7 +13,7 @@ public enum IncidentKind {
     SECRET_MISMATCH(true),
 
     /** A message is overdue by a minute, and no other incident explains it. The subject is its target. */
-    CONSUMER_STALLED(true),
+    CONSUMER_STALLED(false),
 
     /** A target does not answer, or no running instance has it. */
     TARGET_UNREACHABLE(true),
@@ -36,9 +36,9 @@ public enum IncidentKind {
         this.isCritical = isCritical;
     }
 
-    /** {@code critical} if events are being lost or held up in bulk, otherwise {@code warning}. */
-    public String severity() {
-        return isCritical ? "critical" : "warning";
+    /** Whether this kind means that events are lost or have stopped. The other kinds are judged by their effect. */
+    public boolean isAlwaysCritical() {
+        return isCritical;
     }
 
     public static IncidentKind fromCode(String code) {

@@ -122,6 +122,18 @@ public class RejectionQueries {
                 .isPresent();
     }
 
+    /** The first open rejections with this cause after this time: when each was first seen, by its id. */
+    public Map<UUID, Instant> findOpenAfter(RejectionCause cause, Instant time, int limit) {
+        Map<UUID, Instant> found = new LinkedHashMap<>();
+        jdbc.sql("""
+                        select id, first_seen_at from event_receipts_rejection
+                        where resolution = 'open' and cause = ? and first_seen_at > ?
+                        order by resolution, cause, first_seen_at limit ?""").params(cause.hash(), time.atOffset(ZoneOffset.UTC), limit).query(row -> {
+            found.put(row.getObject(1, UUID.class), row.getTimestamp(2).toInstant());
+        });
+        return found;
+    }
+
     /** The event types of open rejections. */
     public List<String> findOpenTypes(Limit limit) {
         return jdbc.sql("""

@@ -25,6 +25,9 @@ public enum Measure {
     ACCEPTED_BY_CONSUMER,
     REJECTED_BY_CONSUMER,
 
+    /** Those of the accepted events that did not meet the contract's {@code when}. */
+    FILTERED,
+
     /** Messages that the target has confirmed for the first time. */
     DELIVERED,
 

@@ -165,16 +165,19 @@ public class Traffic {
     }
 
     /** When a consumer last recorded an event of a producer. */
-    public record LastReceipt(@Nullable String producer, String consumer, Instant at) {}
+    public record LastReceipt(@Nullable String producer, String consumer, boolean filtered, Instant at) {}
 
-    /** The last receipt of each pair of producer and consumer. Months that ended before this time are not read. */
-    public List<LastReceipt> findLastReceipts(Instant since) {
+    /** The last filtered and unfiltered receipt of each producer and consumer, in this month and the one before. */
+    public List<LastReceipt> findLastReceipts(Instant now) {
         return jdbc.sql("""
-                        select producer, consumer, max(last_at) from event_receipts_traffic
-                        where period >= ? and events > 0 group by producer, consumer""")
-                .param(ReceiptKind.periodOf(since))
+                        select producer, consumer, filtered, max(last_at) from event_receipts_traffic
+                        where period >= ? and events > 0 group by producer, consumer, filtered""")
+                .param(ReceiptKind.periodOf(now).minusMonths(1))
                 .query((row, number) -> new LastReceipt(
-                        row.getString(1), row.getString(2), row.getTimestamp(3).toInstant()))
+                        row.getString(1),
+                        row.getString(2),
+                        row.getBoolean(3),
+                        row.getTimestamp(4).toInstant()))
                 .list();
     }
 

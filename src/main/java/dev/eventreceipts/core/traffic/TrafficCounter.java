@@ -5,6 +5,7 @@ import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.database.Dialect;
 import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.database.SqlWriter;
+import dev.eventreceipts.support.host.Schedulers;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -162,7 +163,7 @@ public class TrafficCounter implements AutoCloseable {
      * Adds the counts to the tables. If that fails, they stay for the next time. Does nothing inside a transaction,
      * because it would commit that transaction.
      */
-    @Scheduled(fixedDelay = 3, timeUnit = TimeUnit.SECONDS)
+    @Scheduled(fixedDelay = 3, timeUnit = TimeUnit.SECONDS, scheduler = Schedulers.URGENT)
     void writeCounts() {
         if (TransactionSynchronizationManager.isActualTransactionActive()) {
             return;

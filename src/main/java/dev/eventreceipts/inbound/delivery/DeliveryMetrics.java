@@ -57,7 +57,8 @@ class DeliveryMetrics {
         for (Outcome.Entry entry : outcome.receipts()) {
             DeliveryState state =
                     entry.duplicate() ? DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED : DeliveryState.EFFECT_RECORDED;
-            count(producer, entry.receipt().consumer(), state.text(), NONE);
+            boolean isFiltered = !entry.duplicate() && entry.receipt().filteredBy() != null;
+            count(producer, entry.receipt().consumer(), state.text(), isFiltered ? "filtered" : NONE);
         }
         for (RejectionDetails rejection : outcome.rejections()) {
             // The tag omits the attribute's or field's name, because a producer could create unlimited tag values.

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param subject the name of the producer, consumer or target; empty for invalid events without a producer
  * @param count how many events or requests it concerns; once it is closed, the highest such number
  * @param closedAt null while it is open
- * @param openings more than 1 if it came back within an hour after it had closed
+ * @param escalatedAt since when it is critical because of the {@link SeverityRule}; otherwise null
  * @param unsentEvent the notification about its latest change, until that has been delivered
  */
 public record Incident(
@@ -29,24 +29,28 @@ public record Incident(
         @JsonIgnore long maxCount,
         Instant startedAt,
         @Nullable Instant closedAt,
-        int openings,
+        @JsonIgnore @Nullable Instant escalatedAt,
         @JsonIgnore Notified notified,
         @JsonIgnore @Nullable String unsentEvent) {
 
-    /** How long a closed incident opens again instead of a new one, and counts towards the limits of notifications. */
+    /** How long a closed incident counts towards the limits of notifications. */
     private static final Duration RECENT = Duration.ofHours(1);
 
-    /** A target may be unreachable for this long without a notification, as during its restart or a rollout. */
+    /** A target may restart, and its backlog may drain, for this long without a notification. */
     private static final Duration GRACE_PERIOD = Duration.ofSeconds(15);
+
+    /** An incident stays critical for at least this long, so that occasional successes do not make it flap. */
+    private static final Duration MIN_ESCALATION = Duration.ofMinutes(15);
 
     /** What the latest notification about an incident has said. */
     enum Notified {
         NOTHING,
         OPENED,
+        ESCALATED,
         CLOSED
     }
 
-    /** What identifies an incident among the open and recent ones. */
+    /** What identifies an incident among the open ones. */
     record Key(IncidentKind kind, String subject, String cause) {
 
         static Key of(Finding finding) {
@@ -66,7 +70,7 @@ public record Incident(
                 found.count(),
                 found.since(),
                 null,
-                1,
+                null,
                 Notified.NOTHING,
                 null);
     }
@@ -74,7 +78,11 @@ public record Incident(
     /** {@code critical} or {@code warning}. */
     @JsonProperty
     public String severity() {
-        return kind.severity();
+        return isCritical() ? "critical" : "warning";
+    }
+
+    boolean isCritical() {
+        return kind.isAlwaysCritical() || escalatedAt != null;
     }
 
     @JsonIgnore
@@ -91,14 +99,10 @@ public record Incident(
     }
 
     boolean isInGracePeriod(Instant time) {
-        return kind == IncidentKind.TARGET_UNREACHABLE
+        return (kind == IncidentKind.TARGET_UNREACHABLE || kind == IncidentKind.CONSUMER_STALLED)
                 && startedAt.plus(GRACE_PERIOD).isAfter(time);
     }
 
-    /**
-     * Takes the current values, and opens the incident again if it is closed. If it closed within its grace period, it
-     * gets a new one.
-     */
     Incident update(Finding found) {
         return new Incident(
                 id,
@@ -109,9 +113,9 @@ public record Incident(
                 found.detail(),
                 found.count(),
                 Math.max(maxCount, found.count()),
-                closedAt != null && isInGracePeriod(closedAt) ? found.since() : startedAt,
+                startedAt,
                 null,
-                isOpen() ? openings : openings + 1,
+                escalatedAt,
                 notified,
                 unsentEvent);
     }
@@ -128,13 +132,38 @@ public record Incident(
                 maxCount,
                 startedAt,
                 now,
-                openings,
+                escalatedAt,
                 notified,
                 unsentEvent);
     }
 
+    /** @param haveEventsStopped the verdict of the {@link SeverityRule} */
+    Incident withSeverity(boolean haveEventsStopped, Instant now) {
+        if (haveEventsStopped) {
+            return isCritical() ? this : with(now, notified, unsentEvent);
+        }
+        boolean hasRecovered = isOpen()
+                && escalatedAt != null
+                && escalatedAt.plus(MIN_ESCALATION).isBefore(now);
+        return hasRecovered
+                ? with(null, notified == Notified.ESCALATED ? Notified.OPENED : notified, unsentEvent)
+                : this;
+    }
+
+    /** What a notification would say now. */
+    Notified news() {
+        if (!isOpen()) {
+            return Notified.CLOSED;
+        }
+        return escalatedAt == null ? Notified.OPENED : Notified.ESCALATED;
+    }
+
     /** @param event null if no consumer subscribes to it */
     Incident withNotification(@Nullable String event) {
+        return with(escalatedAt, news(), event);
+    }
+
+    private Incident with(@Nullable Instant escalatedAt, Notified notified, @Nullable String event) {
         return new Incident(
                 id,
                 kind,
@@ -146,8 +175,8 @@ public record Incident(
                 maxCount,
                 startedAt,
                 closedAt,
-                openings,
-                isOpen() ? Notified.OPENED : Notified.CLOSED,
+                escalatedAt,
+                notified,
                 event);
     }
 
@@ -162,10 +191,16 @@ public record Incident(
                 : "It lasted %s.".formatted(period);
     }
 
-    /** The text for the log and for chats. */
-    String announcement() {
-        return "Incident %s: %s. %s"
-                .formatted(isOpen() ? "opened" : "closed", title, explanation())
+    /**
+     * The text for the log and for chats.
+     *
+     * @param isFirst whether nothing has been said about the incident yet
+     */
+    String announcement(boolean isFirst) {
+        String change = isFirst ? "opened" : "is now critical";
+        String effect = news() == Notified.ESCALATED ? "No event succeeds. " : "";
+        return "Incident %s: %s. %s%s"
+                .formatted(isOpen() ? change : "closed", title, effect, explanation())
                 .strip();
     }
 }

@@ -35,9 +35,9 @@ import org.springframework.util.StringUtils;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Logs one warning when an incident opens, and one line when it closes. The warning about rejections also names an
- * event, what is wrong with it, and the proposed fix. The first event of an {@linkplain UnhandledTypes unhandled type}
- * is not an incident, but is described in the same way at level INFO.
+ * Logs one warning when an incident opens or becomes critical, and one line when it closes. The warning about
+ * rejections also names an event, what is wrong with it, and the proposed fix. The first event of an
+ * {@linkplain UnhandledTypes unhandled type} is not an incident, but is described in the same way at level INFO.
  *
  * <p>Senders choose types and versions, so they can cause any number of incidents. The log is therefore rate-limited,
  * for each subject separately, so that a flood of other incidents does not hide a consumer's own.
@@ -86,13 +86,13 @@ class IncidentLog {
         this.unhandled = unhandled;
     }
 
-    void logChange(Incident incident) {
-        if (!tryAcquireLine(incident.kind(), incident.subject(), incident.isOpen())) {
+    void logChange(Incident incident, boolean isNew) {
+        if (!tryAcquireLine(incident.kind(), incident.subject(), incident.news())) {
             if (incident.isOpen() && limitOf(List.of("flood"), 1).tryConsume(1)) {
                 log.warn("There are more new incidents than this log lists in a minute. The console shows them all");
             }
         } else if (!incident.isOpen()) {
-            log.info("{}", printable(incident.announcement()));
+            log.info("{}", printable(incident.announcement(isNew)));
         } else {
             String example = groups.findCauses(incident).stream()
                     .findFirst()
@@ -101,7 +101,7 @@ class IncidentLog {
                     .flatMap(rejections::findById)
                     .map(first -> " " + describe(first))
                     .orElse("");
-            log.warn("{}", printable(incident.announcement() + example));
+            log.warn("{}", printable(incident.announcement(isNew) + example));
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.eventreceipts.operations.incident;
 
-import dev.eventreceipts.core.detection.IncidentHistory;
 import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.operations.incident.Incident.Notified;
 import dev.eventreceipts.support.database.Database;
@@ -14,10 +13,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -26,7 +23,7 @@ import org.springframework.stereotype.Component;
 
 /** Stores incidents. Only the {@link IncidentWatcher} opens and closes them. */
 @Component
-class IncidentTable implements IncidentHistory {
+class IncidentTable {
 
     private static final Duration RETENTION = Duration.ofDays(30);
     private static final int BATCH_SIZE = 1_000;
@@ -54,17 +51,9 @@ class IncidentTable implements IncidentHistory {
         return select("closed_at > ? order by closed_at desc limit ?", SqlValues.timestamp(time), limit);
     }
 
-    @Override
-    public Set<String> findCauses(IncidentKind kind, String subject, Instant since) {
-        String condition = "(closed_at is null or closed_at > ?) and kind = ? and subject = ?";
-        return select(condition, SqlValues.timestamp(since), kind.toString(), subject).stream()
-                .map(Incident::cause)
-                .collect(Collectors.toSet());
-    }
-
     private List<Incident> select(String condition, Object... values) {
         String select = """
-                select id, kind, subject, cause, title, detail, event_count, max_count, started_at, closed_at, openings,
+                select id, kind, subject, cause, title, detail, event_count, max_count, started_at, closed_at, escalated_at,
                     notified, unsent_event
                 from event_receipts_incident where\s""";
         return jdbc.query(select + condition, IncidentTable::read, values);
@@ -82,7 +71,7 @@ class IncidentTable implements IncidentHistory {
                 row.getLong("max_count"),
                 SqlValues.readInstant(row, "started_at"),
                 row.getObject("closed_at") == null ? null : SqlValues.readInstant(row, "closed_at"),
-                row.getInt("openings"),
+                row.getObject("escalated_at") == null ? null : SqlValues.readInstant(row, "escalated_at"),
                 Notified.valueOf(row.getString("notified")),
                 row.getString("unsent_event"));
     }
@@ -96,11 +85,11 @@ class IncidentTable implements IncidentHistory {
     boolean store(long version, List<Incident> incidents) {
         String insert = """
                 insert into event_receipts_incident (kind, subject, cause, title, detail, event_count, max_count,
-                    started_at, closed_at, openings, notified, unsent_event, id)
+                    started_at, closed_at, escalated_at, notified, unsent_event, id)
                 values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)""";
         String update = """
                 update event_receipts_incident set kind = ?, subject = ?, cause = ?, title = ?, detail = ?, event_count = ?,
-                    max_count = ?, started_at = ?, closed_at = ?, openings = ?, notified = ?, unsent_event = ?
+                    max_count = ?, started_at = ?, closed_at = ?, escalated_at = ?, notified = ?, unsent_event = ?
                 where id = ?""";
         JdbcClient client = JdbcClient.create(jdbc);
         return database.inWriteTransaction(() -> {
@@ -128,7 +117,7 @@ class IncidentTable implements IncidentHistory {
                 each.maxCount(),
                 SqlValues.timestamp(each.startedAt()),
                 each.closedAt() == null ? null : SqlValues.timestamp(each.closedAt()),
-                each.openings(),
+                each.escalatedAt() == null ? null : SqlValues.timestamp(each.escalatedAt()),
                 each.notified().name(),
                 each.unsentEvent(),
                 each.id());

@@ -58,6 +58,7 @@ class IncidentWatcher {
     private static final Logger log = LoggerFactory.getLogger(IncidentWatcher.class);
 
     private final List<IncidentDetector> detectors;
+    private final SeverityRule severity;
     private final IncidentTable table;
     private final IncidentLog incidentLog;
     private final Notifier notifier;
@@ -73,12 +74,14 @@ class IncidentWatcher {
 
     IncidentWatcher(
             List<IncidentDetector> detectors,
+            SeverityRule severity,
             IncidentTable table,
             IncidentLog incidentLog,
             Notifier notifier,
             DatabaseClock clock,
             MeterRegistry registry) {
         this.detectors = detectors;
+        this.severity = severity;
         this.table = table;
         this.incidentLog = incidentLog;
         this.notifier = notifier;
@@ -158,7 +161,13 @@ class IncidentWatcher {
                 failure = e;
             }
         }
-        List<Incident> after = notifier.addNotifications(apply(found, before.values(), failure == null, now), now);
+        List<Incident> current = apply(found, before.values(), failure == null, now);
+        try {
+            current = severity.apply(current, now);
+        } catch (RuntimeException e) { // The incidents are still reported, with the severity that they had.
+            failure = e;
+        }
+        List<Incident> after = notifier.addNotifications(current, now);
         List<Incident> changed = after.stream()
                 .filter(each -> !each.equals(before.get(each.id())))
                 .sorted(Comparator.comparing(Incident::kind))
@@ -169,8 +178,9 @@ class IncidentWatcher {
         }
         for (Incident incident : changed) {
             Incident previous = before.put(incident.id(), incident);
-            if (previous == null || previous.isOpen() != incident.isOpen()) {
-                incidentLog.logChange(incident);
+            boolean hasRisen = previous != null && !previous.isCritical() && incident.isCritical();
+            if (previous == null || previous.isOpen() != incident.isOpen() || hasRisen) {
+                incidentLog.logChange(incident, previous == null);
             }
         }
         updateGauge(before.values());
@@ -188,7 +198,7 @@ class IncidentWatcher {
             Map<Incident.Key, Finding> found, Collection<Incident> stored, boolean mayClose, Instant now) {
         List<Incident> result = new ArrayList<>();
         for (Incident incident : stored) {
-            Finding finding = incident.isOpenOrRecent(now) ? found.remove(incident.key()) : null;
+            Finding finding = incident.isOpen() ? found.remove(incident.key()) : null;
             if (finding != null) {
                 result.add(incident.update(finding));
             } else {

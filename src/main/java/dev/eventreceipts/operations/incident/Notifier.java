@@ -19,7 +19,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Makes a notification when an incident has opened or closed, and delivers it.
+ * Makes a notification when an incident has opened, become critical or closed, and delivers it. A rise in severity has
+ * the type {@link #OPENED} again, so that a pager needs only that type.
  *
  * <p>Each change causes one notification, however many instances run: the event is stored with the incident. Any
  * instance then delivers that event, and the ledger deduplicates further deliveries.
@@ -29,9 +30,6 @@ class Notifier {
 
     static final String OPENED = OwnEvents.TYPE_PREFIX + "incident.opened";
     static final String CLOSED = OwnEvents.TYPE_PREFIX + "incident.closed";
-
-    /** An incident that has opened this often is flapping. Its closing is reported only after an hour. */
-    private static final int FLAPPING_THRESHOLD = 3;
 
     /** Limits the active notifications per kind and subject, because senders can cause any number of incidents. */
     private static final int MAX_PER_SUBJECT = 10;
@@ -60,12 +58,12 @@ class Notifier {
         Map<List<Object>, Integer> active = new HashMap<>();
         incidents.stream()
                 .filter(each -> each.notified() != Notified.NOTHING && each.isOpenOrRecent(now))
-                .forEach(each -> active.merge(List.of(each.kind(), each.subject()), 1, Integer::sum));
+                .forEach(each -> active.merge(limitOf(each), 1, Integer::sum));
         List<Incident> result = new ArrayList<>();
         for (Incident incident : incidents) {
             boolean isDue = incident.unsentEvent() == null && isDue(incident, now);
             int place = isDue && incident.notified() == Notified.NOTHING
-                    ? active.merge(List.of(incident.kind(), incident.subject()), 1, Integer::sum)
+                    ? active.merge(limitOf(incident), 1, Integer::sum)
                     : 0;
             result.add(
                     isDue && place <= MAX_PER_SUBJECT
@@ -75,23 +73,25 @@ class Notifier {
         return result;
     }
 
+    /** Each severity has its own limit, so that a flood of warnings does not hold back a critical incident. */
+    private static List<Object> limitOf(Incident incident) {
+        return List.of(incident.kind(), incident.subject(), incident.severity());
+    }
+
     private static boolean isDue(Incident incident, Instant now) {
         if (!incident.isOpen()) {
-            return incident.notified() == Notified.OPENED
-                    && (incident.openings() < FLAPPING_THRESHOLD || !incident.isOpenOrRecent(now));
+            return incident.notified() == Notified.OPENED || incident.notified() == Notified.ESCALATED;
         }
         // A notification about rejected notifications would be rejected too.
-        return incident.notified() != Notified.OPENED
+        return incident.notified() != incident.news()
                 && !incident.isInGracePeriod(now)
                 && !RejectionGroups.isAboutOwnEvents(incident);
     }
 
     private Incident addNotification(Incident incident, boolean isLast, Instant now) {
-        String text = incident.announcement();
+        String text = incident.announcement(incident.notified() == Notified.NOTHING);
         if (isLast) {
             text += " Further incidents like this one are shown only in the console for now.";
-        } else if (incident.isOpen() && incident.openings() >= FLAPPING_THRESHOLD) {
-            text += " It is flapping, so its end is reported only after it has been closed for an hour.";
         }
         return incident.withNotification(hasSubscriber(typeOf(incident)) ? toEvent(incident, text, now) : null);
     }

@@ -46,15 +46,16 @@ class MessageCounts {
     }
 
     /** The last attempt of a message. */
-    record Failure(String result, boolean isUnavailable, MessageState state, Instant failedAt, Instant changedAt) {}
+    record Failure(
+            String result,
+            boolean isUnavailable,
+            MessageState state,
+            Instant failedAt,
+            Instant changedAt,
+            Instant firstFailedAt) {}
 
     /** @param hasFailedHead whether it waits behind a message whose last attempt has failed */
-    record Overdue(
-            String consumer,
-            MessageState state,
-            Instant since,
-            @Nullable UUID orderingKey,
-            boolean hasFailedHead) {}
+    record Overdue(String consumer, MessageState state, Instant since, boolean hasFailedHead) {}
 
     MessageCounts(JdbcTemplate jdbc) {
         this.jdbc = JdbcClient.create(jdbc);
@@ -96,15 +97,19 @@ class MessageCounts {
 
     /** Whether the target itself, and not an operator, has confirmed a message since this time. */
     boolean hasSucceededSince(String target, Instant since) {
+        return findFirstSuccess(target, since).isPresent();
+    }
+
+    Optional<Instant> findFirstSuccess(String target, Instant since) {
         return jdbc.sql("""
-                        select count(*) > 0 from (
-                            select outcome from event_receipts_outbox
+                        select changed_at from (
+                            select outcome, changed_at from event_receipts_outbox
                             where state = 'confirmed' and target = ? and changed_at > ?
                             order by state, target, changed_at limit 1000) confirmed
-                        where outcome = 'CONFIRMED'""")
+                        where outcome = 'CONFIRMED' order by changed_at limit 1""")
                 .params(target, SqlValues.timestamp(since))
-                .query(Boolean.class)
-                .single();
+                .query((row, number) -> getInstant(row, 1))
+                .optional();
     }
 
     /** The HTTP status that goes with the result of a cause's uncertain messages; null if they had no response. */
@@ -208,7 +213,8 @@ class MessageCounts {
     /** The unfinished messages of a target that have failed last, the latest first. */
     List<Failure> findLastFailures(String target, int limit) {
         return jdbc.sql("""
-                        select result, unavailable, state, failed_at, changed_at from event_receipts_outbox
+                        select result, unavailable, state, failed_at, changed_at, coalesce(first_failed_at, failed_at)
+                        from event_receipts_outbox
                         where target = ? and failed_at is not null order by target desc, failed_at desc limit ?""")
                 .params(target, limit)
                 .query((row, number) -> new Failure(
@@ -216,7 +222,8 @@ class MessageCounts {
                         row.getBoolean(2),
                         MessageState.parse(row.getString(3)),
                         getInstant(row, 4),
-                        getInstant(row, 5)))
+                        getInstant(row, 5),
+                        getInstant(row, 6)))
                 .list();
     }
 
@@ -229,15 +236,15 @@ class MessageCounts {
      */
     List<Overdue> findOverdue(String target, List<String> consumers, Instant before) {
         String pending = """
-                select consumer, state, due_at, ordering_key, false from event_receipts_outbox
+                select consumer, state, due_at, false from event_receipts_outbox
                 where target = :target and consumer = :consumer and state = 'pending' and retry = %s and due_at < :before
                 order by target, consumer, state, retry, due_at limit :limit""";
         String sending = """
-                select consumer, state, due_at, ordering_key, false from event_receipts_outbox
+                select consumer, state, due_at, false from event_receipts_outbox
                 where target = :target and state = 'sending' and retry = false and due_at < :before
                 order by target, state, retry, due_at limit :limit""";
         String waiting = """
-                select consumer, state, changed_at, ordering_key,
+                select consumer, state, changed_at,
                     (select h.failed_at from event_receipts_outbox h where h.head_of = w.ordering_key) is not null
                 from (select consumer, state, changed_at, ordering_key, failed_at from event_receipts_outbox
                     where state = 'waiting' and target = :target and changed_at < :before
@@ -258,8 +265,7 @@ class MessageCounts {
                                 row.getString(1),
                                 MessageState.parse(row.getString(2)),
                                 getInstant(row, 3),
-                                row.getObject(4, UUID.class),
-                                row.getBoolean(5)))
+                                row.getBoolean(4)))
                         .list()
                         .stream())
                 .toList();

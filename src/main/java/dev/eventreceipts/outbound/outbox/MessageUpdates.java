@@ -68,6 +68,7 @@ class MessageUpdates {
     private static final String END_ATTEMPT = """
             state = :state, due_at = %s, check_at = %s, retry = true, %s, unavailable = :unavailable,
             changed_at = case when :state = 'pending' then changed_at else (select current_timestamp) end,
+            first_failed_at = case when :state <> 'confirmed' then coalesce(first_failed_at, (select current_timestamp)) end,
             failed_at = case when :state <> 'confirmed' then (select current_timestamp) end""".formatted(inSeconds(":delay"), inSeconds(":releaseKeyAfter"), RESULT);
 
     private final NamedParameterJdbcTemplate batches;

@@ -2,7 +2,6 @@ package dev.eventreceipts.outbound.outbox;
 
 import dev.eventreceipts.core.detection.Finding;
 import dev.eventreceipts.core.detection.IncidentDetector;
-import dev.eventreceipts.core.detection.IncidentHistory;
 import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.outbound.outbox.MessageCounts.Failure;
 import dev.eventreceipts.outbound.outbox.MessageCounts.Group;
@@ -13,14 +12,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.UUID;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,23 +36,17 @@ class OutboxDetector implements IncidentDetector {
 
     private final MessageCounts counts;
     private final MessageRoutes routes;
-    private final IncidentHistory history;
     private final DatabaseClock clock;
 
-    /** When each key was last blocked. The history does not show that while other messages keep the incident open. */
-    private final Map<UUID, Instant> blockedAt = new HashMap<>();
-
-    OutboxDetector(MessageCounts counts, MessageRoutes routes, IncidentHistory history, DatabaseClock clock) {
+    OutboxDetector(MessageCounts counts, MessageRoutes routes, DatabaseClock clock) {
         this.counts = counts;
         this.routes = routes;
-        this.history = history;
         this.clock = clock;
     }
 
     @Override
-    public synchronized List<Finding> detect() {
+    public List<Finding> detect() {
         Instant now = clock.instant();
-        blockedAt.values().removeIf(time -> time.plus(OVERDUE).isBefore(now));
         List<String> targets = counts.findGroups(MessageState.UNFINISHED).stream()
                 .map(Group::target)
                 .distinct()
@@ -77,14 +65,9 @@ class OutboxDetector implements IncidentDetector {
             List<Failure> lastFailures =
                     causes.isEmpty() ? List.of() : counts.findLastFailures(target, CircuitBreaker.FAILURES_UNTIL_OPEN);
             Optional<Finding> outage = findOutage(target, lastFailures, now);
-            boolean hasFailedSinceOutage = outage.isEmpty()
-                    && !lastFailures.isEmpty()
-                    && !history.findCauses(
-                                    IncidentKind.TARGET_UNREACHABLE,
-                                    target,
-                                    lastFailures.get(0).failedAt())
-                            .contains("");
-            Optional<Finding> undecided = findUndecided(target, causes, hasFailedSinceOutage, now);
+            boolean areRetriesFailing =
+                    outage.isEmpty() && lastFailures.stream().anyMatch(each -> hasFailedByItself(target, each));
+            Optional<Finding> undecided = findUndecided(target, causes, areRetriesFailing, now);
             List<Finding> stranded = withoutTarget.stream()
                     .filter(cause -> cause.target().equals(target))
                     .map(OutboxDetector::describeMissingTarget)
@@ -134,14 +117,21 @@ class OutboxDetector implements IncidentDetector {
                         start));
     }
 
+    /** Whether no outage explains a failure: the target has answered this message, or others between its attempts. */
+    private boolean hasFailedByItself(String target, Failure failure) {
+        return !failure.isUnavailable()
+                || counts.findFirstSuccess(target, failure.firstFailedAt())
+                        .filter(failure.failedAt()::isAfter)
+                        .isPresent();
+    }
+
     /** Messages that are retried count too, unless they have only failed because the target was unreachable. */
-    private Optional<Finding> findUndecided(
-            String target, List<Cause> causes, boolean hasFailedSinceOutage, Instant now) {
+    private Optional<Finding> findUndecided(String target, List<Cause> causes, boolean areRetriesFailing, Instant now) {
         boolean isDecisionNeeded =
                 causes.stream().anyMatch(cause -> cause.needsDecision().value() > 0);
         List<Cause> relevant = causes.stream()
                 .filter(cause -> cause.needsDecision().value() > 0
-                        || (hasFailedSinceOutage
+                        || (areRetriesFailing
                                 && cause.since().plus(RETRY_PERIOD).isBefore(now)))
                 .toList();
         if (relevant.isEmpty()) {
@@ -163,34 +153,13 @@ class OutboxDetector implements IncidentDetector {
                 relevant.stream().map(Cause::since).reduce(now, BinaryOperator.minBy(Comparator.naturalOrder()))));
     }
 
-    /**
-     * The backlog of an outage, of a consumer without its target, or of a blocked key gets a minute to drain, so that
-     * one problem is not reported a second time as a stall.
-     *
-     * @param areFailuresReported whether an incident explains why messages wait behind a failed one
-     */
+    /** @param areFailuresReported whether an incident explains why messages wait behind a failed one */
     private Optional<Finding> findStall(
             String target, List<Finding> stranded, boolean areFailuresReported, Instant now) {
-        Instant before = now.minus(OVERDUE);
-        List<Overdue> all = counts.findOverdue(target, routes.findConsumersWithPending(target), before);
-        if (all.isEmpty()) {
-            return Optional.empty();
-        }
-        // The cause is a consumer, or empty for the whole target.
-        Set<String> heldUp = new HashSet<>(history.findCauses(IncidentKind.TARGET_UNREACHABLE, target, before));
-        stranded.forEach(each -> heldUp.add(each.cause()));
-        boolean areKeysDraining = !areFailuresReported
-                && !history.findCauses(IncidentKind.MESSAGES_NEED_DECISION, target, before)
-                        .isEmpty();
-        all.stream()
-                .filter(each -> areFailuresReported && each.hasFailedHead())
-                .forEach(each -> blockedAt.put(Objects.requireNonNull(each.orderingKey()), now));
-        List<Overdue> unexplained = all.stream()
-                .filter(each -> !heldUp.contains("") && !heldUp.contains(each.consumer()))
-                .filter(each -> each.state() != MessageState.WAITING
-                        || !(areKeysDraining || blockedAt.containsKey(each.orderingKey())))
-                .toList();
-        return unexplained.stream()
+        List<String> withoutTarget = stranded.stream().map(Finding::cause).toList();
+        return counts.findOverdue(target, routes.findConsumersWithPending(target), now.minus(OVERDUE)).stream()
+                .filter(each -> !withoutTarget.contains(each.consumer()))
+                .filter(each -> !(areFailuresReported && each.hasFailedHead()))
                 .min(Comparator.comparing(Overdue::since))
                 .map(oldest -> new Finding(
                         IncidentKind.CONSUMER_STALLED,
@@ -199,6 +168,6 @@ class OutboxDetector implements IncidentDetector {
                         "A message of the consumer %s is still %s, although it was due at %s. Check that the instances work, and that %s keeps up."
                                 .formatted(oldest.consumer(), oldest.state(), Finding.format(oldest.since()), target),
                         counts.count(target, MessageState.ON_THE_WAY).value(),
-                        oldest.since()));
+                        now));
     }
 }

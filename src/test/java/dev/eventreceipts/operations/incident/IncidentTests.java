@@ -10,23 +10,32 @@ import org.junit.jupiter.api.Test;
 class IncidentTests {
 
     private static final Instant START = Instant.parse("2026-01-01T03:00:00Z");
-    private static final Instant LATER = START.plusSeconds(600);
+
+    private final Incident critical = Incident.open(
+                    new Finding(IncidentKind.EVENTS_REJECTED, "payments", "Rejected", "", 5, START))
+            .withSeverity(true, START)
+            .withNotification(null);
 
     @Test
-    void secondRestartOfATargetGetsItsOwnGracePeriod() {
-        Incident restart = Incident.open(outage(START)).close(START.plusSeconds(5));
-
-        assertThat(restart.update(outage(LATER)).startedAt()).isEqualTo(LATER);
+    void occasionalSuccessDoesNotLowerTheSeverity() {
+        assertThat(critical.withSeverity(false, START.plusSeconds(600))).isEqualTo(critical);
     }
 
     @Test
-    void longerOutageKeepsItsStartWhenItComesBack() {
-        Incident outage = Incident.open(outage(START)).close(START.plusSeconds(60));
+    void recoveryIsSilentAndTheNextRiseIsNotified() {
+        Incident recovered = critical.withSeverity(false, START.plusSeconds(1_000));
+        assertThat(recovered.severity()).isEqualTo("warning");
+        assertThat(recovered.news()).isEqualTo(recovered.notified());
 
-        assertThat(outage.update(outage(LATER)).startedAt()).isEqualTo(START);
+        Incident again = recovered.withSeverity(true, START.plusSeconds(2_000));
+        assertThat(again.news()).isNotEqualTo(again.notified());
     }
 
-    private static Finding outage(Instant since) {
-        return new Finding(IncidentKind.TARGET_UNREACHABLE, "billing", "Events do not reach billing", "", 5, since);
+    @Test
+    void closedIncidentKeepsItsSeverity() {
+        assertThat(critical.close(START)
+                        .withSeverity(false, START.plusSeconds(1_000))
+                        .severity())
+                .isEqualTo("critical");
     }
 }

@@ -62,6 +62,7 @@ class NightIntegrationTests {
         WORKS,
         FAILS_BEFORE_ITS_EFFECT,
         FAILS_AFTER_ITS_EFFECT,
+        REJECTS,
         IS_DOWN
     }
 
@@ -78,6 +79,7 @@ class NightIntegrationTests {
 
     private volatile Billing billing = Billing.WORKS;
     private String stripeSecret = STRIPE_SECRET;
+    private String apiVersion = "2024-06-20";
     private int turn;
 
     @TempDir
@@ -159,11 +161,64 @@ class NightIntegrationTests {
         }
     }
 
+    @Test
+    void warningsBecomeCriticalOnceWhenAllPaymentsStop() throws Exception {
+        billingMayRespond.complete(null);
+        Files.writeString(
+                contracts.resolve("payments.yaml"), PAYMENTS + "accepts: [{ version: 1, name: '2024-06-20' }]");
+        awaitRevision(2);
+
+        String undecided = "Messages for billing need a decision";
+        billing = Billing.REJECTS;
+        pay(1);
+        awaitOpened(undecided, "messages-need-decision", "warning", "billing");
+        billing = Billing.FAILS_BEFORE_ITS_EFFECT;
+        pay(5);
+        awaitCritical(undecided, "messages-need-decision", "billing");
+
+        billing = Billing.WORKS;
+        pay(1);
+        eventually(() ->
+                assertThat(asAda(next()).get("/outbox?state=confirmed").text()).contains(sent.get(sent.size() - 1)));
+
+        String rejected = "payments does not accept schema version 2025-03-31.basil from stripe";
+        apiVersion = "2025-03-31.basil";
+        pay(1);
+        awaitOpened(rejected, "events-rejected", "warning", "payments");
+        pay(5);
+        awaitCritical(rejected, "events-rejected", "payments");
+
+        assertThat(chat).hasSize(4);
+    }
+
+    private void awaitCritical(String title, String kind, String subject) {
+        passTime("outbox", "changed_at", "state = 'confirmed'");
+        passTime("outbox", "first_failed_at", "first_failed_at is not null");
+        passTime("rejection", "first_seen_at", "true");
+        assertThat(awaitReport("Incident is now critical: " + title)).contains("No event succeeds.");
+        eventually(() -> assertThat(instances)
+                .allSatisfy(each -> assertThat(
+                                asAda(each).get("/actuator/prometheus").text())
+                        .contains("kind=\"%s\",severity=\"critical\",subject=\"%s\"} 1".formatted(kind, subject))
+                        .doesNotContain("severity=\"warning\"")));
+    }
+
+    private String readRowOfPayments() throws IOException {
+        return open("/console")
+                .getAnchorByText("payments")
+                .getEnclosingElement("tr")
+                .asNormalizedText();
+    }
+
     private void billingHangs() throws Exception {
         String title = "Messages for billing are overdue";
         pay(4);
         openIssues(1);
         passTime("outbox", "due_at", "target = 'billing' and state = 'pending'");
+        eventually(() -> {
+            passTime("incident", "started_at", "kind = 'consumer-stalled'");
+            assertThat(findInChat(title)).isNotEmpty();
+        });
 
         assertThat(awaitOpened(title, "consumer-stalled", "critical", "billing").asNormalizedText())
                 .contains(title, "A message of the consumer payments is still pending");
@@ -247,14 +302,20 @@ class NightIntegrationTests {
     private void wrongFilterIsDeployedAndRolledBack() throws Exception {
         Files.writeString(contracts.resolve("payments.yaml"), PAYMENTS + "when: [/livemode=false]");
         awaitRevision(2);
-        pay(4);
+        pay(20);
+        eventually(() -> assertThat(readRowOfPayments())
+                .contains("filters all events", " delivered", "20 filtered")
+                .doesNotContain("healthy"));
+        assertThat(asAda(next()).get("/actuator/prometheus").text())
+                .contains("consumer=\"payments\",producer=\"stripe\",reason=\"filtered\"");
 
         Files.writeString(contracts.resolve("payments.yaml"), PAYMENTS);
         awaitRevision(3);
+        assertThat(readRowOfPayments()).contains("healthy");
         pay(2);
 
-        eventually(() -> assertThat(effects).hasSize(sent.size() - 4));
-        press(press(open("/console/consumer?id=payments"), "Count events"), "Replay 4 events");
+        eventually(() -> assertThat(effects).hasSize(sent.size() - 20));
+        press(press(open("/console/consumer?id=payments"), "Count events"), "Replay 20 events");
         awaitAllEffects();
     }
 
@@ -385,7 +446,7 @@ class NightIntegrationTests {
     /** Returns whether the receiver has acknowledged it. */
     private boolean deliverPayment(String id) {
         String body = """
-                {"id":"%s","type":"invoice.paid","created":1764547200,"livemode":true,"data":{"object":{"id":"in_1"}}}""".formatted(id);
+                {"id":"%s","type":"invoice.paid","created":1764547200,"api_version":"%s","livemode":true,"data":{"object":{"id":"in_1"}}}""".formatted(id, apiVersion);
         long now = Instant.now().getEpochSecond();
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
@@ -411,7 +472,14 @@ class NightIntegrationTests {
         } else if (behaviour == Billing.WORKS || behaviour == Billing.FAILS_AFTER_ITS_EFFECT) {
             effects.add(request.getRequestHeaders().getFirst("ce-id"));
         }
-        request.sendResponseHeaders(behaviour == Billing.WORKS ? 200 : behaviour == Billing.IS_DOWN ? 429 : 500, -1);
+        int status =
+                switch (behaviour) {
+                    case WORKS -> 200;
+                    case REJECTS -> 422;
+                    case IS_DOWN -> 429;
+                    case FAILS_BEFORE_ITS_EFFECT, FAILS_AFTER_ITS_EFFECT -> 500;
+                };
+        request.sendResponseHeaders(status, -1);
         request.close();
     }
 }

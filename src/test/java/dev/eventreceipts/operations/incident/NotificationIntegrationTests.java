@@ -238,6 +238,7 @@ class NotificationIntegrationTests {
         });
         var watcher = new IncidentWatcher(
                 detectors,
+                second.bean(SeverityRule.class),
                 second.bean(IncidentTable.class),
                 second.bean(IncidentLog.class),
                 second.bean(Notifier.class),
@@ -287,9 +288,10 @@ class NotificationIntegrationTests {
 
     @Test
     @Tag("variant")
-    void floodOfIncidentsCausesAtMostTenNotifications() {
+    void floodOfIncidentsCausesAtMostTenWarningsAndOneCriticalNotification() {
         for (int i = 0; i < 10; i++) {
             send("flood." + i);
+            post(TOKEN, "{\"id\":\"good-%d\",\"type\":\"flood.ok\",\"branch\":\"main\"}".formatted(i));
         }
         eventually(() -> assertThat(messagesAbout("flood finds")).hasSize(10));
 
@@ -297,23 +299,31 @@ class NotificationIntegrationTests {
         checkForChanges();
 
         assertThat(countNotificationsAbout("flood finds")).isEqualTo(10);
+
+        for (int i = 0; i < 5; i++) {
+            send("flood.more");
+        }
+        eventually(() -> assertThat(messagesAbout("flood.more"))
+                .singleElement()
+                .asString()
+                .contains("No event succeeds"));
     }
 
     @Test
     @Tag("variant")
-    void endOfAFlappingIncidentIsReportedAfterAnHour() {
-        for (int i = 0; i < 5; i++) {
+    void laterFailureIsANewIncidentAndFlappingIsLimited() {
+        for (int i = 0; i < 12; i++) {
             Response rejected = send("flaps.again");
             checkForChanges();
             dismiss(rejected);
             checkForChanges();
         }
-        assertThat(countNotificationsAbout("flaps finds")).isEqualTo(5);
 
-        backdate("incident", "closed_at", "subject = 'flaps'", "61 minutes");
-
-        eventually(() -> assertThat(messagesAbout("flaps finds").stream().map(text -> text.substring(9, 15)))
-                .containsExactly("opened", "closed", "opened", "closed", "opened", "closed"));
+        assertThat(ada.get("/incidents/closed").body().findValuesAsString("subject"))
+                .filteredOn("flaps"::equals)
+                .hasSize(12);
+        assertThat(countNotificationsAbout("opened: flaps finds")).isEqualTo(10);
+        assertThat(countNotificationsAbout("closed: flaps finds")).isEqualTo(10);
     }
 
     @Test
@@ -458,9 +468,8 @@ class NotificationIntegrationTests {
         assertThat(messagesAbout("Messages for billing")).hasSize(1);
     }
 
-    /** Otherwise, one instance would open these incidents again and again, and the other would close them. */
     @Test
-    void instanceThatStartsAfterAnOutageDoesNotReportItsBacklog(CapturedOutput log) {
+    void backlogOfAnOutageIsOnlyAWarningWhileMessagesSucceed(CapturedOutput log) {
         String outage = "Events do not reach shipping";
         String update = "update event_receipts_outbox set %s where receipt = '%s'";
         List<String> ids = Stream.generate(() -> send("parcel").at("/receipts/0/id"))
@@ -477,15 +486,12 @@ class NotificationIntegrationTests {
         PostgresServer.execute(database, update.formatted(waiting, ids.get(0)));
         PostgresServer.execute(database, update.formatted(confirmed, ids.get(1)));
         eventually(() -> assertThat(ada.get("/incidents").text()).doesNotContain(outage));
-        backdate("incident", "closed_at", "subject = 'shipping'", "-1 hour"); // The restart may take a minute.
 
-        first.close();
-        first = startFirst();
-        checkForChanges();
-
-        assertThat(log.getOut()).doesNotContain("Messages for shipping");
-        backdate("incident", "closed_at", "subject = 'shipping'", "61 seconds");
-        assertThat(findOpen(first, "Messages for shipping are overdue")).isNotNull();
+        String stall = "Messages for shipping are overdue";
+        assertThat(findOpen(first, stall).path("severity").asString()).isEqualTo("warning");
+        assertThat(log.getOut()).doesNotContain("Messages for shipping keep failing");
+        backdate("outbox", "changed_at", "target = 'shipping' and state = 'confirmed'", "61 seconds");
+        assertThat(findOpen(second, stall).path("severity").asString()).isEqualTo("critical");
         PostgresServer.execute(database, "delete from event_receipts_outbox where target = 'shipping'");
     }
 

@@ -17,6 +17,12 @@ create index event_receipts_outbox_by_lease on event_receipts_outbox (target, re
 create index event_receipts_outbox_by_result on event_receipts_outbox (target, result, state, changed_at, receipt)
     where failed_at is not null;
 create index event_receipts_outbox_by_failure on event_receipts_outbox (target, failed_at) where failed_at is not null;
+create index event_receipts_outbox_by_first_failure on event_receipts_outbox (consumer, first_failed_at)
+    where failed_at is not null and first_failed_at is not null;
+
+-- The last success of each consumer, also if it shares its target with busier ones.
+create index event_receipts_outbox_by_success on event_receipts_outbox (consumer, changed_at)
+    where outcome = 'CONFIRMED' and state = 'confirmed';
 
 -- A message without order never enters these indexes.
 create index event_receipts_outbox_by_ordering_key

@@ -1,0 +1,207 @@
+package dev.eventreceipts.operations.incident;
+
+import dev.eventreceipts.core.cloudevent.Ids;
+import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.detection.IncidentKind;
+import dev.eventreceipts.core.rejection.RejectionCause;
+import dev.eventreceipts.core.rejection.RejectionQueries;
+import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.core.traffic.Traffic;
+import dev.eventreceipts.core.traffic.Traffic.LastReceipt;
+import dev.eventreceipts.outbound.outbox.ConsumerResults;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Predicate;
+import org.springframework.stereotype.Component;
+
+/**
+ * Decides which warnings are critical: if several events in a row fail or are rejected for a consumer, and none
+ * succeeds, its incident is critical, whatever the cause.
+ *
+ * <p>An event counts once, at its first failure, so retries and redeliveries add nothing. Filtered events and
+ * duplicates are neither failures nor successes. Everything is read from the database, so all instances agree.
+ */
+@Component
+class SeverityRule {
+
+    private static final int FAILURES_IN_A_ROW = 5;
+
+    /** Gives the events that arrived between the failures time to succeed, and all instances time to count them. */
+    private static final Duration MIN_DURATION = Duration.ofSeconds(15);
+
+    /** Overdue messages have no failures to count. They have stopped if nothing has succeeded for this long. */
+    private static final Duration STANDSTILL = Duration.ofMinutes(1);
+
+    /** Senders can create any number of causes, so only those of a consumer's newest incidents are read. */
+    private static final int MAX_CAUSES = 20;
+
+    /** One event has several rejections if its deliveries differ. */
+    private static final int MAX_REJECTIONS_PER_CAUSE = 100;
+
+    private final ContractRegistry contracts;
+    private final ConsumerResults messages;
+    private final RejectionGroups groups;
+    private final RejectionQueries rejections;
+    private final Traffic traffic;
+
+    private record Failure(UUID event, Instant at, Incident incident) {}
+
+    SeverityRule(
+            ContractRegistry contracts,
+            ConsumerResults messages,
+            RejectionGroups groups,
+            RejectionQueries rejections,
+            Traffic traffic) {
+        this.contracts = contracts;
+        this.messages = messages;
+        this.groups = groups;
+        this.rejections = rejections;
+        this.traffic = traffic;
+    }
+
+    /** Returns the incidents with the severity that they should have now. */
+    List<Incident> apply(List<Incident> incidents, Instant now) {
+        List<Incident> open = incidents.stream().filter(Incident::isOpen).toList();
+        Set<Incident> critical = open.isEmpty() ? Set.of() : new Check(open, now).findCritical();
+        return incidents.stream()
+                .map(each -> each.withSeverity(critical.contains(each), now))
+                .toList();
+    }
+
+    private final class Check {
+
+        private final List<Incident> open;
+        private final Instant now;
+        private final Map<RejectionCause, Incident> byCause = new LinkedHashMap<>();
+        private final List<LastReceipt> lastReceipts;
+
+        Check(List<Incident> open, Instant now) {
+            this.open = open;
+            this.now = now;
+            open.stream()
+                    .sorted(Comparator.comparing(Incident::startedAt).reversed().thenComparing(Incident::id))
+                    .forEach(each -> groups.findCauses(each).forEach(cause -> byCause.put(cause, each)));
+            this.lastReceipts = byCause.isEmpty() ? List.of() : traffic.findLastReceipts(now);
+        }
+
+        Set<Incident> findCritical() {
+            Set<Incident> critical = new HashSet<>();
+            for (ConsumerContract consumer : contracts.current().all()) {
+                judge(findFailuresOf(consumer)).ifPresent(critical::add);
+            }
+            lastReceipts.stream()
+                    .map(last -> Objects.toString(last.producer(), ""))
+                    .distinct()
+                    .forEach(producer -> judge(findFailuresOfProducer(producer)).ifPresent(critical::add));
+            open.stream().filter(this::isStandstill).forEach(critical::add);
+            return critical;
+        }
+
+        /**
+         * @param failures those since the last success
+         * @return the incident that has most of the first failures, so that one problem pages once
+         */
+        private Optional<Incident> judge(List<Failure> failures) {
+            Set<UUID> events = new HashSet<>();
+            List<Failure> inARow = failures.stream()
+                    .sorted(Comparator.comparing(Failure::at).thenComparing(Failure::event))
+                    .filter(each -> events.add(each.event()))
+                    .limit(FAILURES_IN_A_ROW)
+                    .toList();
+            if (inARow.size() < FAILURES_IN_A_ROW
+                    || inARow.get(0).at().plus(MIN_DURATION).isAfter(now)) {
+                return Optional.empty();
+            }
+            List<Incident> incidents = inARow.stream().map(Failure::incident).toList();
+            return incidents.stream().max(Comparator.comparing(each -> Collections.frequency(incidents, each)));
+        }
+
+        private List<Failure> findFailuresOf(ConsumerContract consumer) {
+            List<RejectionCause> causes = selectCauses(cause -> isMeantFor(consumer, cause));
+            Optional<Incident> ofMessages = findOfTarget(consumer, IncidentKind.TARGET_UNREACHABLE)
+                    .or(() -> findOfTarget(consumer, IncidentKind.MESSAGES_NEED_DECISION));
+            if (causes.isEmpty() && ofMessages.isEmpty()) {
+                return List.of();
+            }
+            Instant lastSuccess = findLastSuccess(consumer);
+            List<Failure> failures = findRejections(causes, lastSuccess);
+            ofMessages.ifPresent(incident -> messages.findFailuresAfter(
+                            consumer.id(), incident.subject(), lastSuccess, FAILURES_IN_A_ROW)
+                    .forEach((id, at) -> failures.add(new Failure(Ids.lowest(id), at, incident))));
+            return failures;
+        }
+
+        /** If a producer renames its types or sends unreadable events, the consumer that misses them is unknown. */
+        private List<Failure> findFailuresOfProducer(String producer) {
+            return findRejections(
+                    selectCauses(cause ->
+                            cause.consumer() == null && producer.equals(Objects.toString(cause.producer(), ""))),
+                    findLastReceipt(last -> producer.equals(Objects.toString(last.producer(), ""))));
+        }
+
+        private boolean isStandstill(Incident incident) {
+            return incident.kind() == IncidentKind.CONSUMER_STALLED
+                    && contracts.current().all().stream()
+                            .filter(consumer -> incident.subject().equals(consumer.deliverTo()))
+                            .allMatch(consumer ->
+                                    findLastSuccess(consumer).plus(STANDSTILL).isBefore(now));
+        }
+
+        /** Invalid events name no consumer, and neither do those of a type that a revision has dropped. */
+        private boolean isMeantFor(ConsumerContract consumer, RejectionCause cause) {
+            String type = cause.type();
+            if (cause.consumer() != null || type == null) {
+                return consumer.id().equals(cause.consumer());
+            }
+            return contracts.periods().stream()
+                    .anyMatch(period ->
+                            period.consumer().equals(consumer.id()) && period.subscribesTo(type, cause.producer()));
+        }
+
+        private Optional<Incident> findOfTarget(ConsumerContract consumer, IncidentKind kind) {
+            var key = new Incident.Key(kind, Objects.toString(consumer.deliverTo(), ""), "");
+            return open.stream().filter(each -> each.key().equals(key)).findFirst();
+        }
+
+        /** For a consumer without a target, the receipt is the effect. */
+        private Instant findLastSuccess(ConsumerContract consumer) {
+            return consumer.deliverTo() == null
+                    ? findLastReceipt(last -> last.consumer().equals(consumer.id()) && !last.filtered())
+                    : messages.findLastSuccess(consumer.id()).orElse(Instant.EPOCH);
+        }
+
+        private Instant findLastReceipt(Predicate<LastReceipt> condition) {
+            return lastReceipts.stream()
+                    .filter(condition)
+                    .map(LastReceipt::at)
+                    .max(Instant::compareTo)
+                    .orElse(Instant.EPOCH);
+        }
+
+        private List<RejectionCause> selectCauses(Predicate<RejectionCause> condition) {
+            return byCause.keySet().stream().filter(condition).limit(MAX_CAUSES).toList();
+        }
+
+        private List<Failure> findRejections(List<RejectionCause> causes, Instant after) {
+            List<Failure> failures = new ArrayList<>();
+            for (RejectionCause cause : causes) {
+                Incident incident = Objects.requireNonNull(byCause.get(cause));
+                rejections
+                        .findOpenAfter(cause, after, MAX_REJECTIONS_PER_CAUSE)
+                        .forEach((id, at) -> failures.add(new Failure(Ids.lowest(id), at, incident)));
+            }
+            return failures;
+        }
+    }
+}
