@@ -1,5 +1,6 @@
 package dev.eventreceipts.operations.search;
 
+import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.rejection.RejectionQueries;
 import dev.eventreceipts.core.rejection.RejectionQueries.SourceCount;
@@ -86,10 +87,10 @@ public class Usages {
                 .toList();
     }
 
-    /** An invalid event reaches no consumer, but its producer is still one of those who send the type. */
+    /** An invalid event reaches no consumer, but its producer is still one of those who send the type. An event that came before the consumer subscribed was not rejected by it. */
     private static boolean isMeantFor(ConsumerContract contract, SourceCount group) {
         return group.consumer() == null
-                ? contract.subscribesTo(group.type(), group.producer())
+                ? !group.reason().equals(Reason.TYPE_NOT_IN_CONTRACT.code()) && contract.subscribesTo(group.type(), group.producer())
                 : contract.id().equals(group.consumer());
     }
 

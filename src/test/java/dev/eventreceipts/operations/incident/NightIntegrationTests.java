@@ -324,7 +324,7 @@ class NightIntegrationTests {
         reported.add(title);
         awaitReport("Incident opened: " + title);
         for (RunningReceiver each : instances) {
-            assertThat(asAda(each).get("/incidents").body().findValuesAsString("title"))
+            assertThat(asAda(each).get("/incidents").body().path("items")).map(item -> item.path("title").asString())
                     .containsOnlyOnce(title);
             assertThat(asAda(each).get("/actuator/prometheus").text())
                     .contains("event_receipts_incidents_open{kind=\"%s\",severity=\"%s\",subject=\"%s\"} 1"
