@@ -9,11 +9,11 @@ public enum IncidentKind {
     /** Deliveries were not stored, and their producer may not send them again by itself. */
     EVENTS_MISSING(true),
 
-    /** Several wrong signatures came over a minute, and no valid request between them. */
-    SECRET_MISMATCH(true),
+    /** Several wrong signatures came over a minute, and no valid request between them. Open until nothing is missing. */
+    SECRET_MISMATCH(false),
 
     /** A message is overdue by a minute, and no other incident explains it. The subject is its target. */
-    CONSUMER_STALLED(true),
+    CONSUMER_STALLED(false),
 
     /** A target does not answer, or no running instance has it. */
     TARGET_UNREACHABLE(true),
@@ -36,9 +36,9 @@ public enum IncidentKind {
         this.isCritical = isCritical;
     }
 
-    /** {@code critical} if events are being lost or held up in bulk, otherwise {@code warning}. */
-    public String severity() {
-        return isCritical ? "critical" : "warning";
+    /** Whether this kind means that events are lost or have stopped. The other kinds are judged by their effect. */
+    public boolean isAlwaysCritical() {
+        return isCritical;
     }
 
     public static IncidentKind fromCode(String code) {
