@@ -103,12 +103,10 @@ public final class LargeDatabase {
                 /types
                 /console/event?source=urn:checkout:orders&id=old-77
                 /console/consumer?id=orders-projection@1&usage=true
-                /console/outbox
-                /console/outbox?show=done
-                /console/outbox?target=mail&state=uncertain&result=status+503
-                /console/outbox?show=waiting&target=billing&result=unknown
-                /console/outbox?target=billing&type=unknown
-                /console/target?name=billing
+                /console/consumer?id=mail@1&state=UNCERTAIN&result=status+503
+                /console/consumer?id=billing@1&state=PENDING&result=unknown
+                /console/consumer?id=billing@1&state=FAILED
+                /console/consumer?id=billing@1
                 /console/activity""".lines())
                 .toList();
     }

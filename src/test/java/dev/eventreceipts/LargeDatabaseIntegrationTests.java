@@ -267,7 +267,8 @@ class LargeDatabaseIntegrationTests {
         @Order(AFTER_THE_OTHERS)
         void largeDecisionsOfTheConsoleFinishInTheBackground() {
             String decision =
-                    "target=billing&all=matching&decision=DISMISS&confirmed=true&reason=old&seenAt=" + Instant.now();
+                    "consumer=billing@1&target=billing&state=failed&all=true&decision=DISMISS&confirmed=true&reason=old&seenAt="
+                            + Instant.now();
 
             assertThat(submit("/console/outbox", decision))
                     .contains("applied to 1,000 messages at once", "follow in the background");
@@ -417,8 +418,7 @@ class LargeDatabaseIntegrationTests {
                     .map(cause -> cause.path("result").asString() + ": " + cause.path("events") + ", "
                             + cause.path("uncertain"))
                     .containsExactly("status 503: 100000, 3", "status 504: 2, 0", "status 500: 1, 0");
-            assertThat(outage.path("trend")).map(JsonNode::intValue).containsOnly(0, CappedCount.LIMIT);
-            assertThat(receiver.get("/console/target?name=billing").text())
+            assertThat(receiver.get("/console/consumer?id=billing@1").text())
                     .contains("100,000+ messages are waiting", "3 messages may have arrived");
             assertThat(receiver.get("/actuator/prometheus").text())
                     .contains("event_receipts_outbox_messages{state=\"pending\",target=\"billing\"} 100000.0");
@@ -438,17 +438,17 @@ class LargeDatabaseIntegrationTests {
         }
 
         @Test
-        void manyUncertainMessagesAreNotOfferedAsSafeToSendAgain() {
+        void manyUncertainMessagesAreNotOfferedAsSafeToRetry() {
             addMessages(11_000, "'billing', 'billing@1', 'uncertain', 'status 504', now()");
-            assertThat(receiver.get("/console/target?name=billing").text())
+            assertThat(receiver.get("/console/consumer?id=billing@1").text())
                     .contains("11,000 messages may have arrived")
-                    .doesNotContain("Once billing is repaired");
+                    .doesNotContain("Retry now", "failed:");
 
             jdbc.sql(
                             "update event_receipts_outbox set state = 'failed' where cast(receipt as varchar) like '%-000000000001'")
                     .update();
 
-            assertThat(receiver.get("/console/target?name=billing").text()).contains("Send 1 message again");
+            assertThat(receiver.get("/console/consumer?id=billing@1").text()).contains("Retry 1 message");
         }
 
         @Test

@@ -117,6 +117,8 @@ class Texts {
         return Links.to("/console")
                 + path.replaceFirst("^/consumers/.*", "/consumer?id=" + id)
                         .replaceFirst("^/outbox/.*", "/receipts/" + id)
+                        .replaceFirst("^/outbox\\?", "/consumer?")
+                        .replaceFirst("^/outbox$", "/events")
                         .replaceFirst("^/console|(?<=^/events)\\.jsonl$", "")
                         .replaceFirst("^/erasures/.*", "/erasures")
                         .replaceFirst("^/replays/.*", "/replay/" + id);

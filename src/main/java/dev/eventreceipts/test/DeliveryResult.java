@@ -39,7 +39,7 @@ public final class DeliveryResult implements AssertProvider<DeliveryAssert> {
      *
      * @return the outcome of the second request
      */
-    public DeliveryResult sendAgain() {
+    public DeliveryResult redeliver() {
         return send(receiver, request, hint);
     }
 

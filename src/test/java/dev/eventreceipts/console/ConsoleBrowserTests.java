@@ -55,7 +55,6 @@ class ConsoleBrowserTests {
             "rejected", "/console/rejections",
             "consumer-with-target", "/console/consumer?id=payments%401",
             "consumer", "/console/consumer?id=orders-projection%401&usage=true",
-            "outbox", "/console/outbox",
             "activity", "/console/activity",
             "erasures", "/console/erasures",
             "incident",
@@ -121,13 +120,11 @@ class ConsoleBrowserTests {
         PAGES.put("found", "/console/events?q=order-104");
         PAGES.put("runbooks", "/console/runbooks");
         PAGES.put("chart", "/console/chart");
-        PAGES.put("outbox-waiting", "/console/outbox?show=waiting");
         pay("{\"schemaVersion\":1,\"amount\":1,\"customer\":{\"id\":\"cus_1\"}}", 201);
         String failed = await().until(
                         () -> receiver.get("/target-failures").at("/items/0/lastFailed/0/event/id"),
                         id -> !id.isEmpty());
-        PAGES.put("target", "/console/target?name=billing");
-        PAGES.put("outbox-filtered", "/console/outbox?show=waiting&target=billing");
+        PAGES.put("consumer-waiting", "/console/consumer?id=payments%401&state=PENDING");
         PAGES.put("event-attempts", "/console/event?source=" + Receiver.SOURCE + "&id=" + failed);
         browser = new ChromeDriver(
                 new ChromeDriverService.Builder()

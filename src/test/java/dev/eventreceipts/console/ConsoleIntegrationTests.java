@@ -437,18 +437,19 @@ class ConsoleIntegrationTests {
                     .body()
                     .path("items")
                     .isEmpty());
-            HtmlPage outbox = open(browser, "/console/outbox");
-            assertThat(outbox.asNormalizedText()).contains("parcels", "failed", "status 422");
+            HtmlPage consumer = open(browser, "/console/consumer?target=parcels");
+            assertThat(consumer.asNormalizedText()).contains("parcels", "failed", "status 422");
             assertThat(open(browser, "/console").asNormalizedText()).contains("to parcels", "1 to decide");
-            HtmlInput reason = outbox.getElementByName("reason");
+            assertThat(export(consumer.getAnchorByText("List the messages").click(), "CSV"))
+                    .contains("\"parcels\",\"failed\"");
+            consumer = open(browser, "/console/consumer?target=parcels");
+            HtmlInput reason = consumer.getElementByName("reason");
             reason.type("a test parcel");
-            HtmlPage decided = button(outbox, "Never send them").click();
-            assertThat(decided.asNormalizedText()).contains("No message needs a decision");
+            HtmlPage decided = button(consumer, "Dismiss 1 message").click();
+            assertThat(decided.asNormalizedText()).contains("No unfinished messages are left");
             assertThat(open(browser, "/console/activity").asNormalizedText())
                     .contains("dismissed a message: “a test parcel”", " for parcels");
             assertActivityLeadsToPages(browser);
-            assertThat(export(open(browser, "/console/outbox?show=done"), "CSV"))
-                    .contains("\"parcels\",\"dismissed\"");
             assertThat(export(open(browser, "/console/activity"), "JSON lines"))
                     .contains("\"reason\":\"a test parcel\"");
         }

@@ -159,10 +159,7 @@ class DailyQuestionsBrowserTests {
         click(By.linkText("billing"));
         awaitText("main", "Messages for billing need a decision", "Average delay", "100,000");
         inspect("consumer");
-
-        click(By.linkText("See what to do"));
-        awaitText("main", "1 message needs a decision", "an administrator", "status 422", "The account is closed");
-        inspect("target");
+        awaitText("main", "1 message failed: status 422", "The account is closed");
     }
 
     @Test

@@ -138,18 +138,20 @@ class NightBrowserTests {
                 "Messages for billing need a decision",
                 "60 messages may have arrived: status 500",
                 "3 messages may have arrived: No answer");
-        assertThat(browser.findElement(By.cssSelector(".timeline a")).getCssValue("text-decoration-line"))
+        assertThat(browser.findElement(By.linkText("List the messages")).getCssValue("text-decoration-line"))
                 .isEqualTo("underline");
-        inspect("target");
-        sixtyThreeMessagesAreSelectedWithOneClick();
+        inspect("consumer");
+        sixtyMessagesAreSelectedWithOneClick();
         repaired.countDown();
         giveReason("status 500", "billing has space again");
-        click("Send these 60 again", "Send 60 messages again?");
-        click("Send 60 messages again", "billing has recovered, with 3 undelivered messages left");
-        giveReason("No answer", "not in the books");
-        click(By.xpath("//tr[contains(., 'slow-1')]//button[.='Send it again']"), "2 messages may have arrived");
+        click("Retry 60 messages", "Retry 60 messages?");
+        click("Retry 60 messages", "applied to 60 messages");
+        open("/consumer?id=billing@1&state=UNCERTAIN", "Uncertain messages");
+        browser.findElement(By.xpath("//tr[contains(., 'slow-1')]//input")).click();
+        giveReason("Uncertain messages", "not in the books");
+        click("Retry selected", "2 messages may have arrived");
         giveReason("No answer", "found in the books");
-        click("These 2 arrived", "billing has no open incident");
+        click("Confirm 2 messages", "No unfinished messages are left");
 
         click("Overview", "1 open incident");
         click("does not accept schema version 2", "orderId may have moved to /orderNumber");
@@ -174,26 +176,24 @@ class NightBrowserTests {
         open("/event?source=urn:checkout:shop:1&id=evt-renamed-7", "ada replayed it");
         open(
                 "/event?source=urn:checkout:shop:1&id=evt-failed-7",
-                "ada sent it to billing again",
+                "ada retried it for billing",
                 "billing has space again");
-        click("Send it to billing again", "will process them once more");
+        click("Resend to billing", "will process them once more");
         inspect("warning");
 
         producerIsToldWhatOnlyItCanRepair();
     }
 
-    private void sixtyThreeMessagesAreSelectedWithOneClick() {
+    private void sixtyMessagesAreSelectedWithOneClick() {
         By selected = By.cssSelector("[name=message]:checked");
-        for (String list : List.of("/outbox?limit=100", "/outbox?limit=100&target=billing")) {
-            open(list, "Outbox");
-            WebElement all = browser.findElement(By.xpath("//label[contains(., 'Select all')]/input"));
-            all.click();
-            assertThat(browser.findElements(selected)).hasSize(63);
+        open("/consumer?id=billing@1&state=UNCERTAIN&result=status+500&limit=100", "Uncertain messages");
+        WebElement all = browser.findElement(By.xpath("//label[contains(., 'Select all')]/input"));
+        all.click();
+        assertThat(browser.findElements(selected)).hasSize(60);
 
-            browser.findElement(selected).click();
-            assertThat(all.isSelected()).as("all, after one was deselected").isFalse();
-        }
-        open("/target?name=billing", "For example: The disk is full");
+        browser.findElement(selected).click();
+        assertThat(all.isSelected()).as("all, after one was deselected").isFalse();
+        open("/consumer?id=billing@1", "For example: The disk is full");
     }
 
     private void producerIsToldWhatOnlyItCanRepair() {

@@ -184,7 +184,7 @@ class OperatorIntegrationTests {
         for (String action : List.of(
                 rejection + "/dismiss",
                 rejection + "/replay",
-                message + "/confirm",
+                message + "/retry",
                 "/outbox/dismiss?state=failed",
                 replay + "/cancel")) {
             assertThat(receiver.post(action, JSON, "{\"reason\": \"rejected\"}").status())

@@ -318,7 +318,7 @@ class WebhookTesterIntegrationTests {
         DeliveryResult second = webhooks.send("github", "issues", body);
 
         assertThat(second).isHandledBy("triage");
-        assertThat(second.sendAgain()).isDuplicate();
+        assertThat(second.redeliver()).isDuplicate();
     }
 
     @Test

@@ -78,7 +78,7 @@ public record Attempt(
     }
 
     /** With 500 and 503, the target itself says that it has given up. 504, for example, may come from a proxy. */
-    static boolean isReportedError(@Nullable Integer status) {
+    private static boolean isReportedError(@Nullable Integer status) {
         return status != null && (status == 500 || status == 503);
     }
 

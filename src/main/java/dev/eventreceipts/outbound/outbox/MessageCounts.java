@@ -4,7 +4,6 @@ import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.web.CappedCount;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
@@ -107,19 +106,6 @@ class MessageCounts {
                 .single();
     }
 
-    /** The HTTP status that goes with the result of a cause's uncertain messages; null if they had no response. */
-    @Nullable
-    Integer findStatusOfUncertain(Cause cause) {
-        return jdbc.sql("""
-                        select status from event_receipts_outbox
-                        where failed_at is not null and target = ? and result = ? and state = 'uncertain'
-                        order by target, result, state, changed_at limit 1""")
-                .params(cause.target(), cause.result())
-                .query(Integer.class)
-                .optional()
-                .orElse(null);
-    }
-
     /** How many messages wait behind the head of an ordering key. */
     CappedCount countWaiting(UUID orderingKey) {
         String sql = """
@@ -150,29 +136,18 @@ class MessageCounts {
                 .single());
     }
 
-    /**
-     * Counts the unfinished messages of a target by the period of their last change. Above the limit, older messages
-     * are left out.
-     *
-     * @return a count for each period; the first begins at {@code start}
-     */
-    List<Long> countByPeriod(String target, Instant start, Duration period, int periods) {
-        List<Long> counts = new ArrayList<>(Collections.nCopies(periods, 0L));
-        jdbc.sql("""
-                        select period, count(*) from (
-                            select floor((extract(epoch from changed_at) - %d) / %d) as period from event_receipts_outbox
-                            where state in (:states) and target = :target and changed_at >= :start and changed_at < :end
-                            order by state desc, target desc, changed_at desc limit :limit) counted
-                        group by period""".formatted(start.getEpochSecond(), period.toSeconds()))
-                .param("states", MessageState.toTexts(MessageState.UNFINISHED))
-                .param("target", target)
-                .param("start", SqlValues.timestamp(start))
-                .param("end", SqlValues.timestamp(start.plus(period.multipliedBy(periods))))
+    /** Counts the messages of a route by how their last attempt has failed. */
+    List<Backlog.Group> countByResult(Route route) {
+        return jdbc.sql("""
+                        select failure, count(*) from (
+                            select case when failed_at is not null then result end as failure
+                            from event_receipts_outbox where %s order by %s limit :limit) counted
+                        group by failure order by failure""".formatted(Route.CONDITION, Route.INDEX_KEY))
+                .params(route.parameters())
                 .param("limit", CappedCount.LIMIT)
-                .query(row -> {
-                    counts.set(row.getInt(1), row.getLong(2));
-                });
-        return counts;
+                .query((row, number) -> new Backlog.Group(
+                        route.target(), route.state().inBacklog(), row.getString(1), new CappedCount(row.getLong(2))))
+                .list();
     }
 
     /**

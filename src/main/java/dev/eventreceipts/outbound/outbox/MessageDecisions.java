@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -37,7 +38,7 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
 
     /** What an operator must know before a {@link Decision#RESEND}. */
     public static final String RESEND_WARNING = """
-            These events count as delivered. The target will process them once more. A URL gets a new \
+            These events count as delivered. The consumer will process them once more. A URL gets a new \
             Idempotency-Key, and a listener or handler makes its changes again. The events' own ids stay the same.""";
 
     /** The results that a job counts. */
@@ -69,19 +70,45 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
     private final Jobs jobs;
 
     public enum Decision {
-        /** Send the message again. */
+        /** Makes another attempt to deliver a message that has not been delivered. */
         RETRY(MessageState.PENDING),
-        /** Send a confirmed message again, with a new idempotency key. */
+        /** Repeats the effect of a delivered message, with a new idempotency key. */
         RESEND(MessageState.PENDING),
-        /** The target has processed the message. */
+        /** Records that the target has processed an uncertain message. */
         CONFIRM(MessageState.CONFIRMED),
-        /** Never send the message. */
+        /** Finishes a message without delivering it. */
         DISMISS(MessageState.DISMISSED);
 
         private final MessageState state;
 
         Decision(MessageState state) {
             this.state = state;
+        }
+
+        /** The word for this decision on buttons, in the API and in the audit log. */
+        public String verb() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        /** A retry also applies to a dismissed or superseded message, so that a mistake can be undone. */
+        public boolean appliesTo(MessageState current) {
+            return switch (this) {
+                case RETRY -> current != MessageState.CONFIRMED;
+                case RESEND -> current == MessageState.CONFIRMED;
+                case CONFIRM -> current == MessageState.UNCERTAIN;
+                case DISMISS -> MessageState.UNFINISHED.contains(current);
+            };
+        }
+
+        /** @throws ProblemException with 409 and the verbs that apply to this state, unless this decision does */
+        public void requireAppliesTo(MessageState current) {
+            String verbs = Stream.of(values())
+                    .filter(decision -> decision.appliesTo(current))
+                    .map(Decision::verb)
+                    .collect(Collectors.joining(" or "));
+            ProblemType.MESSAGE_NOT_IN_STATE.throwIf(
+                    !appliesTo(current),
+                    "You cannot %s a message that is %s. Instead, use %s.".formatted(verb(), current, verbs));
         }
     }
 
@@ -99,13 +126,8 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
             String operator,
             @Nullable String reason) {
 
-        /**
-         * A resend applies only to confirmed messages, and the other decisions only to messages that are not confirmed.
-         */
         public Command {
-            states = states.stream()
-                    .filter(state -> (state == MessageState.CONFIRMED) == (decision == Decision.RESEND))
-                    .toList();
+            states = states.stream().filter(decision::appliesTo).toList();
         }
     }
 
@@ -116,7 +138,7 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
      */
     public record Preview(List<OutboxMessage> messages, boolean isComplete) {
 
-        /** How many messages have each target, state and last result. */
+        /** How many messages have each consumer, state and last result. */
         public Map<String, Long> counts() {
             return messages.stream()
                     .collect(Collectors.groupingBy(Preview::describe, TreeMap::new, Collectors.counting()));
@@ -125,7 +147,7 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
         private static String describe(OutboxMessage message) {
             String result =
                     message.receipt().lacksData() ? "cannot be sent, because the data are removed" : message.result();
-            return message.target() + ", " + message.state() + (result == null ? "" : ": " + result);
+            return message.consumer() + ", " + message.state() + (result == null ? "" : ": " + result);
         }
     }
 
@@ -219,7 +241,7 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
         return database.inWriteTransaction(() -> {
             List<UUID> changed = change(lockDecidable(messages, command), command.decision);
             List<String> paths = changed.stream().map(id -> "/outbox/" + id).toList();
-            String action = "outbox-" + command.decision.name().toLowerCase(Locale.ROOT);
+            String action = "outbox-" + command.decision.verb();
             String state = command.decision.state.toString();
             if (paths.size() == 1) {
                 audit.add(command.operator, action, paths.get(0), command.reason, state);

@@ -165,6 +165,10 @@ class MessageRoutes {
                 .collect(Collectors.toSet());
     }
 
+    Optional<MissingTarget> findMissingTarget(String consumer) {
+        return findMissingTarget(consumer, findAvailableTargets());
+    }
+
     private Optional<MissingTarget> findMissingTarget(String consumer, Set<String> available) {
         String target = findTargetOf(consumer);
         return target != null && available.contains(target)
@@ -191,7 +195,7 @@ class MessageRoutes {
     }
 
     /** Jumps from each route to the next in the index, so a backlog costs nothing. */
-    private List<Route> findRoutes(List<MessageState> states) {
+    List<Route> findRoutes(List<MessageState> states) {
         List<Route> beforeFirst = states.stream()
                 .flatMap(state -> Stream.of(new Route(false, state, "", ""), new Route(true, state, "", "")))
                 .toList();

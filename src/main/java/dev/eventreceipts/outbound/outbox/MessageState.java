@@ -52,6 +52,11 @@ public enum MessageState {
         throw new ProblemException(ProblemType.INVALID_PARAMETER, "state must be one of " + names + ".");
     }
 
+    /** The state of this message's group in a {@link Backlog}. */
+    public MessageState inBacklog() {
+        return ON_THE_WAY.contains(this) ? PENDING : this;
+    }
+
     static List<String> toTexts(List<MessageState> states) {
         return states.stream().map(MessageState::toString).toList();
     }

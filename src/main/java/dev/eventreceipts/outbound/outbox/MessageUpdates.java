@@ -212,15 +212,15 @@ class MessageUpdates {
 
     /** An operator wants a superseded message after all, so the new mode keeps it from being superseded again. */
     void retry(List<UUID> ids) {
-        sendAgain(ids, "order_mode = case when state = 'superseded' then 'ONE_AT_A_TIME' else order_mode end");
+        redeliver(ids, "order_mode = case when state = 'superseded' then 'ONE_AT_A_TIME' else order_mode end");
     }
 
     /** The new value of {@code resends} gives the message a new idempotency key. */
     void resend(List<UUID> ids) {
-        sendAgain(ids, "resends = coalesce(resends, 0) + 1");
+        redeliver(ids, "resends = coalesce(resends, 0) + 1");
     }
 
-    private void sendAgain(List<UUID> ids, String assignment) {
+    private void redeliver(List<UUID> ids, String assignment) {
         update(ids, ENTER_STATE, RESTART, RESULT, "lease = null", assignment)
                 .params(resultParameters(null, null, null))
                 .param("state", MessageState.PENDING.toString())

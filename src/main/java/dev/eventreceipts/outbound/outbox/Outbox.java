@@ -183,11 +183,4 @@ public class Outbox implements SmartLifecycle, HealthIndicator {
     public boolean isIdempotent(@Nullable String target) {
         return senders.byTarget().keySet().stream().anyMatch(each -> each.name().equals(target) && each.isIdempotent());
     }
-
-    /** The states in which the target's messages can be sent again without the risk that it processes them twice. */
-    public List<MessageState> statesSafeToRetry(@Nullable String target) {
-        return isIdempotent(target)
-                ? List.of(MessageState.PENDING, MessageState.FAILED, MessageState.UNCERTAIN)
-                : List.of(MessageState.PENDING, MessageState.FAILED);
-    }
 }

@@ -85,7 +85,7 @@ class OutboxController {
     OutboxMessage decide(@PathVariable UUID id, @PathVariable String decision, @RequestBody DecisionRequest request) {
         OutboxMessage message = get(id);
         ProblemType.MESSAGE_NOT_IN_STATE.throwIf(
-                sendsAgain(decision) && routes.findTargetOf(message.consumer()) == null,
+                needsTarget(decision) && routes.findTargetOf(message.consumer()) == null,
                 "The consumer %s has no target. Add deliver-to to a contract with this id, or dismiss the message."
                         .formatted(message.consumer()));
         boolean isResend = decision.equals("resend");
@@ -93,10 +93,7 @@ class OutboxController {
                 isResend && message.receipt().lacksData(), "Retention or an erasure has removed the event's data.");
         int changed = decisions.decide(List.of(id), toCommand(decision, message.state(), request));
         ProblemType.MESSAGE_NOT_IN_STATE.throwIf(
-                changed == 0,
-                isResend
-                        ? "The message is not confirmed. Use retry."
-                        : "The message is being sent, or is confirmed already. To send a confirmed one again, use resend.");
+                changed == 0, "The message is being sent, or has just changed. Check its state.");
         return get(id);
     }
 
@@ -123,17 +120,18 @@ class OutboxController {
         MessageState state = filter.stateOr(List.of(MessageState.CONFIRMED)).get(0);
         Command command = toCommand(decision, state, request);
         Job job = decisions.decideAll(filter, command);
-        outbox.probe(sendsAgain(decision) ? filter.target() : null);
+        outbox.probe(needsTarget(decision) ? filter.target() : null);
         return ResponseEntity.status(job.hasEnded() ? HttpStatus.OK : HttpStatus.ACCEPTED)
                 .body(new Changed(job.count(MessageDecisions.CHANGED), job.count(MessageDecisions.WITHOUT_DATA)));
     }
 
-    private static boolean sendsAgain(String decision) {
+    private static boolean needsTarget(String decision) {
         return decision.equals("retry") || decision.equals("resend");
     }
 
     private Command toCommand(String decision, MessageState state, DecisionRequest request) {
         var chosen = Decision.valueOf(decision.toUpperCase(Locale.ROOT));
+        chosen.requireAppliesTo(state);
         ProblemType.INVALID_PARAMETER.throwIf(
                 chosen == Decision.RESEND && !Boolean.TRUE.equals(request.processAgain),
                 MessageDecisions.RESEND_WARNING + " If you want that, add \"processAgain\": true.");

@@ -104,13 +104,13 @@ public class OutboxMessage implements Sized {
         return id;
     }
 
-    /** The same in every attempt. It equals the id until an operator sends the confirmed message again. */
+    /** The same in every attempt. It equals the id until an operator resends the message. */
     @JsonProperty
     public UUID idempotencyKey() {
         return resends == null ? id : UUID.nameUUIDFromBytes((id + "/" + resends).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Whether an operator has sent the message again after it was confirmed. */
+    /** Whether an operator has resent the message. */
     boolean isResent() {
         return resends != null;
     }

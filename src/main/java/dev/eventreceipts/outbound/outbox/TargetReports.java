@@ -6,11 +6,13 @@ import dev.eventreceipts.outbound.outbox.MessageCounts.Group;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -20,10 +22,6 @@ import org.springframework.stereotype.Component;
 /** Tells operators how the targets are doing, and why messages fail. */
 @Component
 public class TargetReports {
-
-    private static final Duration TREND_PERIOD = Duration.ofMinutes(5);
-    private static final int TREND_PERIODS = 24;
-    private static final int MAX_ANSWERS = 50;
 
     private final Outbox outbox;
     private final MessageCounts counts;
@@ -77,39 +75,59 @@ public class TargetReports {
                 counts.countChangedSince(target, List.of(MessageState.SUPERSEDED), hourAgo));
     }
 
-    /** Why the unfinished messages of all targets have failed, the largest cause first. */
-    public List<Cause> findFailures() {
-        return counts.countFailures().stream()
-                .sorted(Comparator.comparingLong(cause -> -cause.events().value()))
-                .toList();
-    }
-
     /** The causes of all targets, in the order of {@link TargetFailures#causes}. */
     private List<Cause> findCauses() {
-        Stream<Cause> retriedFirst = findFailures().stream()
+        Stream<Cause> retriedFirst = counts.countFailures().stream()
+                .sorted(Comparator.comparingLong(cause -> -cause.events().value()))
                 .sorted(Comparator.comparing(cause -> cause.events().equals(cause.needsDecision())));
         return Stream.concat(routes.findCausesWithoutTarget().stream(), retriedFirst)
                 .toList();
     }
 
-    /**
-     * Whether the target itself reported an error for the uncertain messages of this cause. After any other result,
-     * such as a timeout, it may well have processed them.
-     */
-    public boolean isErrorOfTarget(Cause cause) {
-        return Attempt.isReportedError(counts.findStatusOfUncertain(cause));
+    /** Counts only this consumer's messages, even if it shares its target with others. */
+    public Backlog findBacklog(String consumer) {
+        Map<List<?>, Backlog.Group> groups = new LinkedHashMap<>();
+        routes.findRoutes(MessageState.UNFINISHED).stream()
+                .filter(route -> route.consumer().equals(consumer))
+                .flatMap(route -> counts.countByResult(route).stream())
+                .forEach(part -> groups.merge(
+                        Arrays.asList(part.target(), part.state(), part.result()), part, Backlog.Group::plus));
+        List<Backlog.Group> largestFirst = groups.values().stream()
+                .sorted(Comparator.comparingLong(group -> -group.count().value()))
+                .toList();
+        MissingTarget missing = routes.findMissingTarget(consumer).orElse(null);
+        String target = routes.findTargetOf(consumer);
+        if (target == null) {
+            return new Backlog(largestFirst, List.of(), null, missing);
+        }
+        List<BlockedKey> blocked = findBlockedKeys(target).stream()
+                .filter(key ->
+                        key.head().consumer().equals(consumer) && key.waiting().value() > 0)
+                .toList();
+        return new Backlog(
+                largestFirst,
+                blocked,
+                counts.findFirstDue(target, List.of(consumer)).orElse(null),
+                missing);
     }
 
-    /** One of the target's answers for each of the first causes. A cause without an answer is left out. */
-    public Map<Cause, String> findAnswers(List<Cause> causes) {
-        Map<Cause, String> answers = new HashMap<>();
-        causes.stream()
-                .limit(MAX_ANSWERS)
-                .forEach(cause -> messages.findOneFailed(cause.target(), cause.result())
-                        .flatMap(message -> message.history().stream().findFirst())
-                        .filter(attempt -> !attempt.answer().isEmpty())
-                        .ifPresent(attempt -> answers.put(cause, attempt.answer())));
-        return answers;
+    /** The consumers with unfinished messages for a target, first those that need a decision. */
+    public List<String> findConsumersWithBacklog(String target) {
+        return routes.findRoutes(MessageState.UNFINISHED).stream()
+                .filter(route -> route.target().equals(target))
+                .sorted(Comparator.comparing(route -> MessageState.ON_THE_WAY.contains(route.state())))
+                .map(Route::consumer)
+                .distinct()
+                .toList();
+    }
+
+    /** An example of what the target has answered with this group's result. */
+    public Optional<String> findAnswer(Backlog.Group group) {
+        return Optional.ofNullable(group.result())
+                .flatMap(result -> messages.findOneFailed(group.target(), result))
+                .flatMap(message -> message.history().stream().findFirst())
+                .map(OutboxMessage.PastAttempt::answer)
+                .filter(answer -> !answer.isEmpty());
     }
 
     /** The failures of those targets that have any. */
@@ -124,14 +142,10 @@ public class TargetReports {
     private TargetFailures describe(TargetStatus target, List<Cause> causes) {
         String name = target.name();
         List<OutboxMessage> lastFailed = messages.findTop5ByTargetAndFailedAtNotNullOrderByFailedAtDesc(name);
-        boolean hasRecovered = !lastFailed.isEmpty()
-                && causes.get(0).missingTarget() == null
-                && counts.hasSucceededSince(
-                        name, Objects.requireNonNull(lastFailed.get(0).failedAt()));
         List<BlockedKey> blocked = findBlockedKeys(name);
         Instant next = counts.findFirstDue(name, routes.findConsumersWithPending(name))
                 .orElseGet(() -> isStillSending(target, blocked) ? clock.instant() : null);
-        return new TargetFailures(target, causes, blocked, next, findTrend(name), lastFailed, hasRecovered);
+        return new TargetFailures(target, causes, blocked, next, lastFailed);
     }
 
     /** Whether another attempt follows although no message is due: a message that waits for its key has no due time. */
@@ -157,12 +171,5 @@ public class TargetReports {
                         head,
                         counts.countWaiting(Objects.requireNonNull(head.headOf()))))
                 .toList();
-    }
-
-    /** The last period is the current one. */
-    private List<Long> findTrend(String target) {
-        long currentPeriod = clock.instant().getEpochSecond() / TREND_PERIOD.toSeconds();
-        Instant start = Instant.EPOCH.plus(TREND_PERIOD.multipliedBy(currentPeriod - TREND_PERIODS + 1));
-        return counts.countByPeriod(target, start, TREND_PERIOD, TREND_PERIODS);
     }
 }

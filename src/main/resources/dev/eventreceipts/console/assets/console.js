@@ -33,7 +33,7 @@ function prepare(root) {
   root.querySelectorAll('time[datetime]').forEach(showTime);
   root.querySelectorAll('[data-times]').forEach(showTimesInText);
   root.querySelectorAll('[data-zone]').forEach(name => { name.textContent = zone; });
-  root.querySelectorAll('button[data-copy], button[data-unfold], .filter, .select-all').forEach(control => { control.hidden = false; });
+  root.querySelectorAll('button[data-copy], button[data-unfold], .filter').forEach(control => { control.hidden = false; });
   root.querySelectorAll('input[data-value]').forEach(input => { // in the time zone of the reader
     const at = new Date(input.dataset.value);
     input.value = new Date(at - at.getTimezoneOffset() * 60000).toISOString().slice(0, input.step ? 19 : 16);

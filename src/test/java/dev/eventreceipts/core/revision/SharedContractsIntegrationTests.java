@@ -128,7 +128,7 @@ class SharedContractsIntegrationTests {
             assertThat(old.client.get("/target-failures").at("/items/0/causes/0/result"))
                     .isEqualTo("no running instance has billing for the consumer early");
             assertThat(read(browser, old, "/console")).contains("no running instance has billing");
-            assertThat(read(browser, old, "/console/target?name=billing"))
+            assertThat(read(browser, old, "/console/consumer?id=early"))
                     .contains("Start an instance that has this listener or event-receipts.targets.billing");
 
             try (Node next = new Node(

@@ -29,6 +29,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.awaitility.core.ThrowingRunnable;
 import org.htmlunit.WebClient;
+import org.htmlunit.html.HtmlAnchor;
 import org.htmlunit.html.HtmlButton;
 import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
@@ -234,12 +235,12 @@ class NightIntegrationTests {
         assertThat(page.asNormalizedText()).contains("status 429", "2 messages may have arrived");
 
         billing = Billing.WORKS;
-        press(page, "Send 6 messages again");
+        press(page, "Retry now");
         eventually(() -> assertThat(effects).hasSize(sent.size() - 1));
         awaitClosed(outage);
 
-        decide(follow(undecided), withEffect, "It arrived");
-        decide(follow(undecided), withoutEffect, "Send it again");
+        decide(follow(undecided), withEffect, "Confirm");
+        decide(follow(undecided), withoutEffect, "Retry");
         awaitClosed(undecided);
         awaitAllEffects();
     }
@@ -334,7 +335,11 @@ class NightIntegrationTests {
     }
 
     private static void decide(HtmlPage page, String event, String label) throws IOException {
-        press(page, "//tr[contains(., '" + event + "')]//button[normalize-space() = '%s']", label);
+        HtmlPage list = page.<HtmlAnchor>getFirstByXPath("//a[contains(@href, 'state=UNCERTAIN')]")
+                .click();
+        list.<HtmlInput>getFirstByXPath("//tr[contains(., '" + event + "')]//input")
+                .setChecked(true);
+        press(list, label + " selected");
     }
 
     private static HtmlPage press(HtmlPage page, String xpath, String label) throws IOException {

@@ -330,7 +330,8 @@ class NotificationIntegrationTests {
         assertThat(List.of(
                         log.getAll(),
                         ada.get("/target-failures").text(),
-                        first.consolePage("/console/target?name=chat")))
+                        first.consolePage("/console/consumer?id="
+                                + ada.get("/outbox?target=chat").at("/items/0/consumer"))))
                 .noneMatch(text -> text.contains("s3cr3t"));
 
         assertThat(first.consolePage("/console"))

@@ -395,7 +395,6 @@ class ErasureIntegrationTests {
                     "/console" + receipt,
                     "/console/events",
                     "/console/events?export=csv",
-                    "/console/outbox?show=done",
                     "/console/activity",
                     "/console/erasures")) {
                 assertThat(receiver.get(path).status()).as(path).isEqualTo(200);

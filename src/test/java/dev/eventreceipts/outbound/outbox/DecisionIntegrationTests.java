@@ -62,10 +62,10 @@ class DecisionIntegrationTests {
 
             assertThat(resend("/outbox/" + message + "/resend").status()).isEqualTo(200);
             awaitState(message, "confirmed");
-            HtmlPage warning = press(open("/console/receipts/" + message), "Send it to billing again…");
+            HtmlPage warning = press(open("/console/receipts/" + message), "Resend to billing…");
             assertThat(warning.asNormalizedText()).contains("will process them once more");
             assertThat(REQUESTS.get(id)).hasSize(3);
-            assertThat(submit(warning, "Send 1 message again")).contains("again, after it had been delivered");
+            assertThat(submit(warning, "Resend 1 message")).contains("resent it to billing");
             awaitState(message, "confirmed");
 
             List<String> keys = REQUESTS.get(id).stream()
@@ -93,15 +93,9 @@ class DecisionIntegrationTests {
 
             assertThat(resend("/outbox/resend?target=mail").text()).isEqualTo("{\"changed\":2,\"withoutData\":1}");
             messages.forEach(message -> awaitState(message, "confirmed"));
-            HtmlPage done = open("/console/outbox?show=done&target=mail");
-            done.getElementByName("all").click();
-            HtmlPage warning = press(done, "Send delivered messages again…");
-            assertThat(warning.asNormalizedText()).containsPattern("data are removed\\s+1");
-            assertThat(submit(warning, "Send 3 messages again")).contains("applied to 2 messages.");
-            messages.forEach(message -> awaitState(message, "confirmed"));
 
-            assertThat(ids).map(id -> REQUESTS.get(id).size()).containsExactly(3, 3, 1);
-            assertThat(readEvent(messages.get(0))).contains("after it had been delivered", "“test”", "“repaired”");
+            assertThat(ids).map(id -> REQUESTS.get(id).size()).containsExactly(2, 2, 1);
+            assertThat(readEvent(messages.get(0))).contains("resent it to mail", "“test”");
         }
 
         @Test

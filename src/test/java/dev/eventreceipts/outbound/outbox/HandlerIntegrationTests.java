@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.htmlunit.WebClient;
-import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -126,7 +125,7 @@ class HandlerIntegrationTests {
                                     .path("history")
                                     .findValuesAsString("answer"))
                             .endsWith("An earlier call has still not returned.", "The transaction was rolled back."));
-            assertThat(receiver.get("/console/target?name=hasty").text())
+            assertThat(receiver.get("/console/receipts/" + message).text())
                     .contains("No answer within 2 s")
                     .doesNotContainPattern("within 2 s</b>\\s*<span");
             // The handler's row would block this one, or make it a duplicate.
@@ -136,12 +135,11 @@ class HandlerIntegrationTests {
             try (WebClient browser = new WebClient()) {
                 browser.getOptions().setJavaScriptEnabled(false);
                 browser.getOptions().setCssEnabled(false);
-                HtmlPage page = browser.getPage(receiver.request("/console/outbox?show=waiting&id=" + held)
+                HtmlPage page = browser.getPage(receiver.request("/console/consumer?id=hasty@1&message=" + message)
                         .build()
                         .uri()
                         .toURL());
-                page.<HtmlInput>getElementByName("reason").setValue("it never ends");
-                page.getElementById("dismiss").click();
+                press(page, "Dismiss selected");
             } finally {
                 release(held);
             }

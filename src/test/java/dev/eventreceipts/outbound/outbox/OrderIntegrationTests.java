@@ -362,11 +362,12 @@ class OrderIntegrationTests {
             try (WebClient browser = new WebClient()) {
                 browser.getOptions().setJavaScriptEnabled(false);
                 browser.getOptions().setCssEnabled(false);
-                HtmlPage page = browser.getPage("http://127.0.0.1:" + running.port() + "/console/target?name=crm");
+                HtmlPage page = browser.getPage("http://127.0.0.1:" + running.port() + "/console/consumer?target=crm");
                 assertThat(page.asNormalizedText())
                         .contains("The key " + key + " is blocked", "status 422", "2 messages are waiting behind it");
                 page.<HtmlInput>querySelector("input[id^=reason-]").setValue("the customer has left");
-                page.<HtmlButton>getFirstByXPath("//button[.='Skip it']").click();
+                page.<HtmlButton>getFirstByXPath("//button[.='Dismiss 1 message']")
+                        .click();
             }
 
             expect("second").answer(200);
@@ -581,7 +582,7 @@ class OrderIntegrationTests {
 
             assertThat(receiver.post(rejection + "/replay", JSON, "{}").state()).isEqualTo("effect-recorded");
             awaitState("head", "failed");
-            decide("head", "confirm");
+            decide("head", "dismiss");
 
             expect("rejected").answer(200);
             expect("later").answer(200);

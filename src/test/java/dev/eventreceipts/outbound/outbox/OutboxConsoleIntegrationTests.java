@@ -1,6 +1,7 @@
 package dev.eventreceipts.outbound.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.OnH2;
@@ -13,11 +14,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
+import org.htmlunit.FailingHttpStatusCodeException;
+import org.htmlunit.html.HtmlButton;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 
@@ -65,18 +72,13 @@ class OutboxConsoleIntegrationTests {
                     .containsPattern(
                             "Messages for billing need a decision\\s*12 messages need a decision \\(status 422\\)")
                     .containsPattern("\\d+ messages are not delivered yet");
-            assertThat(open("/console/outbox").asNormalizedText()).containsPattern("billing: status 422.*\\s+12\\s+12");
+            assertThat(open("/console/consumer?id=billing@1").asNormalizedText())
+                    .contains("12 messages failed: status 422")
+                    .doesNotContain("Confirm");
             Response incidents = receiver.get("/target-failures");
             assertThat(incidents.at("/items/0/causes/0/events")).isEqualTo("12");
-            assertThat(incidents
-                            .body()
-                            .at("/items/0/trend")
-                            .valueStream()
-                            .mapToLong(each -> each.asLong())
-                            .sum())
-                    .isEqualTo(12);
 
-            submit(open("/console/target?name=billing"), "Send 12 messages again");
+            submit(open("/console/consumer?id=billing@1"), "Retry 12 messages");
 
             for (String message : messages) {
                 Response failed = awaitState(message, "failed");
@@ -92,14 +94,67 @@ class OutboxConsoleIntegrationTests {
             deliverMany(5, "billing", "400");
             await().until(() -> count("billing", "state = 'failed'") == 6);
 
-            for (String page : List.of("/console/outbox", "/console/target?name=billing")) {
-                assertThat(open(page).asNormalizedText()).containsPattern("billing: status 422\\s*<b>" + old);
-            }
+            assertThat(open("/console/consumer?id=billing@1").asNormalizedText())
+                    .containsPattern("failed: status 422\\s*For example: <b>" + old);
             removeMessages("billing");
         }
 
         @Test
-        void sendingAgainClosesTheCircuitBreaker() throws IOException {
+        void consumersThatShareATargetAreDecidedSeparatelyEvenIfOneHasEnded() throws IOException {
+            removeMessages("mail");
+            String own = deliverUntil("failed", "mail", "422");
+            String other = deliverUntil("failed", "mail", "422");
+            jdbc.update("update event_receipts_receipt set consumer = 'ended@1' where id = ?", UUID.fromString(other));
+            leaveBehind(other, "consumer = 'ended@1'");
+            HtmlPage page = open("/console/consumer?id=mail@1");
+
+            assertThat(submit(page, "Dismiss 1 message")).contains("applied to 1 message.");
+
+            awaitState(own, "dismissed");
+            assertThat(page.getAnchorByText("ended@1").getHrefAttribute()).contains("/console/consumer?id=ended");
+            HtmlPage ended = open("/console/consumer?target=mail");
+            assertThat(ended.asNormalizedText())
+                    .contains("has ended", "1 message failed")
+                    .doesNotContain("Retry");
+            submit(ended, "Dismiss 1 message");
+            awaitState(other, "dismissed");
+        }
+
+        @ParameterizedTest
+        @CsvSource({
+            "Retry, failed, 422, retried, confirm, use retry or dismiss",
+            "Resend, confirmed, 200, resent, retry, use resend",
+            "Dismiss, failed, 422, dismissed, resend, use retry or dismiss",
+            "Confirm, uncertain, 500, confirmed, resend, use retry or confirm or dismiss"
+        })
+        void buttonApiAndAuditLogUseTheSameVerb(
+                String label, String state, String status, String pastTense, String wrongVerb, String advice)
+                throws IOException {
+            removeMessages("mail");
+            String verb = label.toLowerCase(Locale.ROOT);
+            String message = deliverUntil(state, "mail", status);
+            HtmlPage page =
+                    open(state.equals("confirmed") ? "/console/receipts/" + message : "/console/consumer?id=mail@1");
+            List<HtmlButton> buttons = page.getByXPath("//button[@name='decision']");
+            assertThat(buttons)
+                    .allSatisfy(button ->
+                            assertThat(button.getTextContent()).startsWithIgnoringCase(button.getValueAttribute()))
+                    .anyMatch(button -> button.getTextContent().startsWith(label));
+            assertThat(decide(message, wrongVerb).at("/detail")).contains(advice);
+            assertThat(resend("/outbox/" + wrongVerb + "?target=mail&state=" + state)
+                            .at("/detail"))
+                    .contains(advice);
+
+            assertThat(resend("/outbox/" + message + "/" + verb).status()).isEqualTo(200);
+
+            assertThat(receiver.get("/audit?target=/outbox/" + message).at("/items/0/action"))
+                    .isEqualTo("outbox-" + verb);
+            assertThat(open("/console/activity?limit=1").asNormalizedText()).contains(pastTense + " a message");
+            assertThat(readEvent(message)).contains("anonymous " + pastTense);
+        }
+
+        @Test
+        void retryClosesTheCircuitBreaker() throws IOException {
             removeMessages("serial");
             deliverMany(5, "serial", "503");
             await().until(() -> count("serial", "state = 'pending' and result is not null") == 5);
@@ -107,17 +162,18 @@ class OutboxConsoleIntegrationTests {
             jdbc.update(
                     "update event_receipts_outbox set due_at = timestamp with time zone '2100-01-01 00:00:00+00', state = 'pending', lease = null where target = 'serial'");
             jdbc.update("update event_receipts_event set subject = '200' where type = 'serial'");
-            HtmlPage incident = open("/console/target?name=serial");
-            assertThat(incident.asNormalizedText()).contains("Next attempt\n2100-01-01", "retried automatically");
+            HtmlPage incident = open("/console/consumer?id=serial@1");
+            assertThat(incident.asNormalizedText()).contains("next attempt is at 2100-01-01", "retried automatically");
             assertThat(incident.asXml()).contains("/console/runbooks#target-unreachable");
             assertThat(open("/console").asNormalizedText())
                     .contains("circuit breaker open, next attempt at 2100-01-01")
                     .containsPattern("serial\\s*has to recover");
 
-            submit(incident, "Send 5 messages again");
+            submit(incident, "Retry now");
 
             await().until(() -> count("serial", "state = 'confirmed'") == 5);
-            assertThat(open("/console/target?name=serial").asNormalizedText()).contains("serial has no open incident");
+            assertThat(open("/console/consumer?id=serial@1").asNormalizedText())
+                    .doesNotContain("waiting", "Retry", "do not reach");
         }
 
         @Test
@@ -125,15 +181,15 @@ class OutboxConsoleIntegrationTests {
             removeMessages("mail");
             String uncertain = deliverUntil("uncertain", "mail", "500-500-200");
             String failed = deliverUntil("failed", "mail", "422-200");
-            assertThat(submit(open("/console/target?name=mail"), "Send 1 message again"))
+            assertThat(submit(open("/console/consumer?id=mail@1&state=FAILED"), "Retry selected"))
                     .contains("applied to 1 message.", "1 message may have arrived");
             awaitState(failed, "confirmed");
             assertThat(awaitState(uncertain, "uncertain").body().path("history"))
                     .hasSize(1);
 
-            HtmlPage incident = open("/console/target?name=mail");
+            HtmlPage incident = open("/console/consumer?id=mail@1");
             deliverUntil("uncertain", "mail", "500"); // not on the page
-            assertThat(submit(incident, "Send this one again")).contains("applied to 1 message.");
+            assertThat(submit(incident, "Retry 1 message")).contains("applied to 1 message.");
             assertThat(awaitState(uncertain, "uncertain").body().path("history"))
                     .hasSize(2);
         }
@@ -144,45 +200,42 @@ class OutboxConsoleIntegrationTests {
             List<String> errors = deliverMany(2, "mail", "500-200");
             List<String> unanswered = deliverMany(3, "mail", "408-200");
             await().until(() -> count("mail", "state = 'uncertain'") == 5);
-            HtmlPage incident = open("/console/target?name=mail");
+            HtmlPage incident = open("/console/consumer?id=mail@1");
             assertThat(incident.asNormalizedText())
                     .contains(
-                            "has been failing",
                             "2 messages may have arrived: status 500",
                             "3 messages may have arrived: status 408",
-                            "408-200")
-                    .containsPattern("arrived: status 500\\s+mail has reported an error")
-                    .containsPattern("arrived: status 408\\s+mail may have processed");
+                            "Look up the events in mail");
 
-            assertThat(submit(press(incident, "Send these 2 again"), "Send 2 messages again"))
+            assertThat(submit(press(incident, "Retry 2 messages"), "Retry 2 messages"))
                     .contains("applied to 2 messages.")
-                    .doesNotContain("status 500", "is repaired");
+                    .doesNotContain("arrived: status 500");
 
             errors.forEach(message -> awaitState(message, "confirmed"));
-            incident = open("/console/target?name=mail");
-            assertThat(incident.asNormalizedText()).contains("mail has recovered, with 3 undelivered messages left");
+            incident = open("/console/consumer?id=mail@1");
+            assertThat(incident.asNormalizedText()).contains("3 messages may have arrived");
             assertThat(open("/console").asNormalizedText()).doesNotContain("Events do not reach mail");
-            assertThat(submit(open("/console/target?name=mail"), "Send these 3 again"))
-                    .contains("Send 3 messages again?", "process them twice");
-            assertThat(submit(open("/console/target?name=mail"), "It arrived")).contains("applied to 1 message.");
-            HtmlPage question = press(open("/console/target?name=mail"), "Never send these 2");
+            assertThat(submit(open("/console/consumer?id=mail@1"), "Retry 3 messages"))
+                    .contains("Retry 3 messages?", "process them twice");
+            HtmlPage list = incident.getAnchorByText("List the messages").click();
+            assertThat(list.asNormalizedText()).contains("408-200");
+            list.getElementByName("message").click();
+            assertThat(submit(list, "Confirm selected")).contains("applied to 1 message.");
+            HtmlPage question = press(open("/console/consumer?id=mail@1"), "Dismiss 2 messages");
             assertThat(count("mail", "state = 'uncertain'")).isEqualTo(2);
-            assertThat(submit(question, "Dismiss 2 messages")).contains("mail has no open incident");
+            assertThat(submit(question, "Dismiss 2 messages")).contains("No unfinished messages are left");
 
-            assertThat(readEvent(errors.get(0))).containsPattern("anonymous sent it to mail again\\s*“repaired”");
+            assertThat(readEvent(errors.get(0))).containsPattern("anonymous retried it for mail\\s*“repaired”");
             // The page lists them by the end of their attempts, which ran at the same time.
             assertThat(List.of(
                             readEvent(unanswered.get(0)), readEvent(unanswered.get(1)), readEvent(unanswered.get(2))))
                     .satisfiesExactlyInAnyOrder(
-                            page -> assertThat(page).contains("anonymous decided never to send it to mail"),
-                            page -> assertThat(page).contains("anonymous decided never to send it to mail"),
+                            page -> assertThat(page).contains("anonymous dismissed it for mail"),
+                            page -> assertThat(page).contains("anonymous dismissed it for mail"),
                             page -> assertThat(page).contains("anonymous confirmed that it has arrived at mail"));
-            assertThat(open("/console/outbox?show=done&target=mail").asNormalizedText())
-                    .containsPattern("confirmed\\s+status 200\\s+2\\s")
-                    .containsPattern("confirmed\\s+by an operator\\s+1\\s");
             assertThat(open("/console/activity").asNormalizedText())
-                    .containsPattern("sent 2 messages again: “repaired”\\s+for mail")
-                    .containsPattern("confirmed the arrival of a message: “repaired”\\s+\\S+ for mail");
+                    .containsPattern("retried 2 messages: “repaired”\\s+for mail")
+                    .containsPattern("confirmed a message: “repaired”\\s+\\S+ for mail");
         }
 
         @Test
@@ -195,8 +248,9 @@ class OutboxConsoleIntegrationTests {
                     where target = 'mail'""");
             deliverUntil("confirmed", "mail", "200");
 
-            assertThat(open("/console/target?name=mail").asNormalizedText())
-                    .contains("mail has recovered, with 1 undelivered message on the way", "no action needed");
+            assertThat(open("/console/consumer?id=mail@1").asNormalizedText())
+                    .contains("1 message is waiting", "retried automatically")
+                    .doesNotContain("Dismiss", "Confirm");
             removeMessages("mail");
         }
 
@@ -205,11 +259,11 @@ class OutboxConsoleIntegrationTests {
             removeMessages("mail");
             deliverUntil("uncertain", "mail", "500");
             deliverUntil("uncertain", "mail", "408");
-            HtmlPage list = open("/console/outbox?target=mail");
+            HtmlPage list = open("/console/consumer?id=mail@1&state=UNCERTAIN");
             list.getElementByName("all").click();
 
-            assertThat(submit(list, "Send again"))
-                    .containsPattern("uncertain: status 408\\s+1\\s+mail, uncertain: status 500\\s+1");
+            assertThat(submit(list, "Retry selected"))
+                    .containsPattern("uncertain: status 408\\s+1\\s+mail@1, uncertain: status 500\\s+1");
             assertThat(count("mail", "state = 'uncertain'")).isEqualTo(2);
         }
 
@@ -255,18 +309,19 @@ class OutboxConsoleIntegrationTests {
         void decisionNeedsASelectionOrCoversWhatTheFilterSelects() throws IOException {
             removeMessages("mail");
             deliverUntil("uncertain", "mail", "408");
-            String from = awaitState(deliver(Receiver.newId(), "mail", "408"), "uncertain")
-                    .at("/changedAt");
             deliverUntil("uncertain", "mail", "408");
             deliverUntil("uncertain", "mail", "500");
-            String filtered = "/console/outbox?target=mail&type=mail&result=status+408&from=" + from;
-            assertThat(submit(open(filtered), "They arrived"))
-                    .contains("Select at least one message", "Messages that need a decision", "repaired");
+            String filtered = "/console/consumer?id=mail@1&state=UNCERTAIN&result=status+408";
+            HtmlPage unselected = open(filtered);
+            assertThatExceptionOfType(FailingHttpStatusCodeException.class)
+                    .isThrownBy(() -> press(unselected, "Confirm selected"))
+                    .satisfies(e ->
+                            assertThat(e.getResponse().getContentAsString()).contains("Select at least one message"));
 
             HtmlPage list = open(filtered);
             list.getElementByName("all").click();
 
-            assertThat(submit(list, "They arrived")).contains("applied to 2 messages.");
+            assertThat(submit(list, "Confirm selected")).contains("applied to 2 messages.");
             assertThat(count("mail", "state = 'confirmed' and result = 'status 408'"))
                     .isEqualTo(2);
         }

@@ -73,13 +73,10 @@ class RoutingIntegrationTests {
                     Map.of("Content-Type", "application/json"),
                     "{\"reason\":\"test\"}");
             assertThat(retried.at("/changed")).isEqualTo("0");
-            HtmlPage incident = open("/console/target?name=gone");
-            assertThat(incident.asNormalizedText()).contains("Add deliver-to").doesNotContain("is repaired");
+            HtmlPage incident = open("/console/consumer?id=gone@1");
+            assertThat(incident.asNormalizedText()).contains("Add deliver-to").doesNotContain("Retry");
 
-            submit(
-                    incident.getAnchorByText("gone: the consumer gone@1 has no target")
-                            .click(),
-                    "Never send them");
+            submit(incident.getAnchorByText("List all waiting messages").click(), "Dismiss selected");
 
             awaitState(message, "dismissed");
             assertThat(receiver.get("/target-failures").text()).doesNotContain("gone@1");
