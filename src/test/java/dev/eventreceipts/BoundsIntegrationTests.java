@@ -99,8 +99,8 @@ class BoundsIntegrationTests {
         }
 
         @ParameterizedTest
-        @CsvSource({"1, /receipts, /console/events", "3, /rejections, /console/rejections"})
-        void pageOfLargeRowsEndsEarlyAndNoRowIsLeftOut(int version, String list, String page) {
+        @CsvSource({"1, /receipts", "3, /rejections"})
+        void pageOfLargeRowsEndsEarlyAndNoRowIsLeftOut(int version, String list) {
             String source = "urn:checkout:" + id;
             for (int i = 0; i < 30; i++) {
                 deliver(source, i + LONG, id, version);
@@ -113,8 +113,10 @@ class BoundsIntegrationTests {
             assertThat(first.body().path("items")).hasSize(25);
             assertThat(second.body().path("items")).hasSize(5);
             assertThat(second.at("/items/4/event/id")).isEqualTo(0 + LONG);
-            assertThat(receiver.get(page + query).text()).hasSizeLessThan(50_000);
-            assertThat(receiver.get(page + query + "&export=jsonl").text().lines())
+            assertThat(receiver.get("/console/events" + query).text()).hasSizeLessThan(50_000);
+            assertThat(receiver.get("/console/events" + query + "&export=jsonl")
+                            .text()
+                            .lines())
                     .hasSize(30);
         }
 

@@ -86,7 +86,7 @@ public final class LargeDatabase {
                 /console
                 /console/chart?hours=24
                 /console/events
-                /console/rejections
+                /console/events?outcome=failed
                 /console/events?id=old-77
                 /console/events?subject=old-order-77
                 /console/events?subject=order-77
@@ -95,7 +95,7 @@ public final class LargeDatabase {
                 /console/events?outcome=unhandled
                 /unhandled-types?producer=shop
                 /console/events?q=paid
-                /console/rejections?subject=order-77&export=csv
+                /console/events?outcome=rejected&subject=order-77&export=csv
                 /console/events?source=urn:checkout:partner&export=jsonl
                 /console/producer
                 /console/chart?hours=24&consumer=orders-projection@1

@@ -191,9 +191,17 @@ class LargeDatabaseIntegrationTests {
         }
 
         @Test
-        void valuesAndOutcomesAreSearchedInSlices() {
-            assertThat(findEventIds("/receipts?q=old-order-150000", 1)).containsExactly("old-150000");
+        void rareOutcomeIsFoundByAnIndex() {
+            assertThat(receiver.get("/console/events?outcome=superseded").text())
+                    .contains("No events match");
             assertThat(findEventIds("/receipts?outcome=uncertain", 1)).containsExactly("old-199001");
+
+            assertThat(rowsRead().ofHistory()).isLessThan(EVENTS / 100);
+        }
+
+        @Test
+        void valuesAreSearchedInSlices() {
+            assertThat(findEventIds("/receipts?q=old-order-150000", 1)).containsExactly("old-150000");
             assertThat(receiver.get("/console/events?q=old-77").text())
                     .as("an id is found ahead of the search for values")
                     .contains("old-order-77");

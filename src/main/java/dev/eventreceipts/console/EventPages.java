@@ -7,7 +7,6 @@ import dev.eventreceipts.operations.search.EventOutcome;
 import dev.eventreceipts.operations.search.EventRow;
 import dev.eventreceipts.operations.search.EventSearch;
 import dev.eventreceipts.operations.search.ReceiptFilter;
-import dev.eventreceipts.operations.search.RejectionFilter;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.Paging;
@@ -36,7 +35,9 @@ import org.springframework.web.servlet.support.ServletUriComponentsBuilder;
 @Controller
 class EventPages {
 
-    private static final String EVENT_COLUMNS = "event/source,event/id,event/type,event/subject,producer,consumer";
+    private static final String COLUMNS = """
+            recordedAt,event/source,event/id,event/type,event/subject,producer,consumer,inputSchemaVersion,repeats,\
+            projection,id,inputSchemaVersionName,filteredBy,receivedAt,outcome,reason,count,resolution,firstSeenAt""";
 
     /** These parameters have a field that is always visible, or are no filters. All others are shown as chips. */
     private static final Set<String> WITHOUT_CHIP = Set.of("q", "producer", "type", "outcome", "period");
@@ -60,11 +61,12 @@ class EventPages {
      * Accepted and rejected events.
      *
      * @param period such as {@code 24h}
-     * @param shown how many rows the page has already, if this request continues its search
+     * @param shown how many rows this page and the pages before it have already, if this request continues a search
      */
     @GetMapping("/console/events")
     String events(
             ReceiptFilter filter,
+            EventSearch.RejectionDetails details,
             @RequestParam(required = false) @Nullable String period,
             Paging paging,
             @RequestParam(required = false) @Nullable Integer shown,
@@ -72,36 +74,18 @@ class EventPages {
             Model model) {
         ReceiptFilter inPeriod =
                 period == null ? filter : filter.between(findStart(period, filter.from()), filter.to());
-        var listing = new Listing<>(
-                "recordedAt," + EVENT_COLUMNS + ",inputSchemaVersion,repeats,projection,id,inputSchemaVersionName"
-                        + ",filteredBy,receivedAt,outcome,reason,firstSeenAt",
-                page -> search.find(inPeriod, page));
+        var listing = new Listing<>(COLUMNS, page -> search.find(inPeriod, details, page));
         Position reached = show(listing, paging, shown, model);
         if (reached != null && paging.cursor() == null) {
             var rest = new Paging(paging.limit(), reached.toString());
-            model.addAttribute("ahead", group(search.findByIdOrSubject(inPeriod, rest)));
+            model.addAttribute("ahead", group(search.findByIdOrSubject(inPeriod, details, rest)));
         }
         model.addAttribute("filter", filter)
                 .addAttribute("period", period)
-                .addAttribute("chips", findChips(request, WITHOUT_CHIP))
+                .addAttribute("chips", findChips(request))
                 .addAttribute("outcomes", EventOutcome.values())
                 .addAttribute("producers", producers.names())
                 .addAttribute("types", request.getHeader("HX-Request") == null ? suggestTypes() : List.of());
-        return "events";
-    }
-
-    /** Rejections by their cause, for the links of incidents. */
-    @GetMapping("/console/rejections")
-    String rejected(
-            RejectionFilter filter,
-            Paging paging,
-            @RequestParam(required = false) @Nullable Integer shown,
-            WebRequest request,
-            Model model) {
-        var listing = new Listing<>(
-                "firstSeenAt," + EVENT_COLUMNS + ",reason,count,resolution,id", page -> search.find(filter, page));
-        show(listing, paging, shown, model);
-        model.addAttribute("chips", findChips(request, Set.of()));
         return "events";
     }
 
@@ -113,18 +97,21 @@ class EventPages {
     private static @Nullable Position show(
             Listing<EventRow> listing, Paging paging, @Nullable Integer shown, Model model) {
         int before = shown == null ? 0 : shown;
-        Page<EventRow> page = listing.pages().apply(new Paging(paging.size() - before, paging.cursor()));
+        int missing = paging.size() - Math.floorMod(before, paging.size());
+        Page<EventRow> page = listing.pages().apply(new Paging(missing, paging.cursor()));
         int total = before + page.items().size();
         listing.addLinks(page.next(), total > 0, model);
         model.addAttribute("events", group(page.items())).addAttribute("isEmpty", total == 0);
-        if (page.next() == null || total == paging.size()) {
+        if (page.next() == null) {
             return null;
         }
         Position reached = Position.parse(page.next());
+        String next = address("cursor", page.next()) + "&shown=" + total;
+        boolean isFull = page.items().size() == missing;
         model.addAttribute("reached", reached.time())
-                .addAttribute("more", address("cursor", page.next()) + "&shown=" + total)
-                .addAttribute("older", null);
-        return reached;
+                .addAttribute("more", isFull ? null : next)
+                .addAttribute("older", isFull ? next : null);
+        return isFull ? null : reached;
     }
 
     private Instant findStart(String period, @Nullable Instant from) {
@@ -151,10 +138,10 @@ class EventPages {
     /** A filter of the current list, and the address of the list without it. */
     record Chip(String name, String value, String without) {}
 
-    private static List<Chip> findChips(WebRequest request, Set<String> except) {
+    private static List<Chip> findChips(WebRequest request) {
         List<Chip> chips = new ArrayList<>();
         request.getParameterMap().forEach((name, values) -> {
-            if (!values[0].isEmpty() && !PAGING.contains(name) && !except.contains(name)) {
+            if (!values[0].isEmpty() && !PAGING.contains(name) && !WITHOUT_CHIP.contains(name)) {
                 chips.add(new Chip(name, values[0], address(name)));
             }
         });

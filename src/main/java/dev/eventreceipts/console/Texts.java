@@ -118,6 +118,7 @@ class Texts {
                 + path.replaceFirst("^/consumers/.*", "/consumer?id=" + id)
                         .replaceFirst("^/outbox/.*", "/receipts/" + id)
                         .replaceFirst("^/console|(?<=^/events)\\.jsonl$", "")
+                        .replaceFirst("^/rejections$", "/events?resolution=dismissed")
                         .replaceFirst("^/erasures/.*", "/erasures")
                         .replaceFirst("^/replays/.*", "/replay/" + id);
     }

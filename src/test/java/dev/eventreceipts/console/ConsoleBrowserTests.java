@@ -52,7 +52,7 @@ class ConsoleBrowserTests {
     private static final Map<String, String> PAGES = new LinkedHashMap<>(Map.of(
             "overview", "/console",
             "accepted", "/console/events",
-            "rejected", "/console/rejections",
+            "rejected", "/console/events?outcome=rejected",
             "consumer-with-target", "/console/consumer?id=payments%401",
             "consumer", "/console/consumer?id=orders-projection%401&usage=true",
             "outbox", "/console/outbox",

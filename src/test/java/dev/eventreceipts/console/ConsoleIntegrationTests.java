@@ -458,7 +458,7 @@ class ConsoleIntegrationTests {
     void dismissalNeedsAReason() throws IOException {
         deliver("{", "not JSON", 400);
         try (WebClient browser = browser()) {
-            HtmlPage event = open(browser, "/console/rejections?reason=malformed-event")
+            HtmlPage event = open(browser, "/console/events?reason=malformed-event")
                     .getAnchorByText("{")
                     .click();
             assertThat(event.asNormalizedText()).contains("not JSON");
@@ -485,8 +485,8 @@ class ConsoleIntegrationTests {
             HtmlPage event = open(browser, "/console/events?q=" + Receiver.encode(id))
                     .getAnchorByText(id)
                     .click();
-            for (HtmlPage page :
-                    List.of(event, open(browser, "/console/events"), open(browser, "/console/rejections"))) {
+            for (HtmlPage page : List.of(
+                    event, open(browser, "/console/events"), open(browser, "/console/events?outcome=rejected"))) {
                 assertThat(page.querySelectorAll("main img, main script")).isEmpty();
                 assertThat(page.asNormalizedText()).contains("<img src=x");
             }
@@ -534,7 +534,7 @@ class ConsoleIntegrationTests {
         try (RunningReceiver secured = RunningReceiver.start(
                         OnH2.Database.newDatabase(), "--spring.config.additional-location=classpath:secured.yaml");
                 WebClient browser = browser()) {
-            String wanted = "/console/rejections?type=a%2B%7Bb%7D%25%26%C3%BC;/..";
+            String wanted = "/console/events?outcome=rejected&type=a%2B%7Bb%7D%25%26%C3%BC;/..";
             HtmlPage login = browser.getPage("http://127.0.0.1:" + secured.port() + wanted);
             assertThat(signIn(login, "b\0b", "x".repeat(1_000)).asNormalizedText())
                     .contains("Wrong name or password");
@@ -597,11 +597,8 @@ class ConsoleIntegrationTests {
                     .extracting(DomNode::asNormalizedText)
                     .containsExactly("rejected-7", "accepted-7");
             assertThat(open(browser, "/console/events?q=order").asNormalizedText())
-                    .contains(
-                            "Nothing found for “order”",
-                            "Searched all stored events",
-                            "the values that consumers read");
-            assertThat(export(open(browser, "/console/rejections?subject=order-8"), "CSV"))
+                    .contains("Nothing found for “order”", "Searched all stored events", "the values in payloads");
+            assertThat(export(open(browser, "/console/events?outcome=rejected&subject=order-8"), "CSV"))
                     .hasLineCount(2)
                     .contains("\"rejected-8\"", "\"schema-version-not-accepted\",\"1\",\"open\"");
         }
@@ -618,6 +615,7 @@ class ConsoleIntegrationTests {
         try (WebClient browser = browser()) {
             List<String> listed = new ArrayList<>();
             HtmlPage page = open(browser, list + "&limit=2");
+            assertThat(page.asNormalizedText()).contains("Searched back to").doesNotContain("Searched all");
             listed.addAll(texts(page, "a.row"));
             while (page.querySelector("[rel=next]") instanceof HtmlAnchor older) {
                 page = older.click();
@@ -634,6 +632,28 @@ class ConsoleIntegrationTests {
             assertThat(export(open(browser, list), "CSV"))
                     .hasLineCount(6)
                     .contains("\"recorded\"", "\"rejected\",\"schema-version-not-accepted\"");
+        }
+    }
+
+    @Test
+    void dismissedRejectionIsFoundByItsOutcomeAndIsNoLongerRed() throws IOException {
+        String id = Receiver.newId();
+        deliver(id, "[]", 400);
+        String list = "/console/events?q=" + id;
+        try (WebClient browser = browser()) {
+            assertThat(texts(open(browser, list + "&outcome=dismissed"), "a.row"))
+                    .isEmpty();
+            HtmlPage event =
+                    open(browser, list).<HtmlAnchor>querySelector("a.row").click();
+            assertThat(texts(event, ".timeline .rejected")).hasSize(1);
+
+            event.getElementByName("reason").setAttribute("value", "sent by mistake");
+            HtmlPage dismissed = button(event, "Dismiss").click();
+
+            assertThat(texts(dismissed, "main .rejected, main .bad")).isEmpty();
+            assertThat(texts(open(browser, list + "&outcome=dismissed"), "a.row"))
+                    .containsExactly(id);
+            assertThat(texts(open(browser, list + "&resolution=open"), "a.row")).isEmpty();
         }
     }
 
@@ -773,7 +793,7 @@ class ConsoleIntegrationTests {
                 HtmlPage incident = overview.<HtmlAnchor>querySelector("a.row").click();
                 assertThat(incident.asNormalizedText())
                         .contains(isWrong ? "Correct the provider definition" : "accepts these events");
-                HtmlPage rejected = browser.<HtmlPage>getPage(console + "/rejections")
+                HtmlPage rejected = browser.<HtmlPage>getPage(console + "/events")
                         .<HtmlAnchor>querySelector("a.row")
                         .click();
                 assertThat(rejected.asNormalizedText()).contains("Replay it once");

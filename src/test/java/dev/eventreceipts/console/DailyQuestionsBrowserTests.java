@@ -126,6 +126,9 @@ class DailyQuestionsBrowserTests {
         assertThat(browser.findElements(By.cssSelector("#events td:last-child > span")))
                 .extracting(WebElement::getText)
                 .containsExactly("unhandled", "rejected", "delivered", "failed");
+        int topOfResults = browser.findElement(By.id("events")).getRect().getY();
+        int topOfFilters = browser.findElement(By.id("search")).getRect().getY();
+        assertThat(topOfResults < topOfFilters).as("results come first").isEqualTo(width == 390);
         inspect("search");
 
         click(By.xpath("//tr[.//span[.='failed']]//a"));

@@ -151,7 +151,7 @@ class OperatorIntegrationTests {
         for (String page : List.of(
                 "events?q=",
                 "events?subject=",
-                "rejections?type=",
+                "events?outcome=rejected&type=",
                 "outbox?result=",
                 "types?type=",
                 "event?source=a&id=")) {

@@ -2,6 +2,9 @@ package dev.eventreceipts.operations.search;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.eventreceipts.core.ledger.StoredReceipt;
+import dev.eventreceipts.core.rejection.Rejection;
+import dev.eventreceipts.core.rejection.Resolution;
+import dev.eventreceipts.outbound.outbox.MessageState;
 import dev.eventreceipts.support.web.Conditions;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
@@ -56,6 +59,26 @@ public enum EventOutcome {
     /** Whether events with this outcome have a rejection instead of a receipt. */
     boolean isOfRejections() {
         return this == REJECTED || this == UNHANDLED;
+    }
+
+    /** The states of the messages with this outcome; none if it has no messages. */
+    List<MessageState> messageStates() {
+        return Stream.of(MessageState.values())
+                .filter(state -> progress.contains(state.toString()) || progress.contains("retrying-" + state))
+                .toList();
+    }
+
+    /** The ranges of the index {@code rejection_by_filter} that have the rejections with this outcome. */
+    List<Specification<Rejection>> rejections() {
+        Specification<Rejection> isOpen = Conditions.equal("resolution", Resolution.OPEN);
+        Specification<Rejection> isResolved = Conditions.equal("resolution", Resolution.RESOLVED);
+        Specification<Rejection> isDismissed = Conditions.equal("resolution", Resolution.DISMISSED);
+        return switch (this) {
+            case REJECTED -> List.of(isOpen.and(Conditions.equal("unhandled", false)), isResolved, isDismissed);
+            case UNHANDLED -> List.of(isOpen.and(Conditions.equal("unhandled", true)));
+            case DISMISSED -> List.of(isDismissed);
+            default -> List.of();
+        };
     }
 
     Specification<StoredReceipt> receipts() {

@@ -31,12 +31,21 @@ public class EventSearch {
         this.rejections = rejections;
     }
 
+    /** The filters that only rejections can match. See {@link RejectionFilter}. */
+    public record RejectionDetails(
+            @Nullable String reason, @Nullable String resolution) {
+
+        boolean isEmpty() {
+            return reason == null && resolution == null;
+        }
+    }
+
     /** Newest first. Even a short or empty page may have a next page. */
-    public Page<EventRow> find(ReceiptFilter filter, Paging paging) {
+    public Page<EventRow> find(ReceiptFilter filter, RejectionDetails details, Paging paging) {
         EventOutcome outcome = filter.findOutcome().orElse(null);
-        boolean wantsReceipts = outcome == null || !outcome.isOfRejections();
+        boolean wantsReceipts = details.isEmpty() && (outcome == null || !outcome.isOfRejections());
         boolean wantsRejections =
-                (outcome == null || outcome.isOfRejections()) && !Boolean.TRUE.equals(filter.filtered());
+                (outcome == null || !outcome.rejections().isEmpty()) && !Boolean.TRUE.equals(filter.filtered());
         Page<EventRow> accepted = wantsReceipts ? receipts.find(filter, paging).map(EventRow::of) : NONE;
         if (!wantsRejections) {
             return accepted;
@@ -46,24 +55,19 @@ public class EventSearch {
         var period = reached == null
                 ? filter
                 : filter.between(Position.parse(reached).time(), filter.to());
-        return merge(accepted, findRejections(period, outcome, paging), paging.size());
-    }
-
-    /** Only rejections, also resolved ones. */
-    public Page<EventRow> find(RejectionFilter filter, Paging paging) {
-        return rejections.find(filter, paging).map(this::toRow);
+        return merge(accepted, findRejections(period, details, paging), paging.size());
     }
 
     /**
      * The rows from a cursor on whose id or subject is the search term. Indexes find them at once, however old they
      * are, while the search for values is still far from them.
      */
-    public List<EventRow> findByIdOrSubject(ReceiptFilter filter, Paging paging) {
+    public List<EventRow> findByIdOrSubject(ReceiptFilter filter, RejectionDetails details, Paging paging) {
         if (filter.q() == null || filter.id() != null || filter.subject() != null) {
             return List.of();
         }
         String text = filter.q().strip();
-        return sort(find(filter.withId(text), paging), find(filter.withSubject(text), paging))
+        return sort(find(filter.withId(text), details, paging), find(filter.withSubject(text), details, paging))
                 .limit(paging.size())
                 .toList();
     }
@@ -75,24 +79,21 @@ public class EventSearch {
                 position, rejection.event(), rejection.producer(), rejection.consumer(), outcome, null, rejection);
     }
 
-    private Page<EventRow> findRejections(ReceiptFilter filter, @Nullable EventOutcome outcome, Paging paging) {
+    private Page<EventRow> findRejections(ReceiptFilter filter, RejectionDetails details, Paging paging) {
+        EventOutcome outcome = filter.findOutcome().orElse(null);
+        // A resolved rejection is listed only on request, because its receipt says what became of the event.
+        boolean wantsResolved = outcome != null || !details.isEmpty();
+        Specification<Rejection> isResolved = Conditions.equal("resolution", Resolution.RESOLVED);
         return rejections
-                .searchInSlices(filter.toRejectionFilter(), filter.findTerm().orElse(null))
+                .searchInSlices(
+                        filter.toRejectionFilter(details),
+                        outcome,
+                        filter.findTerm().orElse(null))
                 .where(Conditions.startsWith("type", filter.typePrefix()))
                 .where(Conditions.between("firstSeenAt", filter.receivedFrom(), filter.receivedTo()))
-                .where(hasOutcome(outcome))
+                .where(wantsResolved ? Specification.unrestricted() : Specification.not(isResolved))
                 .read(paging)
                 .map(this::toRow);
-    }
-
-    /** Without an outcome, resolved rejections are left out, because their receipts say what became of the event. */
-    private Specification<Rejection> hasOutcome(@Nullable EventOutcome outcome) {
-        if (outcome == null) {
-            return Specification.not(Conditions.equal("resolution", Resolution.RESOLVED));
-        }
-        Specification<Rejection> isUnhandled =
-                Conditions.<Rejection>equal("resolution", Resolution.OPEN).and(Conditions.equal("unhandled", true));
-        return outcome == EventOutcome.UNHANDLED ? isUnhandled : Specification.not(isUnhandled);
     }
 
     /** The merged page ends where the first of the two has ended, so that one cursor continues both. */

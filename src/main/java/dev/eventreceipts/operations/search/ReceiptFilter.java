@@ -18,7 +18,7 @@ import tools.jackson.databind.node.StringNode;
 /**
  * Which receipts to list.
  *
- * @param q an event's id, its subject, the id of a receipt, or a whole value that the consumer has read
+ * @param q an event's id, its subject, the id of a receipt, or a whole value in the payload
  * @param outcome {@code delivered}, {@code pending}, {@code retrying}, {@code failed}, {@code uncertain},
  *     {@code dismissed}, {@code superseded}, {@code recorded} or {@code filtered}
  * @param id the event's id
@@ -160,10 +160,21 @@ public record ReceiptFilter(
     }
 
     /** The same filter for rejections, as far as a {@link RejectionFilter} can express it. */
-    RejectionFilter toRejectionFilter() {
+    RejectionFilter toRejectionFilter(EventSearch.RejectionDetails details) {
         String version = Objects.toString(schemaVersion, schemaVersionName);
         return new RejectionFilter(
-                null, null, null, consumer, producer, source, id, exactType(), subject, version, from, to);
+                null,
+                details.resolution(),
+                details.reason(),
+                consumer,
+                producer,
+                source,
+                id,
+                exactType(),
+                subject,
+                version,
+                from,
+                to);
     }
 
     /** An event is recorded after it has arrived, so {@code receivedFrom} is a lower bound too. */

@@ -7,6 +7,7 @@ import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.traffic.ReceiptKind;
 import dev.eventreceipts.core.traffic.Traffic;
+import dev.eventreceipts.outbound.outbox.OutboxMessages;
 import dev.eventreceipts.support.web.Conditions;
 import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.Paging;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.springframework.data.domain.Limit;
 import org.springframework.stereotype.Service;
 
 /** Finds receipts in a time that does not grow with their number, by choosing the index that fits a filter. */
@@ -33,12 +35,14 @@ public class ReceiptSearch {
     private final ReceiptQueries queries;
     private final Traffic traffic;
     private final Ledger ledger;
+    private final OutboxMessages messages;
 
-    ReceiptSearch(Receipts receipts, ReceiptQueries queries, Traffic traffic, Ledger ledger) {
+    ReceiptSearch(Receipts receipts, ReceiptQueries queries, Traffic traffic, Ledger ledger, OutboxMessages messages) {
         this.receipts = receipts;
         this.queries = queries;
         this.traffic = traffic;
         this.ledger = ledger;
+        this.messages = messages;
     }
 
     /** Receipts with their events, newest first. If no index fits, even a short or empty page may have a next page. */
@@ -65,7 +69,7 @@ public class ReceiptSearch {
         return filter.hasOnlyTimes() ? search : search.inSlices(chooseSlices(filter));
     }
 
-    /** Prefers the index by event, then the index by kind, and as a last resort scans by time. */
+    /** Prefers the index by event, then those by kind and by state, and as a last resort scans by time. */
     private Slice.Finder chooseSlices(ReceiptFilter filter) {
         Optional<List<UUID>> events = findEventKeys(filter);
         if (events.isPresent()) {
@@ -84,7 +88,17 @@ public class ReceiptSearch {
         if (kinds.isEmpty() || (doKindsDecide && kinds.size() <= MAX_KINDS)) {
             return slicesOfKinds(kinds);
         }
-        return filter.q() == null ? queries.slices() : queries.slices(SearchTerm.SLICE);
+        return filter.findOutcome()
+                .flatMap(this::findSlicesOfRareOutcome)
+                .orElseGet(() -> filter.q() == null ? queries.slices() : queries.slices(SearchTerm.SLICE));
+    }
+
+    private Optional<Slice.Finder> findSlicesOfRareOutcome(EventOutcome outcome) {
+        if (outcome == EventOutcome.DELIVERED || outcome.messageStates().isEmpty()) {
+            return Optional.empty();
+        }
+        Limit limit = Limit.of(Slice.MAX_SORTED_IN_MEMORY);
+        return Slice.amongFew(outcome.messageStates(), state -> messages.findReceiptPositions(state, limit));
     }
 
     /** Empty unless an id or a subject narrows the search to a few events. */

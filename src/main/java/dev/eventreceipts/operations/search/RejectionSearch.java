@@ -13,14 +13,12 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.Sort;
+import org.springframework.data.jpa.domain.Specification;
 import org.springframework.stereotype.Service;
 
 /** Finds rejections within a second, even if each condition matches many rows and their combination matches few. */
 @Service
 public class RejectionSearch {
-
-    /** If fewer rejections match, all of them are read and sorted, however old they are. */
-    private static final int MAX_SORTED_IN_MEMORY = 5_000;
 
     private final Rejections rejections;
     private final RejectionQueries queries;
@@ -35,43 +33,44 @@ public class RejectionSearch {
 
     /** Newest first. Even a short or empty page may have a next page. */
     public Page<Rejection> find(RejectionFilter filter, Paging paging) {
-        boolean hasIndex = filter.isAboutFewEvents() || filter.hasOnlyTimes();
-        return (hasIndex ? search(filter) : search(filter).inSlices(chooseSlices(filter))).read(paging);
+        return (filter.hasOnlyTimes() ? search(filter) : searchInSlices(filter, null, null)).read(paging);
     }
 
     /** A search whose statements stay bounded when conditions are added that no index serves. */
-    Search<Rejection> searchInSlices(RejectionFilter filter, @Nullable SearchTerm term) {
-        Search<Rejection> search =
-                term == null ? search(filter) : search(filter).where(term.rejections());
+    Search<Rejection> searchInSlices(
+            RejectionFilter filter, @Nullable EventOutcome outcome, @Nullable SearchTerm term) {
+        List<Specification<Rejection>> ranges =
+                outcome == null ? List.of(Specification.unrestricted()) : outcome.rejections();
+        Search<Rejection> search = search(filter)
+                .where(Specification.anyOf(ranges))
+                .where(term == null ? Specification.unrestricted() : term.rejections());
         if (filter.isAboutFewEvents()) {
             return search;
         }
-        if (term != null) {
-            return search.inSlices(queries.slices(SearchTerm.SLICE));
+        Slice.Finder byTime = term == null ? queries.slices() : queries.slices(SearchTerm.SLICE);
+        if (outcome == null && filter.hasOnlyTimes()) {
+            return search.inSlices(byTime);
         }
-        return search.inSlices(filter.hasOnlyTimes() ? queries.slices() : chooseSlices(filter));
+        return search.inSlices(
+                Slice.amongFew(ranges, range -> findPositions(filter, range)).orElse(byTime));
     }
 
     private Search<Rejection> search(RejectionFilter filter) {
         return rejections.search().where(filter.conditionsWithoutTimes()).between(filter.from(), filter.to());
     }
 
-    private Slice.Finder chooseSlices(RejectionFilter filter) {
+    private List<Position> findPositions(RejectionFilter filter, Specification<Rejection> range) {
         // Without the order of an index, PostgreSQL scans the table in the hope of reaching the limit early.
         Sort indexOrder =
                 filter.isAboutOneCause() ? Sort.by("resolution", "cause") : Sort.by("resolution", "unhandled");
         List<Match> matches = rejections.findBy(
-                filter.conditionsWithoutTimes(),
+                filter.conditionsWithoutTimes().and(range),
                 query -> query.as(Match.class)
                         .sortBy(indexOrder)
-                        .limit(MAX_SORTED_IN_MEMORY)
+                        .limit(Slice.MAX_SORTED_IN_MEMORY)
                         .all());
-        if (matches.size() == MAX_SORTED_IN_MEMORY) {
-            return queries.slices();
-        }
-        List<Position> all = matches.stream()
+        return matches.stream()
                 .map(match -> new Position(match.firstSeenAt(), match.id()))
                 .toList();
-        return (start, direction) -> Slice.fromCandidates(all, start, direction);
     }
 }

@@ -6,18 +6,23 @@ import jakarta.persistence.criteria.CriteriaBuilder;
 import jakarta.persistence.criteria.Expression;
 import jakarta.persistence.criteria.Path;
 import jakarta.persistence.criteria.Predicate;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.query.criteria.HibernateCriteriaBuilder;
 import org.springframework.data.jpa.domain.Specification;
 import tools.jackson.databind.node.StringNode;
 
 /**
- * What an operator searches for: an event's id, its subject, or a whole value in its JSON, such as a customer's id. The
- * search reads what is stored and keeps no copy, so it cannot find what an erasure has removed.
+ * What an operator searches for: an event's id, its subject, or a whole value in its payload, such as a customer's id.
+ * The search reads what is stored and keeps no copy, so it cannot find what an erasure has removed.
  *
  * @param text as it was pasted, perhaps with spaces around it
  */
@@ -26,31 +31,26 @@ record SearchTerm(String text) {
     /** How many rows one statement searches. It may have to decompress the payload of each. */
     static final int SLICE = 1_000;
 
+    private static final int MAX_WORDS = 3;
+
     Optional<UUID> asReceiptId() {
         return Optional.of(text.strip())
                 .filter(id -> id.matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}"))
                 .map(UUID::fromString);
     }
 
-    /**
-     * Searches the values that the consumer has read. If it has read none, because it forwards whole events or has
-     * filtered this one, the payload is searched instead.
-     */
+    /** Also searches the projection, because it may have values that the payload lacks, such as defaults. */
     Specification<StoredReceipt> receipts() {
         return (row, query, criteria) -> {
             Path<?> event = row.get("event");
-            Path<String> projection = row.get("projection");
             return criteria.or(
                     asReceiptId().map(id -> criteria.equal(row.get("id"), id)).orElseGet(criteria::or),
                     names(event, criteria),
-                    isValueIn(projection, part -> part, criteria),
-                    criteria.and(
-                            criteria.equal(projection, "{}"),
-                            isValueIn(event.get("content").get("data"), SearchTerm::toBytes, criteria)));
+                    isValueIn(row.<String>get("projection"), part -> part, criteria),
+                    isValueIn(event.get("content").get("data"), SearchTerm::toBytes, criteria));
         };
     }
 
-    /** No consumer has read a rejected event, so its body is searched. */
     Specification<Rejection> rejections() {
         return (row, query, criteria) -> criteria.or(
                 names(row, criteria), isValueIn(row.get("input").get("body"), SearchTerm::toBytes, criteria));
@@ -62,22 +62,58 @@ record SearchTerm(String text) {
                 event.get("subject").in(text, text.strip()));
     }
 
-    /** A string is delimited by its quotes, and a number by the characters that JSON has around a member's value. */
-    private <T> Predicate isValueIn(Expression<T> json, Function<String, T> convert, CriteriaBuilder criteria) {
+    /** Each comparison decompresses the payload again, so the words come first: they exclude most rows at once. */
+    private <T> Predicate isValueIn(Expression<T> payload, Function<String, T> convert, CriteriaBuilder criteria) {
         var hibernate = (HibernateCriteriaBuilder) criteria;
-        Function<String, Predicate> contains = part -> criteria.gt(
-                hibernate.sql("position(? in ?)", Integer.class, hibernate.value(convert.apply(part)), json), 0);
+        BiFunction<Expression<?>, String, Predicate> contains = (whole, part) -> criteria.gt(
+                hibernate.sql("position(? in ?)", Integer.class, hibernate.value(convert.apply(part)), whole), 0);
+        // With this suffix, the last field of a form ends like the other fields.
+        Expression<?> terminated =
+                hibernate.sql("(? || ?)", payload.getJavaType(), payload, hibernate.value(convert.apply("&")));
+        List<Predicate> hasWord =
+                words().map(word -> contains.apply(payload, word)).toList();
+        List<Predicate> hasSpelling =
+                spellings().map(each -> contains.apply(terminated, each)).toList();
+        return criteria.and(criteria.and(hasWord), criteria.or(hasSpelling));
+    }
+
+    /** Parts of the text that no encoding changes. */
+    private Stream<String> words() {
+        return Stream.of(text.split("[^\\w.-]+"))
+                .filter(word -> !word.isEmpty())
+                .limit(MAX_WORDS);
+    }
+
+    /** How producers write the value in JSON and in forms, with the delimiters that make it a whole value. */
+    private Stream<String> spellings() {
         String value = text.strip();
-        Predicate isString = contains.apply(StringNode.valueOf(value).toString());
+        String field = URLEncoder.encode(value, StandardCharsets.UTF_8);
+        Stream<String> inForms = Stream.of(field, field.replace("+", "%20")).map(each -> "=" + each + "&");
+        return Stream.of(asJsonStrings(value), asJsonNumbers(value), inForms)
+                .flatMap(each -> each)
+                .distinct();
+    }
+
+    /** Encoders differ in whether they escape what is not ASCII (Python), HTML (Go, Rails) and slashes (PHP). */
+    private static Stream<String> asJsonStrings(String value) {
+        return Stream.of(StringNode.valueOf(value).toString())
+                .flatMap(json -> Stream.of(json, escape(json, each -> each > 127)))
+                .flatMap(json -> Stream.of(json, escape(json, each -> "<>&".indexOf(each) >= 0)))
+                .flatMap(json -> Stream.of(json, json.replace("/", "\\/")));
+    }
+
+    private static String escape(String json, IntPredicate isEscaped) {
+        return json.chars()
+                .mapToObj(each -> isEscaped.test(each) ? "\\u%04x".formatted(each) : Character.toString(each))
+                .collect(Collectors.joining());
+    }
+
+    private static Stream<String> asJsonNumbers(String value) {
         if (!value.matches("-?[\\d.]+")) {
-            return isString;
+            return Stream.empty();
         }
-        Predicate[] isNumber = Stream.of(",", "}", "\n")
-                .flatMap(end -> Stream.of(":" + value + end, ": " + value + end))
-                .map(contains)
-                .toArray(Predicate[]::new);
-        // The first condition spares most rows the other seven.
-        return criteria.and(contains.apply(value), criteria.or(isString, criteria.or(isNumber)));
+        return Stream.of(":", " ", "[", ",")
+                .flatMap(start -> Stream.of(",", "}", "]", "\n").map(end -> start + value + end));
     }
 
     private static byte[] toBytes(String text) {

@@ -50,6 +50,7 @@ record FinishedAttempt(
     /** The message's history with this attempt, as JSON. */
     String history() {
         Long millis = duration == null ? null : duration.toMillis();
-        return message.historyWith(new PastAttempt(startedAt, millis, attempt.result(), attempt.answer()));
+        return message.historyWith(
+                new PastAttempt(startedAt, millis, attempt.isConfirmed(), attempt.result(), attempt.answer()));
     }
 }

@@ -50,8 +50,11 @@ public class OutboxMessage implements Sized {
 
     public static final int MAX_HISTORY = 10;
 
-    /** @param answer the beginning of the response, or details of the failure */
-    public record PastAttempt(Instant at, @Nullable Long millis, String result, String answer) {}
+    /**
+     * @param confirmed whether the target has processed the message in this attempt
+     * @param answer the beginning of the response, or details of the failure
+     */
+    public record PastAttempt(Instant at, @Nullable Long millis, boolean confirmed, String result, String answer) {}
 
     @Id
     @Column(name = "receipt")

@@ -2,11 +2,13 @@ package dev.eventreceipts.support.web;
 
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.Sort.Direction;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -22,6 +24,9 @@ public record Slice(@Nullable List<UUID> ids, @Nullable Position end) {
 
     /** How many candidates make a slice. One more than the largest page, to detect whether that page is the last. */
     public static final int CANDIDATES = Paging.MAX_LIMIT + 1;
+
+    /** If an index finds fewer rows, all of them are read and sorted, however old they are. */
+    public static final int MAX_SORTED_IN_MEMORY = 5_000;
 
     /** All rows at once, for a filter that an index serves in the order of the listing. */
     public static final Slice ALL = new Slice(null, null);
@@ -46,6 +51,22 @@ public record Slice(@Nullable List<UUID> ids, @Nullable Position end) {
             return new Slice(
                     null, end.map(time -> new Position(time.toInstant())).orElse(null));
         };
+    }
+
+    /**
+     * Finds slices among all the rows that ranges of an index have, in any order. Empty if they have too many.
+     *
+     * @param read returns the rows of a range, up to {@link #MAX_SORTED_IN_MEMORY}
+     */
+    public static <R> Optional<Finder> amongFew(List<R> ranges, Function<R, List<Position>> read) {
+        List<Position> all = new ArrayList<>();
+        for (R range : ranges) {
+            all.addAll(read.apply(range));
+            if (all.size() >= MAX_SORTED_IN_MEMORY) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of((start, direction) -> fromCandidates(all, start, direction));
     }
 
     /**

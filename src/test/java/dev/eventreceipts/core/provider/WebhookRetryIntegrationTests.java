@@ -142,6 +142,24 @@ class WebhookRetryIntegrationTests {
         assertThat(send(stripe(subject, 100, 1), stripe(subject, 300, 3))).containsExactly(DUPLICATE, CONFLICT);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"true", "false"})
+    void consoleShowsTheValueOfShopifysTestHeader(String isTest) throws IOException {
+        var headers = Map.of("X-Shopify-Webhook-Id", id, "X-Shopify-Topic", "paid", "X-Shopify-Test", isTest);
+        String receipt = new Request("shopify", headers, "{}").send().at("/receipts/0/href");
+
+        try (WebClient browser = new WebClient()) {
+            browser.getOptions().setJavaScriptEnabled(false);
+            browser.getOptions().setCssEnabled(false);
+            HtmlPage login = browser.getPage("http://127.0.0.1:" + running.port() + "/console" + receipt);
+            login.<HtmlInput>getElementByName("username").setValue("ada");
+            login.<HtmlInput>getElementByName("password").setValue("ada-password");
+            HtmlPage event = login.<HtmlButton>querySelector("button").click();
+
+            assertThat(event.asNormalizedText()).contains("test\t" + isTest);
+        }
+    }
+
     @Test
     void sameIdAndBodyFromAnotherShopIsAConflict() {
         List<Request> shops = List.of("a", "a", "b").stream()

@@ -120,7 +120,7 @@ class QueryIntegrationTests {
         }
 
         @Test
-        void searchFindsWholeValuesThatAConsumerHasRead() {
+        void searchFindsWholeValuesInThePayload() {
             String id = Receiver.newId();
             String status = "größe \"100%_\" " + id;
             String data = """
@@ -135,7 +135,27 @@ class QueryIntegrationTests {
             assertThat(items(query + id + "&type=com_example.*")).isEmpty();
             assertThat(items(query + id + "&outcome=delivered")).isEmpty();
             assertThat(items(query + id.substring(1))).isEmpty();
-            assertThat(items(query + "unread-" + id)).isEmpty();
+            assertThat(items(query + "unread-" + id)).hasSize(1);
+        }
+
+        @ParameterizedTest
+        @CsvSource(delimiter = '|', textBlock = """
+                ada@example.com | {"schemaVersion":1,"orderId":"o","status":"paid","email":"ada@example.com"}
+                Müller/Söhne    | {"schemaVersion":1,"orderId":"o","status":"paid","name":"M\\u00fcller\\/S\\u00f6hne"}
+                東京都             | {"schemaVersion":1,"orderId":"o","status":"paid","city":"東京都"}
+                4711            | {"schemaVersion":1,"orderId":"o","status":"paid","items":[1,4711]}
+                Smith & Sons    | {"schemaVersion":3,"name":"Smith \\u0026 Sons"}
+                ada@example.com | name=Ada+Lovelace&email=ada%40example.com
+                Ada Lovelace    | name=Ada+Lovelace&email=ada%40example.com
+                """)
+        void searchFindsEncodedValuesOfAcceptedAndRejectedEvents(String value, String payload) {
+            String id = Receiver.newId();
+            receiver.binary(id, payload);
+
+            String query = "/console/events?export=csv&q=";
+            assertThat(receiver.get(query + Receiver.encode(value)).text()).contains(id);
+            String beginning = value.substring(0, value.length() - 1);
+            assertThat(receiver.get(query + Receiver.encode(beginning)).text()).doesNotContain(id);
         }
 
         @Test

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -36,6 +37,26 @@ class OutboxConsoleIntegrationTests {
     abstract static class Cases extends AbstractOutboxIntegrationTests {
 
         @Test
+        void historyShowsTheStoredOutcomesAndIsNotRedAfterARetry() throws IOException {
+            String id = Receiver.newId();
+            String message = deliver(id, "billing", "422-200");
+            String page = "/console/event?source=" + Receiver.SOURCE + "&id=" + id;
+            jdbc.update(
+                    "update event_receipts_outbox set history = replace(history, 'status 422', 'handled') where receipt = ?",
+                    UUID.fromString(awaitState(message, "failed").at("/id")));
+            assertThat(open(page).querySelectorAll(".timeline .rejected")).hasSize(1);
+
+            receiver.post(
+                    "/outbox/retry?target=billing&state=failed&id=" + id,
+                    Map.of("Content-Type", "application/json"),
+                    "{\"reason\":\"test\"}");
+            awaitState(message, "confirmed");
+
+            assertThat(open(page).querySelectorAll("main .rejected, main .bad")).isEmpty();
+            assertThat(open(page).querySelectorAll(".timeline .delivered")).hasSize(1);
+        }
+
+        @Test
         void lastTenAttemptsAreStoredWithTheBeginningOfTheirAnswers() throws IOException {
             String id = Receiver.newId();
             String message = deliver(id, "billing", "wordy");
@@ -43,7 +64,7 @@ class OutboxConsoleIntegrationTests {
             assertThat(awaitState(message, "failed").at("/history/0/answer")).hasSize(200);
             assertThat(open(page).asNormalizedText())
                     .contains("Failed at billing", "billing did not confirm it", "<b>" + id)
-                    .containsPattern("status 422 after [\\d,]+ ms");
+                    .containsPattern("status 422 \\([\\d,]+ ms\\)");
             for (int i = 0; i < 10; i++) {
                 receiver.post(
                         "/outbox/retry?target=billing&state=failed&id=" + id,
@@ -240,7 +261,8 @@ class OutboxConsoleIntegrationTests {
                     .containsSubsequence("rejected it", "bob replayed it", "“wanted”", "late@1 accepted it");
             assertThat(open(event + dismissed).asNormalizedText())
                     .containsPattern("ada dismissed the rejection\\s*“a test”");
-            assertThat(open("/console/rejections?type=late").asNormalizedText()).contains("order-104");
+            assertThat(open("/console/events?outcome=rejected&type=late").asNormalizedText())
+                    .contains("order-104");
             Response receipts = receiver.get("/receipts?id=" + replayed);
             assertThat(receipts.at("/items/0/receivedAt")).isEqualTo(firstSeenAt);
             String recordedAt = receipts.at("/items/0/recordedAt");

@@ -273,7 +273,7 @@ class SecurityIntegrationTests {
                     "/replays",
                     "/audit",
                     "/console",
-                    "/console/rejections",
+                    "/console/events?outcome=rejected",
                     "/console/assets/../rejections",
                     "/actuator/health",
                     "/actuator/health/readiness/ledger",
@@ -423,7 +423,7 @@ class SecurityIntegrationTests {
                 browser.getOptions().setThrowExceptionOnFailingStatusCode(false);
                 browser.getOptions().setJavaScriptEnabled(false);
                 browser.getOptions().setCssEnabled(false);
-                String page = "http://localhost:" + running.port() + "/console/rejections?reason=a%26b";
+                String page = "http://localhost:" + running.port() + "/console/events?reason=a%26b";
                 HtmlPage login = browser.getPage(page);
                 assertThat(login.getUrl().getPath()).isEqualTo("/console/login");
 
