@@ -25,10 +25,13 @@ public interface OutboxMessages extends Repository<OutboxMessage, UUID>, JpaSpec
                 and m.dueAt > current_timestamp and m.lease = ?2 and m.dueAt >= ?3
             order by m.dueAt, m.changedAt, m.id""";
 
-    /** Where the messages in this state are in the list of receipts. The order chooses {@code outbox_by_state}. */
+    /**
+     * Where the messages in this state are in the list of receipts. The order chooses {@code outbox_by_state}. With a
+     * join instead of the subquery, PostgreSQL would scan all receipts.
+     */
     @Query("""
-            select new dev.eventreceipts.support.web.Position(r.recordedAt, r.id)
-            from OutboxMessage m join m.receipt r where m.state = ?1 order by m.state, m.target, m.changedAt""")
+            select new dev.eventreceipts.support.web.Position((select r.recordedAt from StoredReceipt r where r.id = m.id), m.id)
+            from OutboxMessage m where m.state = ?1 order by m.state, m.target, m.changedAt""")
     List<Position> findReceiptPositions(MessageState state, Limit limit);
 
     @EntityGraph(attributePaths = "receipt.event")
