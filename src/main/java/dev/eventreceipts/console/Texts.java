@@ -120,6 +120,7 @@ class Texts {
                         .replaceFirst("^/outbox\\?", "/consumer?")
                         .replaceFirst("^/outbox$", "/events")
                         .replaceFirst("^/console|(?<=^/events)\\.jsonl$", "")
+                        .replaceFirst("^/rejections$", "/events?resolution=dismissed")
                         .replaceFirst("^/erasures/.*", "/erasures")
                         .replaceFirst("^/replays/.*", "/replay/" + id);
     }

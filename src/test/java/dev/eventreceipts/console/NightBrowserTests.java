@@ -135,9 +135,7 @@ class NightBrowserTests {
         reloadUntil("2 open incidents", "63 messages need a decision", "200 unhandled types");
 
         click("Messages for billing need a decision", "See the messages");
-click("See the messages",
-                "60 messages may have arrived: status 500",
-                "3 messages may have arrived: No answer");
+        click("See the messages", "60 messages may have arrived: status 500", "3 messages may have arrived: No answer");
         assertThat(browser.findElement(By.linkText("List the messages")).getCssValue("text-decoration-line"))
                 .isEqualTo("underline");
         inspect("consumer");

@@ -9,7 +9,9 @@ public enum IncidentKind {
     /** Deliveries were not stored, and their producer may not send them again by itself. */
     EVENTS_MISSING(true),
 
-    /** Several wrong signatures came over a minute, and no valid request between them. Open until nothing is missing. */
+    /**
+     * Several wrong signatures came over a minute, and no valid request between them. Open until nothing is missing.
+     */
     SECRET_MISMATCH(false),
 
     /** A message is overdue by a minute, and no other incident explains it. The subject is its target. */

@@ -159,7 +159,8 @@ public record Incident(
         // A corrected secret is a warning at once, so that a second wrong secret is notified as a rise.
         boolean hasRecovered = isOpen()
                 && escalatedAt != null
-                && (kind == IncidentKind.SECRET_MISMATCH || escalatedAt.plus(MIN_ESCALATION).isBefore(now));
+                && (kind == IncidentKind.SECRET_MISMATCH
+                        || escalatedAt.plus(MIN_ESCALATION).isBefore(now));
         return hasRecovered
                 ? with(null, notified == Notified.ESCALATED ? Notified.OPENED : notified, unsentEvent)
                 : this;

@@ -1,12 +1,12 @@
 package dev.eventreceipts.operations.incident;
 
-import dev.eventreceipts.core.traffic.ProducerActivity;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.core.rejection.RejectionCause;
 import dev.eventreceipts.core.rejection.RejectionQueries;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.core.traffic.ProducerActivity;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.core.traffic.Traffic.LastReceipt;
 import dev.eventreceipts.outbound.outbox.ConsumerResults;
@@ -55,7 +55,7 @@ class SeverityRule {
     private final RejectionGroups groups;
     private final RejectionQueries rejections;
     private final Traffic traffic;
-private final ProducerActivity activity;
+    private final ProducerActivity activity;
 
     private record Failure(UUID event, Instant at, Incident incident) {}
 
@@ -64,13 +64,14 @@ private final ProducerActivity activity;
             ConsumerResults messages,
             RejectionGroups groups,
             RejectionQueries rejections,
-            Traffic traffic, ProducerActivity activity) {
+            Traffic traffic,
+            ProducerActivity activity) {
         this.contracts = contracts;
         this.messages = messages;
         this.groups = groups;
         this.rejections = rejections;
         this.traffic = traffic;
-this.activity = activity;
+        this.activity = activity;
     }
 
     /** Returns the incidents with the severity that they should have now. */
@@ -108,8 +109,8 @@ this.activity = activity;
                     .distinct()
                     .forEach(producer -> judge(findFailuresOfProducer(producer)).ifPresent(critical::add));
             open.stream().filter(this::isStandstill).forEach(critical::add);
-open.stream().filter(this::isSecretStillWrong).forEach(critical::add);
-return critical;
+            open.stream().filter(this::isSecretStillWrong).forEach(critical::add);
+            return critical;
         }
 
         /**
@@ -154,9 +155,9 @@ return critical;
                     findLastReceipt(last -> producer.equals(Objects.toString(last.producer(), ""))));
         }
 
-private boolean isSecretStillWrong(Incident incident) {
-return incident.kind() == IncidentKind.SECRET_MISMATCH && activity.isSecretWrong(incident.subject());
-}
+        private boolean isSecretStillWrong(Incident incident) {
+            return incident.kind() == IncidentKind.SECRET_MISMATCH && activity.isSecretWrong(incident.subject());
+        }
 
         private boolean isStandstill(Incident incident) {
             return incident.kind() == IncidentKind.CONSUMER_STALLED
