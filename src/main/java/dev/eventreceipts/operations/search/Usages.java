@@ -87,10 +87,14 @@ public class Usages {
                 .toList();
     }
 
-    /** An invalid event reaches no consumer, but its producer is still one of those who send the type. An event that came before the consumer subscribed was not rejected by it. */
+    /**
+     * An invalid event reaches no consumer, but its producer is still one of those who send the type. An event that
+     * came before the consumer subscribed was not rejected by it.
+     */
     private static boolean isMeantFor(ConsumerContract contract, SourceCount group) {
         return group.consumer() == null
-                ? !group.reason().equals(Reason.TYPE_NOT_IN_CONTRACT.code()) && contract.subscribesTo(group.type(), group.producer())
+                ? !group.reason().equals(Reason.TYPE_NOT_IN_CONTRACT.code())
+                        && contract.subscribesTo(group.type(), group.producer())
                 : contract.id().equals(group.consumer());
     }
 

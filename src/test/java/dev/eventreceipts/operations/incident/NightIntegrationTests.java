@@ -55,7 +55,8 @@ class NightIntegrationTests {
 
     private static final String STRIPE_SECRET = "whsec_made-up-secret-of-the-endpoint";
     private static final String LINK = "https://receipts.example";
-    private static final String PAYMENTS = "id: payments\ntypes: [invoice.paid]\ndeliver-to: billing\n";
+    private static final String PAYMENTS =
+            "id: payments\ntypes: [invoice.paid]\naccepts: [{ version: 1, name: '2024-06-20' }]\ndeliver-to: billing\n";
 
     /** What the target billing does with a message. It does not deduplicate. */
     private enum Billing {
@@ -164,9 +165,6 @@ class NightIntegrationTests {
     @Test
     void warningsBecomeCriticalOnceWhenAllPaymentsStop() throws Exception {
         billingMayRespond.complete(null);
-        Files.writeString(
-                contracts.resolve("payments.yaml"), PAYMENTS + "accepts: [{ version: 1, name: '2024-06-20' }]");
-        awaitRevision(2);
 
         String undecided = "Messages for billing need a decision";
         billing = Billing.REJECTS;
@@ -324,7 +322,8 @@ class NightIntegrationTests {
         reported.add(title);
         awaitReport("Incident opened: " + title);
         for (RunningReceiver each : instances) {
-            assertThat(asAda(each).get("/incidents").body().path("items")).map(item -> item.path("title").asString())
+            assertThat(asAda(each).get("/incidents").body().path("items"))
+                    .map(item -> item.path("title").asString())
                     .containsOnlyOnce(title);
             assertThat(asAda(each).get("/actuator/prometheus").text())
                     .contains("event_receipts_incidents_open{kind=\"%s\",severity=\"%s\",subject=\"%s\"} 1"

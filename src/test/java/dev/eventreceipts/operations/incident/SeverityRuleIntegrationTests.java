@@ -31,7 +31,8 @@ class SeverityRuleIntegrationTests {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void onlyFailuresInARowAreCritical(boolean isPostgres, @TempDir Path contracts, @TempDir Path data) throws IOException {
+    void onlyFailuresInARowAreCritical(boolean isPostgres, @TempDir Path contracts, @TempDir Path data)
+            throws IOException {
         String contract =
                 "{ id: %1$s, types: [%1$s], when: ['/status!=0'], reads: [{ field: status, type: integer }]%2$s }";
         Map<String, String> consumers = Map.of(
@@ -53,7 +54,9 @@ class SeverityRuleIntegrationTests {
                     request.close();
                 });
                 var receiver = RunningReceiver.start(
-                        isPostgres ? PostgresServer.newDatabase() : "jdbc:h2:file:" + data.resolve("h2") + ";WRITE_DELAY=0",
+                        isPostgres
+                                ? PostgresServer.newDatabase()
+                                : "jdbc:h2:file:" + data.resolve("h2") + ";WRITE_DELAY=0",
                         "--event-receipts.contracts=" + contracts,
                         "--event-receipts.targets.shared.url=" + target.url(),
                         "--event-receipts.targets.shared.idempotent=true",
@@ -68,8 +71,12 @@ class SeverityRuleIntegrationTests {
             renamedTypeIsCritical();
 
             Files.writeString(contracts.resolve("renamed.yaml"), "{ id: renamed, types: [plain.v2] }");
-            await().atMost(Duration.ofSeconds(30)).until(() -> running.client().get("/consumers/renamed/usage").status() == 200);
-            assertThat(running.client().get("/consumers/renamed/usage").body().path("items")).as("a later subscriber has rejected nothing").isEmpty();
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() ->
+                            running.client().get("/consumers/renamed/usage").status() == 200);
+            assertThat(running.client().get("/consumers/renamed/usage").body().path("items"))
+                    .as("a later subscriber has rejected nothing")
+                    .isEmpty();
         }
     }
 
