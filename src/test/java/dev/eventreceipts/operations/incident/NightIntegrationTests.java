@@ -203,7 +203,7 @@ class NightIntegrationTests {
 
     private String readRowOfPayments() throws IOException {
         return open("/console")
-                .getAnchorByText("payments")
+                .getAnchorByHref("/console/consumer?id=payments")
                 .getEnclosingElement("tr")
                 .asNormalizedText();
     }
