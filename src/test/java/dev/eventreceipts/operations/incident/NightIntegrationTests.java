@@ -56,7 +56,8 @@ class NightIntegrationTests {
 
     private static final String STRIPE_SECRET = "whsec_made-up-secret-of-the-endpoint";
     private static final String LINK = "https://receipts.example";
-    private static final String PAYMENTS = "id: payments\ntypes: [invoice.paid]\ndeliver-to: billing\n";
+    private static final String PAYMENTS =
+            "id: payments\ntypes: [invoice.paid]\naccepts: [{ version: 1, name: '2024-06-20' }]\ndeliver-to: billing\n";
 
     /** What the target billing does with a message. It does not deduplicate. */
     private enum Billing {
@@ -165,9 +166,6 @@ class NightIntegrationTests {
     @Test
     void warningsBecomeCriticalOnceWhenAllPaymentsStop() throws Exception {
         billingMayRespond.complete(null);
-        Files.writeString(
-                contracts.resolve("payments.yaml"), PAYMENTS + "accepts: [{ version: 1, name: '2024-06-20' }]");
-        awaitRevision(2);
 
         String undecided = "Messages for billing need a decision";
         billing = Billing.REJECTS;
@@ -206,7 +204,7 @@ class NightIntegrationTests {
 
     private String readRowOfPayments() throws IOException {
         return open("/console")
-                .getAnchorByText("payments")
+                .getAnchorByHref("/console/consumer?id=payments")
                 .getEnclosingElement("tr")
                 .asNormalizedText();
     }
