@@ -47,7 +47,7 @@ public class MessageSearch {
         Specification<OutboxMessage> conditions = Specification.allOf(
                 (message, query, criteria) -> message.get("state").in(states),
                 Conditions.equal("target", filter.target()),
-                Conditions.equal("receipt.consumer", filter.consumer()),
+                Conditions.equal("consumer", filter.consumer()),
                 Conditions.equal("receipt.event.type", filter.type()),
                 Conditions.equal("receipt.event.source", filter.source()),
                 Conditions.equal("receipt.event.eventId", filter.id()));

@@ -57,6 +57,7 @@ public class OutboxMessage implements Sized {
     @Column(name = "receipt")
     private UUID id;
 
+    private String consumer;
     private String target;
 
     @Convert(converter = MessageState.ColumnConverter.class)
@@ -184,7 +185,7 @@ public class OutboxMessage implements Sized {
 
     @JsonProperty
     public String consumer() {
-        return receipt.consumer();
+        return consumer;
     }
 
     @JsonProperty
