@@ -119,7 +119,7 @@ class Texts {
                         .replaceFirst("^/outbox/.*", "/receipts/" + id)
                         .replaceFirst("^/outbox\\?", "/consumer?")
                         .replaceFirst("^/outbox$", "/events")
-                        .replaceFirst("^/console|(?<=^/events)\\.jsonl$", "")
+                        .replaceFirst("^/console(/consumer$)?|(?<=^/events)\\.jsonl$", "")
                         .replaceFirst("^/erasures/.*", "/erasures")
                         .replaceFirst("^/replays/.*", "/replay/" + id);
     }

@@ -148,6 +148,7 @@ class NightBrowserTests {
         click("Retry 60 messages", "applied to 60 messages");
         open("/consumer?id=billing@1&state=UNCERTAIN", "Uncertain messages");
         browser.findElement(By.xpath("//tr[contains(., 'slow-1')]//input")).click();
+        inspect("messages");
         giveReason("Uncertain messages", "not in the books");
         click("Retry selected", "2 messages may have arrived");
         giveReason("No answer", "found in the books");
@@ -261,7 +262,7 @@ class NightBrowserTests {
 
     private void giveReason(String cause, String reason) {
         useFresh(
-                By.xpath("//section[contains(h2, '" + cause + "')]//input[@name='reason']"),
+                By.xpath("//section[contains(.//h2, '" + cause + "')]//input[@name='reason']"),
                 field -> field.sendKeys(reason));
     }
 
