@@ -60,6 +60,7 @@ public class OutboxMessage implements Sized {
     @Column(name = "receipt")
     private UUID id;
 
+    private String consumer;
     private String target;
 
     @Convert(converter = MessageState.ColumnConverter.class)
@@ -187,7 +188,7 @@ public class OutboxMessage implements Sized {
 
     @JsonProperty
     public String consumer() {
-        return receipt.consumer();
+        return consumer;
     }
 
     @JsonProperty
