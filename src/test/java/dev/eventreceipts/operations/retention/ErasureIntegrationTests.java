@@ -250,6 +250,8 @@ class ErasureIntegrationTests {
 
             String search = "/console/events?q=" + subject;
             assertThat(receiver.get(search).text()).contains("class=\"row\"");
+            String inPayloads = "/console/events?q=" + name;
+            assertThat(receiver.get(inPayloads).text()).contains("/console/receipts/", "/console/rejections/");
             receiver.get("/console/events?export=csv&subject=" + subject);
             assertThat(receiver.get("/audit?action=export").text()).contains(subject);
 
@@ -258,6 +260,7 @@ class ErasureIntegrationTests {
             assertThat(erasure.at("/counts/events") + erasure.at("/counts/rejections"))
                     .isEqualTo("12");
             assertThat(receiver.get(search).text()).doesNotContain("class=\"row\"");
+            assertThat(receiver.get(inPayloads).text()).doesNotContain("class=\"row\"");
             assertThat(receiver.get(receipt).at("/event/subject")).isEqualTo(subject + "1");
             assertThat(send(shared, "filed", subject, stripe(name)).line()).isEqualTo(DUPLICATE);
             assertThat(receiver.post("/events", BATCH, batch).status()).isEqualTo(400);
