@@ -42,8 +42,7 @@ public final class LargeDatabase {
     public static List<String> requests(Receiver receiver) {
         String incident = receiver.get("/console")
                 .text()
-                .replaceFirst("(?s).*?href=\"(/console/incident[^\"]*).*", "$1")
-                .replace("&amp;", "&");
+                .replaceFirst("(?s).*?href=\"(/console/incidents/[^\"]*)\">[^<]*schema version.*", "$1");
         return Stream.concat(
                         Stream.of(
                                 CHECK,
