@@ -125,7 +125,7 @@ class OverviewIntegrationTests {
         await().untilAsserted(() ->
                 assertThat(row("book-invoices")).contains("messages failing").endsWith("1 to decide"));
         assertThat(text("/console/consumer?id=book-invoices", "main"))
-                .contains("Target billing", "Messages for billing need a decision");
+                .contains("Delivers to billing", "Messages for billing need a decision");
         String chart = "/console/chart?consumer=book-invoices";
         assertThat(text(chart, ".legend")).isEqualTo("delivered 2 failed attempts 1");
         assertThat(text(chart, ".legend .alarm")).isEqualTo("failed attempts 1");
@@ -155,7 +155,7 @@ class OverviewIntegrationTests {
                 .contains("evt_in_1", "evt_in_2")
                 .doesNotContain("evt_in_3");
         assertThat(openBars("consumer=book-invoices", "failed attempts"))
-                .contains("evt_in_3")
+                .contains("1 message failed: status 422")
                 .doesNotContain("evt_in_1");
     }
 
@@ -165,7 +165,7 @@ class OverviewIntegrationTests {
         for (DomAttr link : open("/console/chart?" + chart)
                 .<DomAttr>getByXPath("//*[name()='a'][contains(*[name()='title'], ' %s')]/@href".formatted(label))) {
             open(link.getValue())
-                    .querySelectorAll("main table, main .timeline")
+                    .querySelectorAll("main table, #backlog")
                     .forEach(each -> text.append(oneLine(each)));
         }
         return text.toString();
