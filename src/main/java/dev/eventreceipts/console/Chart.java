@@ -1,26 +1,19 @@
 package dev.eventreceipts.console;
 
-import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.core.traffic.Measure;
 import dev.eventreceipts.core.traffic.Traffic.Sum;
-import dev.eventreceipts.operations.incident.Incident;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Stacked bars over time. A failure is red only while its incident is open, so red always means that somebody has to
- * act.
+ * Stacked bars over time. Each layer has a fixed color. None is red, because a bar outlasts its incident.
  *
  * @param bars those that are not empty
  */
 record Chart(Axis axis, List<Layer> layers, List<Bar> bars) {
-
-    /** An incident may be detected a little later than its first failure is counted. */
-    private static final Duration DETECTION_TIME = Duration.ofMinutes(1);
 
     /** A time axis of {@code size} intervals. The last interval contains the present. */
     record Axis(Instant start, int minutes, int size) {
@@ -41,40 +34,42 @@ record Chart(Axis axis, List<Layer> layers, List<Bar> bars) {
         }
     }
 
-    /** How a measure is drawn, and which kinds of incidents it causes. */
+    /** How a measure is drawn. The layers of one chart have different styles. */
     enum Layer {
         ACCEPTED("accepted", "accepted"),
         DUPLICATE("duplicates", "duplicates"),
         UNHANDLED("unhandled", "unhandled"),
-        REJECTED("rejected", "failures", IncidentKind.EVENTS_REJECTED, IncidentKind.EVENTS_MISSING),
-        UNAUTHORIZED("unauthorized", "turned-away", IncidentKind.SECRET_MISMATCH, IncidentKind.EVENTS_MISSING),
-        UNAVAILABLE("answered with 503", "turned-away"),
+        REJECTED("rejected", "rejections"),
+        UNAUTHORIZED("unauthorized", "failures"),
+        UNAVAILABLE("answered with 503", "unavailable"),
         ACCEPTED_BY_CONSUMER("accepted", "accepted"),
         DELIVERED("delivered", "accepted"),
-        REJECTED_BY_CONSUMER("rejected", "failures", IncidentKind.EVENTS_REJECTED),
-        FAILED_ATTEMPT(
-                "failed attempts", "turned-away", IncidentKind.TARGET_UNREACHABLE, IncidentKind.MESSAGES_NEED_DECISION),
+        FILTERED("filtered", "unhandled"),
+        REJECTED_BY_CONSUMER("rejected", "rejections"),
+        FAILED_ATTEMPT("failed attempts", "failures"),
         DELAY("delay", "accepted");
 
         static final List<Layer> OF_PRODUCER =
                 List.of(ACCEPTED, DUPLICATE, UNHANDLED, REJECTED, UNAUTHORIZED, UNAVAILABLE);
         static final List<Layer> OF_CONSUMER = List.of(ACCEPTED_BY_CONSUMER, REJECTED_BY_CONSUMER);
-        static final List<Layer> OF_CONSUMER_WITH_TARGET = List.of(DELIVERED, REJECTED_BY_CONSUMER, FAILED_ATTEMPT);
+        static final List<Layer> OF_CONSUMER_WITH_TARGET =
+                List.of(DELIVERED, FILTERED, REJECTED_BY_CONSUMER, FAILED_ATTEMPT);
 
         private final String label;
         private final String style;
 
-        @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable.
-        private final Set<IncidentKind> incidents;
-
-        Layer(String label, String style, IncidentKind... incidents) {
+        Layer(String label, String style) {
             this.label = label;
             this.style = style;
-            this.incidents = Set.of(incidents);
         }
 
         public String label() {
             return label;
+        }
+
+        /** A CSS class. */
+        public String style() {
+            return style;
         }
 
         private long[] select(List<Sum> sums, Axis axis) {
@@ -83,21 +78,10 @@ record Chart(Axis axis, List<Layer> layers, List<Bar> bars) {
             sums.stream().filter(sum -> sum.measure() == measure).forEach(sum -> values[sum.part()] += sum.total());
             return values;
         }
-
-        private String styleUntil(Instant end, List<Incident> known) {
-            boolean needsAction = known.stream()
-                    .anyMatch(each -> each.isOpen()
-                            && incidents.contains(each.kind())
-                            && each.startedAt().minus(DETECTION_TIME).isBefore(end));
-            return needsAction ? "alarm" : style;
-        }
     }
 
-    /**
-     * @param top the sum of this segment and those below it
-     * @param style a CSS class
-     */
-    record Segment(Layer layer, long value, long top, String style) {}
+    /** @param top the sum of this segment and those below it */
+    record Segment(Layer layer, long value, long top) {}
 
     record Bar(int interval, List<Segment> segments) {
 
@@ -106,13 +90,11 @@ record Chart(Axis axis, List<Layer> layers, List<Bar> bars) {
         }
     }
 
-    /** @param incidents those of the producers or consumers that the sums are about */
-    static Chart of(Axis axis, List<Layer> layers, List<Sum> sums, List<Incident> incidents) {
+    static Chart of(Axis axis, List<Layer> layers, List<Sum> sums) {
         return stack(
                 axis,
                 layers,
-                layers.stream().map(layer -> layer.select(sums, axis)).toList(),
-                incidents);
+                layers.stream().map(layer -> layer.select(sums, axis)).toList());
     }
 
     /** The average milliseconds from the arrival of an event until its target has confirmed it. */
@@ -122,10 +104,10 @@ record Chart(Axis axis, List<Layer> layers, List<Bar> bars) {
         long[] averages = IntStream.range(0, axis.size)
                 .mapToLong(i -> delivered[i] == 0 ? 0 : Math.max(1, millis[i] / delivered[i]))
                 .toArray();
-        return stack(axis, List.of(Layer.DELAY), List.of(averages), List.of());
+        return stack(axis, List.of(Layer.DELAY), List.of(averages));
     }
 
-    private static Chart stack(Axis axis, List<Layer> layers, List<long[]> values, List<Incident> incidents) {
+    private static Chart stack(Axis axis, List<Layer> layers, List<long[]> values) {
         List<Bar> bars = new ArrayList<>();
         for (int interval = 0; interval < axis.size; interval++) {
             List<Segment> segments = new ArrayList<>();
@@ -134,9 +116,7 @@ record Chart(Axis axis, List<Layer> layers, List<Bar> bars) {
                 long value = values.get(i)[interval];
                 if (value > 0) {
                     top += value;
-                    Layer layer = layers.get(i);
-                    segments.add(
-                            new Segment(layer, value, top, layer.styleUntil(axis.startOf(interval + 1), incidents)));
+                    segments.add(new Segment(layers.get(i), value, top));
                 }
             }
             if (top > 0) {
@@ -151,18 +131,17 @@ record Chart(Axis axis, List<Layer> layers, List<Bar> bars) {
         return bars.stream().mapToLong(Bar::total).reduce(1, Math::max);
     }
 
-    /** The total of the first layer and of each other layer that occurs, in the style of its latest segment. */
+    /** The total of the first layer and of each other layer that occurs. */
     public List<Segment> legend() {
         List<Segment> legend = new ArrayList<>();
         for (Layer layer : layers) {
-            Segment sum = bars.stream()
+            long sum = bars.stream()
                     .flatMap(bar -> bar.segments.stream())
                     .filter(segment -> segment.layer == layer)
-                    .reduce(
-                            new Segment(layer, 0, 0, layer.style),
-                            (before, next) -> new Segment(layer, before.value + next.value, 0, next.style));
-            if (sum.value > 0 || legend.isEmpty()) {
-                legend.add(sum);
+                    .mapToLong(Segment::value)
+                    .sum();
+            if (sum > 0 || legend.isEmpty()) {
+                legend.add(new Segment(layer, sum, sum));
             }
         }
         return legend;

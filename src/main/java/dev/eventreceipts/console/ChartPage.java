@@ -63,8 +63,7 @@ class ChartPage {
                     contracts.current().find(consumer).orElseThrow(() -> ProblemException.notFound("consumer"));
             shown = Statuses.selectOfConsumer(shown, contract);
             layers = Statuses.layersOf(contract);
-            model.addAttribute("target", contract.deliverTo())
-                    .addAttribute("delay", contract.deliverTo() == null ? null : Chart.ofDelay(axis, sums));
+            model.addAttribute("delay", contract.deliverTo() == null ? null : Chart.ofDelay(axis, sums));
         } else if (producer != null) {
             shown = statuses.selectOfProducer(shown, producer);
         } else { // Notifications about incidents come from no producer, and would make an outage look like traffic.
@@ -79,7 +78,7 @@ class ChartPage {
                         axis.percentOf(each.startedAt()),
                         axis.percentOf(Objects.requireNonNullElse(each.closedAt(), now))))
                 .toList();
-        model.addAttribute("chart", Chart.of(axis, layers, sums, shown))
+        model.addAttribute("chart", Chart.of(axis, layers, sums))
                 .addAttribute("marks", marks)
                 .addAttribute("unmarked", shown.size() - marks.size())
                 .addAttribute("hours", hours)

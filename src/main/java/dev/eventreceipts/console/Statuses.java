@@ -139,7 +139,7 @@ class Statuses {
                     total(name, Measure.ACCEPTED, Measure.UNHANDLED, Measure.REJECTED),
                     total(name, Measure.UNAUTHORIZED),
                     null,
-                    Chart.of(axis, Layer.OF_PRODUCER, sums.getOrDefault(name, List.of()), own),
+                    Chart.of(axis, Layer.OF_PRODUCER, sums.getOrDefault(name, List.of())),
                     null);
         }
 
@@ -153,7 +153,7 @@ class Statuses {
                     total(id, Measure.ACCEPTED_BY_CONSUMER, Measure.REJECTED_BY_CONSUMER),
                     0,
                     findEffect(contract),
-                    Chart.of(axis, layersOf(contract), sums.getOrDefault(id, List.of()), own),
+                    Chart.of(axis, layersOf(contract), sums.getOrDefault(id, List.of())),
                     target);
         }
 

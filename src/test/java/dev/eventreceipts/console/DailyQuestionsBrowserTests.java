@@ -170,7 +170,7 @@ class DailyQuestionsBrowserTests {
         begin(1400);
         awaitText("#chart", "rejected 1");
 
-        click(By.cssSelector(".chart .alarm"));
+        click(By.cssSelector(".chart .rejections"));
 
         awaitText("#events", "evt_in_rejected");
         assertThat(browser.findElements(By.className("row"))).hasSize(1);

@@ -76,7 +76,7 @@ class OverviewIntegrationTests {
                 assertThat(row("book-invoices")).matches(".* to billing healthy .* UTC 2 delivered none"));
         assertThat(text("/console/chart", ".legend")).isEqualTo("accepted 3 duplicates 1 unhandled 3 unauthorized 1");
         assertThat(text("/console/chart?producer=stripe&hours=24", ".legend")).isEqualTo("accepted 2 duplicates 1");
-        assertThat(open("/console/chart").querySelectorAll(".alarm")).isEmpty();
+        assertThat(open("/console/chart").querySelectorAll(".rejections")).isEmpty();
         assertThat(open("/console?wasUnused=true").getWebResponse().getResponseHeaderValue("HX-Refresh"))
                 .isEqualTo("true");
     }
@@ -99,9 +99,10 @@ class OverviewIntegrationTests {
         assertThat(row("stripe")).contains("events rejected").endsWith("1 rejected");
         assertThat(row("extend-subscriptions")).contains("events rejected").endsWith("1 rejected");
         assertThat(row("github")).contains("healthy");
-        assertThat(text("/console/chart?producer=stripe", ".legend .alarm")).isEqualTo("rejected 1");
+        assertThat(text("/console/chart?producer=stripe", ".legend .rejections"))
+                .isEqualTo("rejected 1");
         assertThat(text("/console/chart?producer=stripe", ".marks .warning")).contains("does not accept", "open since");
-        assertThat(open("/console/chart?producer=github").querySelectorAll(".alarm, .marks"))
+        assertThat(open("/console/chart?producer=github").querySelectorAll(".rejections, .marks"))
                 .isEmpty();
 
         HtmlPage incident = open("/console/producer?name=stripe")
@@ -113,7 +114,10 @@ class OverviewIntegrationTests {
         incident.<HtmlButton>querySelector("form[action*=dismiss] button").click();
 
         await().untilAsserted(() -> assertThat(row("stripe")).contains("healthy"));
-        assertThat(open("/console/chart").querySelectorAll(".alarm")).isEmpty();
+        assertThat(text("/console/chart", ".legend .rejections")).isEqualTo("rejected 1");
+        assertThat(open("/console/chart").querySelectorAll("svg .rejections"))
+                .as("the bar keeps its color")
+                .hasSize(1);
         assertThat(text("/console/chart", ".marks .closed")).contains("does not accept");
     }
 
@@ -129,7 +133,7 @@ class OverviewIntegrationTests {
                 .contains("Delivers to billing", "Messages for billing need a decision");
         String chart = "/console/chart?consumer=book-invoices";
         assertThat(text(chart, ".legend")).isEqualTo("delivered 2 failed attempts 1");
-        assertThat(text(chart, ".legend .alarm")).isEqualTo("failed attempts 1");
+        assertThat(text(chart, ".legend .failures")).isEqualTo("failed attempts 1");
         assertThat(text(chart, "#chart section")).containsPattern("Average delay .* m?s at the slowest");
     }
 
