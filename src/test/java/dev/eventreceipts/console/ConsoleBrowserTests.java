@@ -118,6 +118,8 @@ class ConsoleBrowserTests {
         PAGES.put("producer", "/console/producer");
         PAGES.put("type", "/console/types?type=" + Receiver.TYPE);
         PAGES.put("found", "/console/events?q=order-104");
+        PAGES.put("instances", "/console/instances");
+        PAGES.put("replay", "/console/replay?consumer=payments%401");
         PAGES.put("runbooks", "/console/runbooks");
         PAGES.put("chart", "/console/chart");
         pay("{\"schemaVersion\":1,\"amount\":1,\"customer\":{\"id\":\"cus_1\"}}", 201);

@@ -682,6 +682,7 @@ class ConsoleIntegrationTests {
             assertThat(texts(dismissed, "main .rejected, main .bad")).isEmpty();
             assertThat(texts(open(browser, list + "&outcome=dismissed"), "a.row"))
                     .containsExactly(id);
+            assertThat(open(browser, list).asNormalizedText()).contains("rejected, then dismissed");
             assertThat(texts(open(browser, list + "&resolution=open"), "a.row")).isEmpty();
         }
     }
