@@ -8,7 +8,6 @@ import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.StoredReceipt;
-import dev.eventreceipts.outbound.outbox.Attempt.Outcome;
 import dev.eventreceipts.support.web.Links;
 import dev.eventreceipts.support.web.Sized;
 import jakarta.persistence.Column;
@@ -75,9 +74,6 @@ public class OutboxMessage implements Sized {
 
     private @Nullable UUID lease;
     private @Nullable String result;
-
-    @Enumerated(EnumType.STRING)
-    private @Nullable Outcome outcome;
 
     private @Nullable String history;
 
@@ -152,11 +148,6 @@ public class OutboxMessage implements Sized {
 
     public boolean dismissedByErasure() {
         return state == MessageState.DISMISSED && ERASED.equals(result);
-    }
-
-    /** Whether an operator has said that the message arrived, and no attempt has succeeded. */
-    public boolean confirmedByOperator() {
-        return state == MessageState.CONFIRMED && outcome != Outcome.CONFIRMED;
     }
 
     /** The last ten attempts, the newest first. */
