@@ -3,6 +3,7 @@ package dev.eventreceipts.operations.incident;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.eventreceipts.EventHandler;
 import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
@@ -15,9 +16,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -77,6 +82,35 @@ class SeverityRuleIntegrationTests {
             assertThat(running.client().get("/consumers/renamed/usage").body().path("items"))
                     .as("a later subscriber has rejected nothing")
                     .isEmpty();
+        }
+    }
+
+    @Test
+    void handlerThatAlwaysThrowsPagesOnceDespiteARestart(@TempDir Path contracts) throws IOException {
+        Files.writeString(contracts.resolve("orders.yaml"), "{ id: orders, types: [order], deliver-to: broken }");
+        Files.writeString(contracts.resolve("pages.yaml"), """
+                { id: pages, types: [dev.eventreceipts.incident.*], when: [/severity=critical], deliver-to: pager }""");
+        List<String> pages = new CopyOnWriteArrayList<>();
+        ApplicationContextInitializer<GenericApplicationContext> handlers = application -> {
+            application.registerBean("pager", EventHandler.class, () -> (receipt, event) -> pages.add(event.getType()));
+            application.registerBean("broken", EventHandler.class, () -> (receipt, event) -> {
+                throw new IllegalStateException("No order can be handled");
+            });
+        };
+        String database = PostgresServer.newDatabase();
+        try (var receiver = RunningReceiver.start(database, handlers, "--event-receipts.contracts=" + contracts)) {
+            running = receiver;
+            for (int i = 0; i < 5; i++) {
+                send("order", Receiver.newId(), "200");
+            }
+            await().atMost(Duration.ofMinutes(1)).until(() -> !pages.isEmpty());
+        }
+        try (var receiver = RunningReceiver.start(database, handlers, "--event-receipts.contracts=" + contracts)) {
+            running = receiver;
+            assertThat(findCritical()).containsExactly("broken");
+            running.bean(JdbcTemplate.class).update("delete from event_receipts_outbox where target = 'broken'");
+            await().atMost(Duration.ofMinutes(1)).until(() -> pages.contains(Notifier.CLOSED));
+            assertThat(pages).containsExactly(Notifier.OPENED, Notifier.CLOSED);
         }
     }
 
