@@ -75,7 +75,8 @@ class ProducerDetector implements IncidentDetector {
         String setting = producer.equals(ProducerActivity.ANY_CLOUD_EVENTS_PRODUCER) ? "" : "." + producer;
         String repair = state.isSecretWrong()
                 ? "Requests have a wrong signature or token, so their events are not stored. Configure the current"
-                        + " secret or token under event-receipts.producers%s. ".formatted(setting)
+                        + " secret or token under event-receipts.producers%s, and restart the instances. "
+                                .formatted(setting)
                 : "Valid requests arrive again. ";
         ProducerProperties.Entry entry = properties.producers().get(producer);
         String recovery = entry != null && entry.redelivery() != null

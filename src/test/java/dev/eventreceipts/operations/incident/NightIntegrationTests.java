@@ -242,7 +242,7 @@ class NightIntegrationTests {
         for (String producer : List.of("stripe", "github")) {
             assertThat(awaitOpened(wrongSecret.formatted(producer), "secret-mismatch", "critical", producer)
                             .asNormalizedText())
-                    .contains("Configure the current secret", "event-receipts.producers." + producer);
+                    .contains("Configure the current secret", "event-receipts.producers." + producer, "restart");
         }
         RedeliveryChecks.run(next());
 
@@ -302,6 +302,8 @@ class NightIntegrationTests {
         eventually(() -> assertThat(readRowOfPayments())
                 .contains("filters all events", " delivered", "20 filtered")
                 .doesNotContain("healthy"));
+        eventually(() -> assertThat(open("/console/consumer?id=payments").asNormalizedText())
+                .contains("All its events", "replay the filtered events"));
         assertThat(asAda(next()).get("/actuator/prometheus").text())
                 .contains("consumer=\"payments\",producer=\"stripe\",reason=\"filtered\"");
 
