@@ -150,7 +150,7 @@ public class Outbox implements SmartLifecycle, HealthIndicator {
                     .withDetail("reason", "The outbox has been unable to use the database for 10 s")
                     .build();
         }
-        boolean isPollStuck = !workers.isEmpty() && System.nanoTime() - lastPollAt > TargetWorker.STUCK_AFTER.toNanos();
+        boolean isPollStuck = !workers.isEmpty() && System.nanoTime() - lastPollAt > Rounds.STUCK_AFTER.toNanos();
         if (isPollStuck || workers.values().stream().anyMatch(TargetWorker::isStuck)) {
             return Health.unknown()
                     .withDetail("reason", "The outbox has been waiting for a connection or for the database for 10 s")

@@ -1,0 +1,112 @@
+package dev.eventreceipts.outbound.outbox;
+
+import io.micrometer.observation.ObservationRegistry;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+
+/** The threads that send the leased messages of one target. A target has as many slots as its concurrency. */
+final class Slots {
+
+    private static final Duration QUICK_ATTEMPT = Duration.ofMillis(50);
+
+    private final Target target;
+    private final Sender sender;
+    private final LeasedMessages messages;
+    private final CircuitBreaker breaker;
+    private final AttemptRunner attempts;
+    private final ApplicationEventPublisher publisher;
+    private final ExecutorService threads;
+    private final AtomicInteger busy = new AtomicInteger();
+
+    Slots(
+            Target target,
+            Sender sender,
+            LeasedMessages messages,
+            CircuitBreaker breaker,
+            ApplicationEventPublisher publisher,
+            ObservationRegistry observations,
+            AttemptTimers timers) {
+        this.target = target;
+        this.sender = sender;
+        this.messages = messages;
+        this.breaker = breaker;
+        this.publisher = publisher;
+        this.attempts = new AttemptRunner(target, sender, observations, ended -> {
+            attemptEnded(ended);
+            timers.record(target, ended);
+        });
+        var threadFactory = new CustomizableThreadFactory("outbox-" + target.name() + "-slot-");
+        threadFactory.setDaemon(true);
+        this.threads = Executors.newCachedThreadPool(threadFactory);
+    }
+
+    int countFree() {
+        return target.concurrency() - busy.get();
+    }
+
+    boolean isAnyBusy() {
+        return busy.get() > 0;
+    }
+
+    /** How many messages should be leased for each free slot. */
+    int messagesPerSlot() {
+        return breaker.messagesPerSlot();
+    }
+
+    /** Starts a slot that the sender has {@linkplain Sender#reserve reserved}. The slot releases itself. */
+    void start(Runnable whenFree) {
+        busy.incrementAndGet();
+        try {
+            threads.execute(() -> run(whenFree));
+        } catch (RuntimeException | Error e) { // The JVM cannot create another thread.
+            busy.decrementAndGet();
+            throw e;
+        }
+    }
+
+    void shutDown() {
+        threads.shutdown();
+    }
+
+    private void run(Runnable whenFree) {
+        try {
+            sendReady();
+        } finally {
+            sender.release(1);
+            busy.decrementAndGet();
+            whenFree.run();
+        }
+    }
+
+    /** A slot takes further messages only while its handler is quick. Otherwise, the next round decides. */
+    private void sendReady() {
+        do {
+            OutboxMessage message = messages.take();
+            if (message == null) {
+                return;
+            }
+            attempts.run(message);
+        } while (breaker.messagesPerSlot() > 1);
+    }
+
+    private void attemptEnded(FinishedAttempt ended) {
+        boolean isHandler = sender.confirmsInOwnTransaction();
+        boolean isConfirmed = ended.attempt().isConfirmed();
+        messages.unload(ended.message());
+        breaker.attemptEnded(ended.message().id(), ended.attempt().availability());
+        breaker.countResult(ended.message().leasedFrom(), isConfirmed);
+        if (isHandler) {
+            breaker.handlerEnded(isConfirmed && ended.isShorterThan(QUICK_ATTEMPT));
+        }
+        boolean isStored = isHandler && isConfirmed;
+        if (isStored) {
+            publisher.publishEvent(ended.toEvent(target));
+        } else {
+            messages.addFinished(ended);
+        }
+    }
+}
