@@ -82,6 +82,11 @@ public record Attempt(
         return status != null && (status == 500 || status == 503);
     }
 
+    /** The answer for the log, in which it must not begin a line of its own. */
+    public String answerInOneLine() {
+        return answer.replaceAll("\\p{Cntrl}", " ");
+    }
+
     public Attempt withAnswer(String fullAnswer) {
         String beginning = fullAnswer.substring(0, Math.min(MAX_ANSWER, fullAnswer.length()));
         return new Attempt(outcome, availability, result, status, beginning, retryAfter);

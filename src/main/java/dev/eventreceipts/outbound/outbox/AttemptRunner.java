@@ -1,12 +1,15 @@
 package dev.eventreceipts.outbound.outbox;
 
+import dev.eventreceipts.core.cloudevent.TraceContext;
 import dev.eventreceipts.core.trace.EventSpan;
 import dev.eventreceipts.outbound.outbox.Attempt.Availability;
 import dev.eventreceipts.outbound.outbox.Attempt.Outcome;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -27,47 +30,76 @@ final class AttemptRunner {
     private final Target target;
     private final Sender sender;
     private final ObservationRegistry observations;
-    private final Consumer<FinishedAttempt> results;
+    private final Consumer<List<FinishedAttempt>> results;
 
     private volatile Instant nextStackTraceAt = Instant.MIN;
 
-    /** @param results gets the result of each attempt, even if reading an exception's message throws */
-    AttemptRunner(Target target, Sender sender, ObservationRegistry observations, Consumer<FinishedAttempt> results) {
+    /** @param results gets the results of each batch, even if reading an exception's message throws */
+    AttemptRunner(
+            Target target, Sender sender, ObservationRegistry observations, Consumer<List<FinishedAttempt>> results) {
         this.target = target;
         this.sender = sender;
         this.observations = observations;
         this.results = results;
     }
 
-    /** Sends a leased message on the caller's thread. */
-    void run(OutboxMessage message) {
-        EventSpan span = new EventSpan(
-                        observations,
-                        "attempt",
-                        message.event(),
-                        message.consumer(),
-                        message.receipt().event().trace())
-                .with("target", target.name())
-                .with("attempt", String.valueOf(message.attempts()));
-        span.run(() -> send(message, span));
+    /** Sends leased messages as one batch, on the caller's thread. */
+    void run(List<OutboxMessage> messages) {
+        Batch batch = new Batch(messages.stream()
+                .map(message -> new Batch.Item(message, startSpan(message)))
+                .toList());
+        batch.run(() -> send(batch));
     }
 
-    private void send(OutboxMessage message, EventSpan span) {
+    private EventSpan startSpan(OutboxMessage message) {
+        TraceContext parent = message.receipt().event().trace();
+        return new EventSpan(observations, "attempt", message.event(), message.consumer(), parent)
+                .with("target", target.name())
+                .with("attempt", String.valueOf(message.attempts()));
+    }
+
+    private void send(Batch batch) {
         Instant start = Instant.now();
         Attempt attempt = sender.resultOfException();
         Throwable failure = null;
         try {
-            // The data are gone if somebody has retried an old, dismissed message.
-            attempt = message.receipt().lacksData() ? DATA_REMOVED : sender.send(message, span);
+            // The data is gone if somebody has retried an old, dismissed message.
+            boolean lacksData = batch.items().stream()
+                    .anyMatch(item -> item.message().receipt().lacksData());
+            attempt = lacksData ? DATA_REMOVED : sender.send(batch);
+            logResult(batch, attempt, null);
         } catch (Throwable e) {
             failure = e;
             attempt = attempt.withAnswer(sender.describe(Attempt.findRootCause(e)));
-            logFailure(message, attempt, e);
+            logResult(batch, attempt, e);
         } finally {
-            results.accept(FinishedAttempt.endingNow(message, attempt, start, failure));
-            log.atLevel(attempt.isConfirmed() || failure != null ? Level.DEBUG : Level.INFO)
-                    .log("Attempt {} to deliver to {}: {}", message.attempts(), target.name(), attempt.result());
-            span.end(attempt.result(), attempt.isConfirmed());
+            results.accept(batch.finish(attempt, start, failure));
+            endSpans(batch, attempt);
+        }
+    }
+
+    private static void endSpans(Batch batch, Attempt attempt) {
+        boolean isRolledBack = batch.isShared() && !attempt.isConfirmed();
+        String result = isRolledBack ? Batch.ROLLED_BACK : attempt.result();
+        batch.items().forEach(item -> item.span().end(result, attempt.isConfirmed()));
+    }
+
+    private void logResult(Batch batch, Attempt attempt, @Nullable Throwable failure) {
+        LoggingEventBuilder line = log.atLevel(attempt.isConfirmed() ? Level.DEBUG : Level.INFO);
+        if (batch.isShared()) {
+            String outcome = attempt.isConfirmed()
+                    ? "is committed"
+                    : "has failed, so they are sent one by one: %s (%s)"
+                            .formatted(attempt.result(), attempt.answerInOneLine());
+            line.log("A batch of {} events for {} {}", batch.items().size(), target.name(), outcome);
+        } else if (failure == null) {
+            line.log(
+                    "Attempt {} to deliver to {}: {}",
+                    batch.single().message().attempts(),
+                    target.name(),
+                    attempt.result());
+        } else {
+            logFailure(batch.single().message(), attempt, failure);
         }
     }
 
@@ -84,6 +116,6 @@ final class AttemptRunner {
                 message.attempts(),
                 message.describeEvent(),
                 target.name(),
-                attempt.answer().replaceAll("\\p{Cntrl}", " "));
+                attempt.answerInOneLine());
     }
 }

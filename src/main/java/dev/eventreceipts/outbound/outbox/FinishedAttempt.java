@@ -21,11 +21,6 @@ record FinishedAttempt(
         @Nullable Duration duration,
         @Nullable Throwable failure) {
 
-    static FinishedAttempt endingNow(
-            OutboxMessage message, Attempt attempt, Instant startedAt, @Nullable Throwable failure) {
-        return new FinishedAttempt(message, attempt, startedAt, Duration.between(startedAt, Instant.now()), failure);
-    }
-
     boolean isLost() {
         return duration == null;
     }

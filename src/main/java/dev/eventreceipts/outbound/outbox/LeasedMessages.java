@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The messages of one target that this instance has in memory. {@link Leases} adds them, {@link Slots} takes them and
@@ -32,6 +31,9 @@ final class LeasedMessages {
 
     private final List<FinishedAttempt> finished = new ArrayList<>();
 
+    /** The messages of batches that have failed. */
+    private final List<OutboxMessage> rolledBack = new ArrayList<>();
+
     /** The size of the messages that are ready or being sent. */
     private long loadedBytes;
 
@@ -42,15 +44,30 @@ final class LeasedMessages {
         this.clock = clock;
     }
 
-    synchronized void addReady(OutboxMessage message) {
-        ready.add(message);
-        loadedBytes += message.length();
+    synchronized void addReady(List<OutboxMessage> leased) {
+        ready.addAll(leased);
+        loadedBytes += leased.stream().mapToLong(OutboxMessage::length).sum();
         readyUntil = clock.instant().plus(MAX_WAIT_FOR_SLOT);
     }
 
-    /** Returns the next message to send, or null. Call {@link #unload} after its attempt. */
-    synchronized @Nullable OutboxMessage take() {
-        return mayTakeReady() ? ready.poll() : null;
+    /**
+     * Returns the next messages that may be sent together, if any. Call {@link #unload} for each of them afterwards.
+     */
+    synchronized List<OutboxMessage> takeBatch(int limit) {
+        if (ready.isEmpty() || !mayTakeReady()) {
+            return List.of();
+        }
+        long size = Math.max(
+                1,
+                ready.stream()
+                        .limit(limit)
+                        .takeWhile(OutboxMessage::mayJoinBatch)
+                        .count());
+        List<OutboxMessage> batch = new ArrayList<>();
+        while (batch.size() < size) {
+            batch.add(ready.remove());
+        }
+        return batch;
     }
 
     synchronized void unload(OutboxMessage message) {
@@ -63,6 +80,14 @@ final class LeasedMessages {
 
     synchronized List<FinishedAttempt> drainFinished() {
         return drain(finished);
+    }
+
+    synchronized void addRolledBack(List<OutboxMessage> batch) {
+        rolledBack.addAll(batch);
+    }
+
+    synchronized List<OutboxMessage> drainRolledBack() {
+        return drain(rolledBack);
     }
 
     /** Removes the ready messages if no slot may take them any more. */
@@ -92,7 +117,7 @@ final class LeasedMessages {
     }
 
     synchronized boolean isEmpty() {
-        return ready.isEmpty() && finished.isEmpty();
+        return ready.isEmpty() && finished.isEmpty() && rolledBack.isEmpty();
     }
 
     private boolean mayTakeReady() {

@@ -8,6 +8,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 
@@ -29,6 +30,7 @@ final class Leases {
 
     private final List<FinishedAttempt> unstored = new ArrayList<>();
     private final List<OutboxMessage> unsent = new ArrayList<>();
+    private final List<OutboxMessage> rolledBack = new ArrayList<>();
 
     /**
      * The lease whose messages are yet to be loaded. It outlives its round only after a database failure. The lease may
@@ -54,13 +56,22 @@ final class Leases {
         this.clock = clock;
     }
 
-    /** Gives back the messages that get no attempt under their lease. */
+    /**
+     * Gives back the messages that get no attempt under their lease. Those of a failed batch need a new lease, because
+     * the batch may have used this one up.
+     */
     void cancelUnsent() {
         unsent.addAll(messages.drainUnsent());
-        if (!unsent.isEmpty()) {
-            store.cancelLease(unsent);
-            unsent.forEach(message -> breaker.attemptCancelled(message.id()));
-            unsent.clear();
+        rolledBack.addAll(messages.drainRolledBack());
+        cancel(unsent, store::cancelLease);
+        cancel(rolledBack, store::dissolveBatch);
+    }
+
+    private void cancel(List<OutboxMessage> leased, Consumer<List<OutboxMessage>> update) {
+        if (!leased.isEmpty()) {
+            update.accept(leased);
+            leased.forEach(message -> breaker.attemptCancelled(message.id()));
+            leased.clear();
         }
     }
 
@@ -105,7 +116,7 @@ final class Leases {
         List<OutboxMessage> loaded = withoutRunning(leased.loaded());
         loaded.forEach(message -> breaker.attemptStarted(message.id(), message.leasedFrom()));
         if (clock.instant().isBefore(lease.at.plus(MAX_WAIT_AFTER_LEASE))) {
-            loaded.forEach(messages::addReady);
+            messages.addReady(loaded);
         } else {
             unsent.addAll(loaded);
         }
@@ -120,7 +131,7 @@ final class Leases {
     }
 
     boolean hasWorkLeft() {
-        boolean isAllStored = unstored.isEmpty() && unsent.isEmpty();
+        boolean isAllStored = unstored.isEmpty() && unsent.isEmpty() && rolledBack.isEmpty();
         return openLease != null || !isAllStored || !messages.isEmpty();
     }
 }

@@ -8,6 +8,7 @@ import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -147,6 +148,12 @@ class MessageUpdates {
         updateLeased(messages, undo, "lease = null").update();
     }
 
+    void markRolledBack(List<OutboxMessage> batch) {
+        updateLeased(batch, RESULT)
+                .params(resultParameters(Batch.ROLLED_BACK, Outcome.NOT_PROCESSED, null))
+                .update();
+    }
+
     /** Makes retries due now, unless they have a certain result, and returns how many. */
     int skipBackoff(String target, String consumer, String exceptResult, int limit) {
         return jdbc.sql(UPDATE + """
@@ -190,23 +197,29 @@ class MessageUpdates {
     }
 
     /**
-     * Confirms a message in its handler's transaction. The statement names the schema, because the handler may have
-     * changed the search path.
+     * Confirms messages in their handler's transaction, in the order of their ids. The statement names the schema,
+     * because the handler may have changed the search path.
      *
-     * @return false if the message no longer has its lease
+     * @return false if a message no longer has its lease
      */
-    boolean confirm(FinishedAttempt success) {
+    boolean confirm(List<FinishedAttempt> successes) {
         String sql =
                 "update %s.event_receipts_outbox set %s, %s, %s, history = :history where receipt = :id and lease = :lease";
+        SqlParameterSource[] rows = successes.stream()
+                .sorted(Comparator.comparing(success -> success.message().id()))
+                .map(MessageUpdates::confirmationParameters)
+                .toArray(SqlParameterSource[]::new);
+        int[] counts = batches.batchUpdate(sql.formatted(schema, FINISH, RELEASE_KEY, RESULT), rows);
+        return IntStream.of(counts).allMatch(count -> count == 1);
+    }
+
+    private static SqlParameterSource confirmationParameters(FinishedAttempt success) {
         Attempt attempt = success.attempt();
-        int confirmed = jdbc.sql(sql.formatted(schema, FINISH, RELEASE_KEY, RESULT))
-                .params(resultParameters(attempt.result(), attempt.outcome(), attempt.status()))
-                .param("state", MessageState.CONFIRMED.toString())
-                .param("history", success.history())
-                .param("id", success.message().id())
-                .param("lease", success.message().lease())
-                .update();
-        return confirmed == 1;
+        return new MapSqlParameterSource(resultParameters(attempt.result(), attempt.outcome(), attempt.status()))
+                .addValue("state", MessageState.CONFIRMED.toString())
+                .addValue("history", success.history())
+                .addValue("id", success.message().id())
+                .addValue("lease", success.message().lease());
     }
 
     // Operators' decisions: see MessageDecisions

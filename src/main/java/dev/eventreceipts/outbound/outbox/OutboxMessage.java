@@ -140,6 +140,11 @@ public class OutboxMessage implements Sized {
         return attempts > 1 ? LeaseQuota.Queue.RETRIES : LeaseQuota.Queue.NEW;
     }
 
+    /** A message that has failed before, alone or in a batch, is sent alone. So is one that is bound to fail. */
+    boolean mayJoinBatch() {
+        return result == null && !receipt.lacksData();
+    }
+
     /** What happened at the last attempt. */
     @JsonProperty
     public @Nullable String result() {

@@ -145,6 +145,12 @@ public class OutboxStore {
                 .forEach(message -> poller.rewind(message.target(), message.changedAt()));
     }
 
+    /** Cancels the lease of a failed batch, and marks its messages so that every instance sends them one by one. */
+    void dissolveBatch(List<OutboxMessage> batch) {
+        database.runInWriteTransaction(() -> updates.markRolledBack(batch));
+        cancelLease(batch);
+    }
+
     /**
      * Makes the target's retries due now, except those whose last attempt was lost: such an event may have crashed its
      * instance, and would do so after every restart.
@@ -191,13 +197,13 @@ public class OutboxStore {
     }
 
     /**
-     * Confirms a message in the caller's transaction, which is that of its handler.
+     * Confirms messages in the caller's transaction, which is that of their handler.
      *
-     * @throws IllegalStateException if the message has been leased again, or an operator has decided about it
+     * @throws IllegalStateException if a message has been leased again, or an operator has decided about it
      */
-    public void confirm(OutboxMessage message, Attempt success, Instant startedAt) {
+    public void confirm(Batch batch, Attempt success, Instant startedAt) {
         database.joinAsWriter();
-        if (!updates.confirm(FinishedAttempt.endingNow(message, success, startedAt, null))) {
+        if (!updates.confirm(batch.finish(success, startedAt, null))) {
             throw new IllegalStateException(
                     "The message has lost its lease: the handler took too long, or an operator has decided about it");
         }

@@ -1,6 +1,5 @@
 package dev.eventreceipts.outbound.outbox;
 
-import dev.eventreceipts.core.trace.EventSpan;
 import dev.eventreceipts.outbound.outbox.Attempt.Availability;
 import dev.eventreceipts.outbound.outbox.Attempt.Outcome;
 import java.util.Map;
@@ -21,11 +20,9 @@ public interface Sender {
 
     /**
      * Makes one attempt, and returns shortly after the target's timeout at the latest. It may throw an exception only
-     * if the target has not processed the message.
-     *
-     * @param span of this attempt; the target continues its trace
+     * if the target has not processed the messages.
      */
-    Attempt send(OutboxMessage message, EventSpan span) throws InterruptedException, ExecutionException;
+    Attempt send(Batch batch) throws InterruptedException, ExecutionException;
 
     /**
      * Whether {@link #send} stores a success itself, with {@link OutboxStore#confirm}. Otherwise the worker stores it

@@ -2,6 +2,8 @@ package dev.eventreceipts.outbound.outbox;
 
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -13,14 +15,21 @@ final class Slots {
 
     private static final Duration QUICK_ATTEMPT = Duration.ofMillis(50);
 
+    /** The timeout applies to a whole batch, so a batch is planned to take at most a quarter of it. */
+    private static final int BATCHES_PER_TIMEOUT = 4;
+
     private final Target target;
     private final Sender sender;
     private final LeasedMessages messages;
     private final CircuitBreaker breaker;
     private final AttemptRunner attempts;
     private final ApplicationEventPublisher publisher;
+    private final AttemptTimers timers;
     private final ExecutorService threads;
     private final AtomicInteger busy = new AtomicInteger();
+
+    /** The target's batch size, or less while its handler is slow. */
+    private volatile int batchLimit;
 
     Slots(
             Target target,
@@ -35,10 +44,9 @@ final class Slots {
         this.messages = messages;
         this.breaker = breaker;
         this.publisher = publisher;
-        this.attempts = new AttemptRunner(target, sender, observations, ended -> {
-            attemptEnded(ended);
-            timers.record(target, ended);
-        });
+        this.attempts = new AttemptRunner(target, sender, observations, this::batchEnded);
+        this.timers = timers;
+        this.batchLimit = target.batchSize();
         var threadFactory = new CustomizableThreadFactory("outbox-" + target.name() + "-slot-");
         threadFactory.setDaemon(true);
         this.threads = Executors.newCachedThreadPool(threadFactory);
@@ -54,7 +62,7 @@ final class Slots {
 
     /** How many messages should be leased for each free slot. */
     int messagesPerSlot() {
-        return breaker.messagesPerSlot();
+        return Math.max(breaker.messagesPerSlot(), batchLimit);
     }
 
     /** Starts a slot that the sender has {@linkplain Sender#reserve reserved}. The slot releases itself. */
@@ -85,18 +93,37 @@ final class Slots {
     /** A slot takes further messages only while its handler is quick. Otherwise, the next round decides. */
     private void sendReady() {
         do {
-            OutboxMessage message = messages.take();
-            if (message == null) {
+            List<OutboxMessage> batch = messages.takeBatch(batchLimit);
+            if (batch.isEmpty()) {
                 return;
             }
-            attempts.run(message);
+            attempts.run(batch);
         } while (breaker.messagesPerSlot() > 1);
+    }
+
+    private void batchEnded(List<FinishedAttempt> results) {
+        List<OutboxMessage> batch =
+                results.stream().map(FinishedAttempt::message).toList();
+        batch.forEach(messages::unload);
+        FinishedAttempt first = results.get(0);
+        adaptBatchLimit(Objects.requireNonNull(first.duration()));
+        boolean isRolledBack = batch.size() > 1 && !first.attempt().isConfirmed();
+        if (isRolledBack) {
+            messages.addRolledBack(batch);
+        } else {
+            results.forEach(this::attemptEnded);
+            results.forEach(result -> timers.record(target, result));
+        }
+    }
+
+    private void adaptBatchLimit(Duration timePerMessage) {
+        long fitting = target.timeout().toNanos() / BATCHES_PER_TIMEOUT / Math.max(1, timePerMessage.toNanos());
+        batchLimit = (int) Math.max(1, Math.min(fitting, target.batchSize()));
     }
 
     private void attemptEnded(FinishedAttempt ended) {
         boolean isHandler = sender.confirmsInOwnTransaction();
         boolean isConfirmed = ended.attempt().isConfirmed();
-        messages.unload(ended.message());
         breaker.attemptEnded(ended.message().id(), ended.attempt().availability());
         breaker.countResult(ended.message().leasedFrom(), isConfirmed);
         if (isHandler) {

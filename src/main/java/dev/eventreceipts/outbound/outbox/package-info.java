@@ -26,9 +26,9 @@
  * </pre>
  *
  * <p>For a handler, which is a listener or an {@code EventHandler}, the last step differs: {@code HandlerSender}
- * confirms the message in the handler's own transaction, so that the handler's changes happen exactly once. If an
- * instance is killed between the lease and the result, the lease expires, and any worker of that target stores that the
- * attempt was lost.
+ * confirms the message in the handler's own transaction, so that the handler's changes happen exactly once. Several
+ * messages may share that transaction as a {@link Batch}. If an instance is killed between the lease and the result,
+ * the lease expires, and any worker of that target stores that the attempt was lost.
  *
  * <h2>Around that</h2>
  *

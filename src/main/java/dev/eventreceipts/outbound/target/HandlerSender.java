@@ -10,16 +10,17 @@ import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.revision.ContractRegistry;
-import dev.eventreceipts.core.trace.EventSpan;
 import dev.eventreceipts.outbound.outbox.Attempt;
+import dev.eventreceipts.outbound.outbox.Batch;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.OutboxStore;
 import dev.eventreceipts.outbound.outbox.Sender;
 import dev.eventreceipts.outbound.target.HandlerTransactions.Transaction;
 import dev.eventreceipts.outbound.target.TargetProperties.TargetSettings;
-import java.lang.reflect.UndeclaredThrowableException;
+import dev.eventreceipts.support.host.InvalidSetupException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
@@ -37,11 +38,11 @@ import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Calls a {@link Handler} in the transaction that marks its message as confirmed.
+ * Calls a {@link Handler} for each message of a batch, in the transaction that marks these messages as confirmed.
  *
- * <p>Each call runs on a new thread, so that a call that has timed out can be aborted, and frees its slot. The call may
- * ignore the interrupt. Until it returns, the handler is not called again for the same message. A handler with too many
- * such calls gets no messages, so that it cannot use up the threads or the connections of the application.
+ * <p>Each transaction runs on a new thread, so that a call that has timed out can be aborted, and frees its slot. The
+ * call may ignore the interrupt. Until it returns, the handler is not called again for the same message. A handler with
+ * too many such calls gets no messages, so that it cannot use up the threads or the connections of the application.
  */
 final class HandlerSender implements Sender {
 
@@ -52,6 +53,8 @@ final class HandlerSender implements Sender {
     private static final Duration ABORT_DELAY = Duration.ofMillis(1500);
 
     private static final int MAX_HANGING_CALLS_PER_SLOT = 10;
+
+    private static final Attempt HANDLED = AttemptResult.HANDLED.toAttempt();
 
     private static final Logger log = LoggerFactory.getLogger(HandlerSender.class);
 
@@ -66,6 +69,9 @@ final class HandlerSender implements Sender {
     /** The calls that had not returned at their timeout, by the id of their message. */
     private final Map<UUID, Transaction> hanging = new ConcurrentHashMap<>();
 
+    /** A call of the handler, whose arguments were created before the transaction. */
+    private record PreparedCall(Batch.Item item, ValidEvent event, Handler.Call call) {}
+
     HandlerSender(
             TargetSettings target,
             Handler handler,
@@ -73,6 +79,12 @@ final class HandlerSender implements Sender {
             HandlerTransactions transactions,
             OutboxStore store,
             @Nullable EventInterceptor interceptor) {
+        if (interceptor != null && target.batchSize() > 1) {
+            throw new InvalidSetupException(
+                    "The target " + target.name()
+                            + " has a batch-size, but the EventInterceptor needs a transaction for each event.",
+                    "Remove event-receipts.targets." + target.name() + ".batch-size, or the EventInterceptor bean.");
+        }
         this.target = target;
         this.handler = handler;
         this.contracts = contracts;
@@ -101,54 +113,63 @@ final class HandlerSender implements Sender {
     }
 
     @Override
-    public Attempt send(OutboxMessage message, EventSpan span) throws InterruptedException, ExecutionException {
-        if (hanging.containsKey(message.id())) {
+    public Attempt send(Batch batch) throws InterruptedException, ExecutionException {
+        if (batch.items().stream()
+                .anyMatch(item -> hanging.containsKey(item.message().id()))) {
             return AttemptResult.HANDLER_TIMED_OUT
                     .toAttempt(target.timeout())
                     .withAnswer("An earlier call has still not returned.");
         }
         Contracts active = contracts.current();
-        // A listener adapts the fields itself, when it binds its record.
-        ValidEvent event = handler instanceof EventHandlers.Bean
-                ? target.eventOf(message, active)
-                : message.receipt().event().toCloudEvent();
         try {
-            return run(handler.prepare(toReceipt(message), event, active), message, event, span);
+            return run(
+                    batch,
+                    batch.items().stream().map(item -> prepare(item, active)).toList());
         } catch (NonRetryableEventException e) {
-            return fail(AttemptResult.NO_LONGER_FITS, message, e);
+            return fail(AttemptResult.NO_LONGER_FITS, batch, e);
         } catch (ExecutionException e) {
             // An aspect or a future of the application may have wrapped the exception.
             return Attempt.withCauses(e)
                     .filter(NonRetryableEventException.class::isInstance)
                     .map(NonRetryableEventException.class::cast)
                     .findFirst()
-                    .map(cause -> fail(AttemptResult.NON_RETRYABLE, message, cause))
+                    .map(cause -> fail(AttemptResult.NON_RETRYABLE, batch, cause))
                     .orElseThrow(() -> e);
         }
     }
 
-    private Attempt fail(AttemptResult result, OutboxMessage message, NonRetryableEventException cause) {
+    private PreparedCall prepare(Batch.Item item, Contracts active) {
+        OutboxMessage message = item.message();
+        // A listener adapts the fields itself, when it binds its record.
+        ValidEvent event = handler instanceof EventHandlers.Bean
+                ? target.eventOf(message, active)
+                : message.receipt().event().toCloudEvent();
+        return new PreparedCall(item, event, handler.prepare(toReceipt(message), event, active));
+    }
+
+    private Attempt fail(AttemptResult result, Batch batch, NonRetryableEventException cause) {
         Attempt attempt = result.toAttempt().withAnswer(Objects.toString(cause.getMessage(), ""));
-        log.error(
-                "{} cannot process {}. The message has failed, and waits until you retry or dismiss it: {}",
-                target,
-                message.describeEvent(),
-                attempt.answer().replaceAll("\\p{Cntrl}", " "),
-                cause);
+        if (!batch.isShared()) {
+            log.error(
+                    "{} cannot process {}. The message has failed, and waits until you retry or dismiss it: {}",
+                    target,
+                    batch.describe(),
+                    attempt.answerInOneLine(),
+                    cause);
+        }
         return attempt;
     }
 
-    private Attempt run(Handler.Call prepared, OutboxMessage message, ValidEvent event, EventSpan span)
-            throws InterruptedException, ExecutionException {
+    private Attempt run(Batch batch, List<PreparedCall> calls) throws InterruptedException, ExecutionException {
         Transaction transaction = transactions.newTransaction(definition);
-        Attempt handled = AttemptResult.HANDLED.toAttempt();
         Instant start = Instant.now();
-        Runnable work =
-                () -> transaction.run(() -> callHandler(prepared), () -> store.confirm(message, handled, start));
-        Future<?> call = transaction.startThread(() -> span.run(() -> intercept(message, event, work)));
+        Runnable handling = () -> callHandler(batch, calls, transaction);
+        Runnable work = () -> transaction.run(handling, () -> store.confirm(batch, HANDLED, start));
+        // Beside an interceptor, a batch has only one call.
+        Future<?> result = transaction.startThread(() -> batch.run(() -> intercept(calls.get(0), work)));
         try {
-            call.get(target.timeout().plus(ABORT_DELAY).toMillis(), TimeUnit.MILLISECONDS);
-            return handled;
+            result.get(target.timeout().plus(ABORT_DELAY).toMillis(), TimeUnit.MILLISECONDS);
+            return HANDLED;
         } catch (ExecutionException e) {
             if (!transaction.isCommitted()) {
                 throw e;
@@ -156,46 +177,59 @@ final class HandlerSender implements Sender {
             log.error(
                     "The handler {} has committed {}, but its work after the commit has failed, and is not retried",
                     target,
-                    message.describeEvent(),
+                    batch.describe(),
                     e.getCause());
-            return handled;
+            return HANDLED;
         } catch (TimeoutException e) {
-            Throwable location = new TimeoutException("The handler was here at its timeout");
-            location.setStackTrace(transaction.stackTrace());
-            transaction.abort();
-            hanging.put(message.id(), transaction);
-            if (transaction.isCommitted()) {
-                log.error(
-                        "The handler {} has committed {}, but its work after the commit has timed out, and is not"
-                                + " retried. Move that work to a separate listener, or raise the timeout in"
-                                + " event-receipts.targets",
-                        target,
-                        message.describeEvent(),
-                        location);
-                return handled;
-            }
-            log.atLevel(message.failureLevel())
-                    .log(
-                            "The handler {} has timed out on {}. What it has not committed is rolled back. Give the"
-                                    + " handler's own calls a timeout, or raise the timeout in event-receipts.targets",
-                            target,
-                            message.describeEvent(),
-                            location);
-            return AttemptResult.HANDLER_TIMED_OUT
-                    .toAttempt(target.timeout())
-                    .withAnswer("The transaction was rolled back.");
+            return abort(transaction, batch);
         }
     }
 
+    private void callHandler(Batch batch, List<PreparedCall> calls, Transaction transaction) {
+        store.limitIdleTime(target.timeout());
+        for (PreparedCall each : calls) {
+            batch.runPart(each.item, () -> transaction.call(each.call));
+        }
+    }
+
+    private Attempt abort(Transaction transaction, Batch batch) {
+        Throwable location = new TimeoutException("The handler was here at its timeout");
+        location.setStackTrace(transaction.stackTrace());
+        transaction.abort();
+        OutboxMessage message = batch.items().get(transaction.indexOfLastCall()).message();
+        hanging.put(message.id(), transaction);
+        if (transaction.isCommitted()) {
+            log.error(
+                    "The handler {} has committed {}, but its work after the commit has timed out, and is not"
+                            + " retried. Move that work to a separate listener, or raise the timeout in"
+                            + " event-receipts.targets",
+                    target,
+                    batch.describe(),
+                    location);
+            return HANDLED;
+        }
+        log.atLevel(message.failureLevel())
+                .log(
+                        "The handler {} has timed out on {}. What it has not committed is rolled back. Give the"
+                                + " handler's own calls a timeout, or raise the timeout in event-receipts.targets",
+                        target,
+                        message.describeEvent(),
+                        location);
+        return AttemptResult.HANDLER_TIMED_OUT
+                .toAttempt(target.timeout())
+                .withAnswer("The transaction was rolled back.");
+    }
+
     /** Only the transaction decides about the result, whatever the interceptor does with its exception. */
-    private void intercept(OutboxMessage message, ValidEvent event, Runnable transaction) {
+    private void intercept(PreparedCall call, Runnable transaction) {
         if (interceptor == null) {
             transaction.run();
             return;
         }
+        OutboxMessage message = call.item.message();
         FutureTask<Boolean> once = new FutureTask<>(transaction, true);
         try {
-            interceptor.intercept(toReceipt(message), CloudEventWriter.toSdkEvent(event), () -> {
+            interceptor.intercept(toReceipt(message), CloudEventWriter.toSdkEvent(call.event), () -> {
                 once.run();
                 rethrowFailure(once);
             });
@@ -254,16 +288,5 @@ final class HandlerSender implements Sender {
                 JsonValues.parse(stored.projection()),
                 stored.recordedAt(),
                 message.overtaken());
-    }
-
-    private void callHandler(Handler.Call call) {
-        store.limitIdleTime(target.timeout());
-        try {
-            call.run();
-        } catch (RuntimeException e) {
-            throw e;
-        } catch (Exception e) { // A checked exception must roll the transaction back too.
-            throw new UndeclaredThrowableException(e);
-        }
     }
 }

@@ -5,6 +5,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.eventreceipts.outbound.target.TargetProperties.TargetSettings;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
+import java.lang.reflect.UndeclaredThrowableException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
@@ -184,6 +186,9 @@ final class HandlerTransactions {
         /** Null before {@link #startThread}. */
         private @Nullable Thread thread;
 
+        /** How many calls of the handler have begun. */
+        private int calls;
+
         private volatile boolean aborted;
         private volatile boolean isSuspended;
         private volatile boolean isCommitted;
@@ -194,7 +199,7 @@ final class HandlerTransactions {
 
         /**
          * Starts the thread that will {@link #run} this transaction. It is a new one and inherits nothing, so that no
-         * call sees the login, the tenant or any other thread-local value of another call.
+         * transaction sees the login, the tenant or any other thread-local value of another one.
          */
         synchronized Future<?> startThread(Runnable work) {
             FutureTask<Boolean> call = new FutureTask<>(work, true);
@@ -205,7 +210,10 @@ final class HandlerTransactions {
             return call;
         }
 
-        /** Runs a handler and then its confirmation. Commits both or neither; see {@link #isCommitted}. */
+        /**
+         * Runs a handler's {@linkplain #call calls} and then their confirmation. Commits both or neither; see
+         * {@link #isCommitted}.
+         */
         void run(Runnable handler, Runnable confirmation) {
             Assert.state( // Joining it would ignore this definition, and leave the commit to the interceptor.
                     !TransactionSynchronizationManager.isActualTransactionActive(),
@@ -215,13 +223,59 @@ final class HandlerTransactions {
                 try {
                     handler.run();
                 } finally {
-                    Thread.interrupted(); // If the handler has left this flag set, H2 would close its file.
                     forgetConnectionAfterCompletion();
                 }
                 Assert.state(!aborted, "The handler has returned after its timeout");
                 status.flush();
                 confirmation.run();
             });
+        }
+
+        /** Calls the handler for one event. */
+        void call(Handler.Call call) {
+            boolean isFirst = beginCall() == 1;
+            if (!isFirst) {
+                resetPersistenceContext();
+            }
+            try {
+                call.run();
+            } catch (RuntimeException e) {
+                throw e;
+            } catch (Exception e) { // A checked exception must roll the transaction back too.
+                throw new UndeclaredThrowableException(e);
+            } finally {
+                Thread.interrupted(); // If the handler has left this flag set, H2 would close its file.
+            }
+        }
+
+        /** After an abort, the remaining events of a batch belong to other attempts. */
+        private synchronized int beginCall() {
+            Assert.state(!aborted, "The handler has returned after its timeout");
+            calls++;
+            return calls;
+        }
+
+        /**
+         * Lets a call see the database as it would in a transaction of its own: with the changes of the earlier calls,
+         * and without their cached entities. Entities stay attached if the application has registered a callback, which
+         * may still change them or load their associations.
+         */
+        private void resetPersistenceContext() {
+            boolean hasCallbacks =
+                    TransactionSynchronizationManager.getSynchronizations().size() > 1;
+            if (manager instanceof JpaTransactionManager jpa
+                    && TransactionSynchronizationManager.getResource(jpa.getResourceFactory())
+                            instanceof EntityManagerHolder holder) {
+                holder.getEntityManager().flush();
+                if (!hasCallbacks) {
+                    holder.getEntityManager().clear();
+                }
+            }
+        }
+
+        /** Counts from 0, which it also returns before the first call. */
+        synchronized int indexOfLastCall() {
+            return Math.max(0, calls - 1);
         }
 
         synchronized boolean isRunning() {

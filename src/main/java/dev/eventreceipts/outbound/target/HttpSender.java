@@ -11,6 +11,7 @@ import dev.eventreceipts.core.provider.StandardWebhooks;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.trace.EventSpan;
 import dev.eventreceipts.outbound.outbox.Attempt;
+import dev.eventreceipts.outbound.outbox.Batch;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.Sender;
 import dev.eventreceipts.outbound.target.TargetProperties.Body;
@@ -160,7 +161,9 @@ final class HttpSender implements Sender {
     }
 
     @Override
-    public Attempt send(OutboxMessage message, EventSpan span) {
+    public Attempt send(Batch batch) {
+        OutboxMessage message = batch.single().message();
+        EventSpan span = batch.single().span();
         if (forwarder == null) {
             Delivery delivery = toDelivery(message);
             return send(toRequest(delivery, message.idempotencyKey()), delivery.body(), message, span);

@@ -154,7 +154,9 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
      * @param sslBundle the name of a bundle in {@code spring.ssl.bundle}, instead of the certificates of the JVM
      * @param timeout the limit for a whole request, or for a handler's transaction
      * @param slots the setting {@code concurrency}: how many messages each instance sends at the same time: by default
-     *     16 to a URL, 100 to a topic, and 4 to a handler, which holds a database connection
+     *     16 to a URL, 100 to a topic, and 4 to a handler, which holds a database connection. With a {@code batchSize},
+     *     the default is 1, because batches can deadlock
+     * @param batchSize how many waiting events may share one transaction of a handler, from 1 to 200
      * @param send what the target gets: the {@code event}, in which adapted fields are also where the contract reads
      *     them; the {@code original} as it was received; or the {@code receipt} with the values that the contract
      *     reads. Null stands for {@code event}
@@ -170,6 +172,7 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
             @Nullable String sslBundle,
             @DefaultValue("10s") Duration timeout,
             @Name("concurrency") @Nullable Integer slots,
+            @DefaultValue("1") int batchSize,
             @Nullable Body send)
             implements Target {
 
@@ -204,6 +207,10 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
                     "idempotent cannot be false for a listener or a handler: a failed call is rolled back and retried. Remove that key");
             Assert.isTrue(timeout.compareTo(Duration.ofMillis(100)) >= 0, "timeout must be at least 100ms");
             Assert.isTrue(slots == null || (slots >= 1 && slots <= 1000), "concurrency must be between 1 and 1000");
+            Assert.isTrue(batchSize >= 1 && batchSize <= 200, "batch-size must be between 1 and 200");
+            Assert.isTrue(
+                    batchSize == 1 || handler != null,
+                    "batch-size is for listeners and handlers only, because it shares their transaction. For a URL or a topic, raise concurrency instead");
             Assert.isTrue(headers.isEmpty() || url != null || awaitsUrl, "headers needs a url");
             headers = TargetHeaders.validate(headers);
             boolean needsUrl = signingKey != null || send == Body.RECEIPT;
@@ -217,13 +224,13 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
 
         private static TargetSettings withDefaults(String name, @Nullable String handler) {
             return new TargetSettings(
-                    name, null, null, handler, null, Map.of(), null, null, DEFAULT_TIMEOUT, null, null);
+                    name, null, null, handler, null, Map.of(), null, null, DEFAULT_TIMEOUT, null, 1, null);
         }
 
         /** By default, the URL counts as idempotent, because most providers may send a webhook twice themselves. */
         private TargetSettings forwardingTo(String forwardTo) {
             return new TargetSettings(
-                    name, forwardTo, null, null, isIdempotent(), headers, null, sslBundle, timeout, slots, send);
+                    name, forwardTo, null, null, isIdempotent(), headers, null, sslBundle, timeout, slots, 1, send);
         }
 
         private boolean lacksDestination() {
@@ -232,7 +239,17 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
 
         @Override
         public int concurrency() {
-            return Objects.requireNonNullElse(slots, url != null ? 16 : topic != null ? 100 : 4);
+            return Objects.requireNonNullElse(slots, defaultConcurrency());
+        }
+
+        private int defaultConcurrency() {
+            if (url != null) {
+                return 16;
+            }
+            if (topic != null) {
+                return 100;
+            }
+            return batchSize > 1 ? 1 : 4;
         }
 
         /** By default true for a topic, whose readers can deduplicate events. */

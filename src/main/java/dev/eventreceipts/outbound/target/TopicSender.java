@@ -6,6 +6,7 @@ import dev.eventreceipts.core.producer.ProducerProperties.Topic;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.trace.EventSpan;
 import dev.eventreceipts.outbound.outbox.Attempt;
+import dev.eventreceipts.outbound.outbox.Batch;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.Sender;
 import dev.eventreceipts.outbound.target.TargetProperties.TargetSettings;
@@ -60,7 +61,9 @@ final class TopicSender implements Sender {
     }
 
     @Override
-    public Attempt send(OutboxMessage message, EventSpan span) throws InterruptedException {
+    public Attempt send(Batch batch) throws InterruptedException {
+        OutboxMessage message = batch.single().message();
+        EventSpan span = batch.single().span();
         ValidEvent event = target.eventOf(message, contracts.current());
         String key = message.findKey(contracts.current())
                 .or(() -> Optional.ofNullable(event.attribute("partitionkey")))
