@@ -1,23 +1,49 @@
 // Answers a webhook once pg-boss has stored it. The rows of a batch of jobs commit together with its completion.
+// The argument chooses the variant:
+//   single   a transaction for each job, four at a time, like a listener with default settings
+//   batches  up to 200 jobs in a transaction
+//   grouped  batches, and requests that wait at the same moment also share one insert
 import { createHmac, hash, timingSafeEqual } from 'node:crypto'
 import { createServer } from 'node:http'
 import { PgBoss } from 'pg-boss'
 
+const variant = process.argv[2]
 const boss = new PgBoss({ connectionString: process.env.DATABASE_URL, schedule: false })
 boss.on('error', console.error)
 await boss.start()
 await boss.createQueue('payments')
 
 // Half a second is the shortest interval that pg-boss allows.
-const options = { transactional: true, batchSize: 200, burstWhenBatchFull: true, pollingIntervalSeconds: 0.5 }
-await boss.work('payments', options, async (jobs, transaction) => {
+const options = { transactional: true, burstWhenBatchFull: true, pollingIntervalSeconds: 0.5 }
+if (variant === 'single') {
+  for (let i = 0; i < 4; i++) {
+    const worker = await boss.work('payments', { ...options, batchSize: 1 }, (jobs, transaction) => {
+      boss.notifyWorker(worker) // It then fetches its next job without a pause.
+      return book(jobs, transaction)
+    })
+  }
+} else {
+  await boss.work('payments', { ...options, batchSize: 200 }, book)
+}
+
+async function book (jobs, transaction) {
   const events = jobs.map(job => job.data)
   const invoices = events.map(event => event.data.object)
   await transaction.executeSql(
     `insert into payment (event_id, invoice, customer, amount)
      select * from unnest($1::text[], $2::text[], $3::text[], $4::bigint[])`,
     [events.map(event => event.id), ...['id', 'customer', 'amount_paid'].map(name => invoices.map(each => each[name]))])
-})
+}
+
+const waiting = []
+let lastInsert = Promise.resolve()
+
+function store (job) {
+  if (variant !== 'grouped') return boss.send('payments', job.data, { id: job.id })
+  waiting.push(job)
+  if (waiting.length === 1) lastInsert = lastInsert.then(() => boss.insert('payments', waiting.splice(0)))
+  return lastInsert
+}
 
 function isSigned (header, body) {
   const [, time, signature] = /^t=(\d+),v1=([0-9a-f]{64})/.exec(header ?? '') ?? []
@@ -35,7 +61,7 @@ createServer((request, response) => {
     const body = Buffer.concat(chunks)
     if (isSigned(request.headers['stripe-signature'], body)) {
       const event = JSON.parse(body)
-      await boss.send('payments', event, { id: toUuid(event.id) })
+      await store({ id: toUuid(event.id), data: event })
     } else {
       response.statusCode = 401
     }

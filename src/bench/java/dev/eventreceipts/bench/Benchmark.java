@@ -12,14 +12,20 @@ import org.springframework.util.FileSystemUtils;
 
 /**
  * From a signed webhook of 4 KB to its committed row: a listener beside a hand-written controller and pg-boss. They
- * take turns, and the medians are printed.
+ * take turns, and the medians are printed. The listener and pg-boss each run with a transaction for each event, and in
+ * batches.
  */
 final class Benchmark {
 
-    private static final int EVENTS = Integer.getInteger("bench.events", 10_000);
+    private static final int EVENTS = Integer.getInteger("bench.events", 6_000);
     private static final int EVENTS_FOR_LATENCY = 50 * Integer.getInteger("bench.seconds", 5);
     private static final int WARM_UP_SECONDS = Integer.getInteger("bench.warm-up", 100);
     private static final int ROUNDS = Integer.getInteger("bench.rounds", 3);
+
+    private static final String JVM_FLAGS = System.getProperty("bench.flags", "-XX:+UseParallelGC -Xms256m -Xmx256m");
+
+    /** The listener's jar from an earlier run, to compare two versions of the library; empty for none. */
+    private static final String BASELINE = System.getProperty("bench.baseline", "");
 
     private static final String LIBRARY_PATH = "/event-receipts/webhooks/stripe";
 
@@ -68,21 +74,32 @@ final class Benchmark {
 
     private void run() throws Exception {
         databases.jdbc("postgres").sql("create extension pg_stat_statements").update();
-        Contender pgBoss = startPgBoss();
+        Path pgBoss = installPgBoss();
+        Contender bossSingle = startPgBoss(pgBoss, "single");
+        Contender bossBatches = startPgBoss(pgBoss, "batches");
+        Contender bossGrouped = startPgBoss(pgBoss, "grouped");
         Path listener = Databases.build("listener");
         Contender unordered = startJava(listener, "unordered", LIBRARY_PATH);
+        Contender batches = startJava(listener, "batches", LIBRARY_PATH);
         Contender ordered = startJava(listener, "keys", LIBRARY_PATH);
         Contender handwritten = startJava(Databases.build("handwritten"), "stripe", "/webhooks/stripe");
-        for (Contender each : List.of(unordered, ordered, handwritten)) {
-            warmUp(each, WARM_UP_SECONDS);
+        for (Contender each : List.of(bossSingle, bossBatches, bossGrouped)) {
+            warmUp(each, WARM_UP_SECONDS / 10); // Node compiles much sooner
         }
-        warmUp(pgBoss, WARM_UP_SECONDS / 10); // Node compiles much sooner
-        List<Line> lines = List.of(
+
+        List<Line> lines = new ArrayList<>(List.of(
                 new Line("listener", unordered, EVENTS, 1_000),
-                new Line("listener, 1,000 keys", ordered, EVENTS, 1_000),
-                new Line("listener, one key", ordered, EVENTS / 10, 1),
+                new Line("pg-boss, single", bossSingle, EVENTS, 1_000),
+                new Line("listener, batches", batches, EVENTS, 1_000),
+                new Line("pg-boss, batches", bossBatches, EVENTS, 1_000),
+                new Line("pg-boss, grouped", bossGrouped, EVENTS, 1_000),
                 new Line("hand-written", handwritten, EVENTS, 1_000),
-                new Line("pg-boss", pgBoss, EVENTS, 1_000));
+                new Line("listener, 1,000 keys", ordered, EVENTS, 1_000),
+                new Line("listener, one key", ordered, EVENTS / 10, 1)));
+        if (!BASELINE.isEmpty()) {
+            Contender baseline = startJava(Path.of(BASELINE).toAbsolutePath(), "baseline", LIBRARY_PATH);
+            lines.add(new Line("listener, baseline", baseline, EVENTS, 1_000));
+        }
         List<Line> turns = new ArrayList<>(lines);
         for (int round = 0; round < ROUNDS; round++) {
             for (Line line : turns) {
@@ -105,10 +122,16 @@ final class Benchmark {
         }
     }
 
-    /** @param profile the application's Spring profile, and the name of its database */
-    private Contender startJava(Path jar, String profile, String path) {
+    /**
+     * Starts an application, and warms it up.
+     *
+     * @param profile its Spring profile, and the name of its database
+     */
+    private Contender startJava(Path jar, String profile, String path) throws Exception {
         createDatabase(profile);
         Map<String, String> settings = Map.of(
+                "JAVA_TOOL_OPTIONS",
+                JVM_FLAGS,
                 "SPRING_PROFILES_ACTIVE",
                 profile,
                 "WEBHOOK_SECRET",
@@ -120,24 +143,31 @@ final class Benchmark {
         PackagedReceiver application = databases.launch(jar, profile, settings);
         processes.add(application.process());
         application.awaitReadiness();
-        return new Contender(databases, profile, application.process(), application.port(), path);
+        Contender contender = new Contender(databases, profile, application.process(), application.port(), path);
+        warmUp(contender, WARM_UP_SECONDS);
+        return contender;
     }
 
-    /** Does not wait for it: it is ready long before its first turn. */
-    private Contender startPgBoss() throws IOException {
-        createDatabase("pgboss");
+    private static Path installPgBoss() throws IOException {
         Path home = Path.of("target/pg-boss");
         FileSystemUtils.copyRecursively(Path.of("src/bench/pg-boss"), home);
         Databases.run(
                 "npm", "install", "--prefix", home.toString(), "--engine-strict", "--ignore-scripts", "--no-audit");
+        return home.resolve("receiver.js");
+    }
+
+    /** Does not wait for it: it is ready long before its first turn. The script explains the variants. */
+    private Contender startPgBoss(Path script, String variant) throws IOException {
+        String database = "pgboss_" + variant;
+        createDatabase(database);
         int port = PackagedReceiver.freePort();
-        ProcessBuilder node = new ProcessBuilder("node", home + "/receiver.js").inheritIO();
+        ProcessBuilder node = new ProcessBuilder("node", script.toString(), variant).inheritIO();
         node.environment().put("PORT", Integer.toString(port));
         node.environment().put("WEBHOOK_SECRET", Webhook.SECRET);
-        node.environment().put("DATABASE_URL", "postgresql://postgres@127.0.0.1:" + databases.port() + "/pgboss");
+        node.environment().put("DATABASE_URL", "postgresql://postgres@127.0.0.1:" + databases.port() + "/" + database);
         ProcessHandle process = node.start().toHandle();
         processes.add(process);
-        return new Contender(databases, "pgboss", process, port, "/");
+        return new Contender(databases, database, process, port, "/");
     }
 
     private void createDatabase(String name) {

@@ -78,7 +78,7 @@ final class Databases implements AutoCloseable {
         environment.put("SPRING_DATASOURCE_URL", url(database));
         environment.put("SPRING_DATASOURCE_USERNAME", "postgres");
         environment.put("SPRING_DATASOURCE_PASSWORD", "postgres");
-        environment.put(
+        environment.putIfAbsent(
                 "JAVA_TOOL_OPTIONS",
                 System.getProperty(
                         "bench.flags",
