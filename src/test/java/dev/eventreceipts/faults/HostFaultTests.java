@@ -12,6 +12,9 @@ import dev.eventreceipts.core.cloudevent.Fingerprint;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,6 +34,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 class HostFaultTests {
 
     private static final int IDS_PER_ROUND = 40;
+    private static final int BATCH_LOCK = 4711;
     private static final String SECRET = "whsec_made-up-for-this-test";
 
     /** For each listener, the query for the ids in its rows. */
@@ -86,8 +90,88 @@ class HostFaultTests {
         }
     }
 
+    @Test
+    void eachEffectExistsOnceAfterKillsInsideBatches(@TempDir Path directory) throws Exception {
+        Random random = Scale.random();
+        var batches = Map.of("SPRING_PROFILES_ACTIVE", "batches");
+        try (Database database = new Database(directory.resolve("postgres"))) {
+            JdbcClient jdbc = database.jdbc();
+            for (int round = 0; round < Scale.of(10); round++) {
+                try (var shop = start(database, directory, batches)) {
+                    killInsideBatch(shop, database, 8 + random.nextInt(8));
+                }
+            }
+            assertThat(countRows(jdbc)).isLessThan(ids.size());
+
+            try (var shop = start(database, directory, batches)) {
+                await().atMost(Duration.ofMinutes(5)).until(() -> countMessages(jdbc, "state <> 'confirmed'") == 0);
+                assertThat(ids.stream()
+                                .map(id -> fromWarehouse(id).apply(client(shop)).state()))
+                        .containsOnly("duplicate-or-replay-suppressed");
+            }
+
+            assertThat(jdbc.sql("select delivery from stock_entry")
+                            .query(String.class)
+                            .list())
+                    .containsExactlyInAnyOrderElementsOf(ids);
+            int transactions = jdbc.sql("select count(distinct xmin::text) from stock_entry")
+                    .query(Integer.class)
+                    .single();
+            assertThat(transactions).isLessThan(ids.size());
+            System.out.printf(
+                    "%s rows in %s transactions, %s messages interrupted%n",
+                    ids.size(), transactions, countMessages(jdbc, "attempts > 1"));
+        }
+    }
+
+    /**
+     * Builds a backlog, and kills the shop while a batch has uncommitted rows.
+     *
+     * @param call the call to interrupt, counting only those that are not the first of their transaction
+     */
+    private void killInsideBatch(PackagedReceiver shop, Database database, int call) throws Exception {
+        try (Connection connection = DriverManager.getConnection(database.url(), "postgres", "postgres");
+                Statement locks = connection.createStatement()) {
+            connection.setAutoCommit(false);
+            locks.execute("lock table stock_entry");
+            locks.execute("""
+                    select pg_advisory_lock(%1$s);
+                    drop sequence if exists later_calls;
+                    create sequence later_calls;
+                    create or replace function block_batch() returns trigger language plpgsql as $$
+                    begin
+                        if exists (select from stock_entry where xmin = pg_current_xact_id()::xid) then
+                            if nextval('later_calls') = %2$s then
+                                perform pg_advisory_xact_lock(%1$s);
+                            end if;
+                        end if;
+                        return new;
+                    end $$;
+                    create or replace trigger block_batch before insert on stock_entry
+                        for each row execute function block_batch()""".formatted(BATCH_LOCK, call));
+            for (int i = 0; i < IDS_PER_ROUND; i++) {
+                String id = Receiver.newId();
+                assertThat(fromWarehouse(id).apply(client(shop)).state()).isEqualTo("effect-recorded");
+                ids.add(id);
+            }
+            connection.commit(); // This unlocks the table, but keeps the advisory lock.
+
+            String isBlocked = "select count(*) > 0 from pg_locks where not granted and objid = " + BATCH_LOCK;
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() ->
+                            database.jdbc().sql(isBlocked).query(Boolean.class).single());
+            shop.kill();
+            assertThat(shop.exitCode()).isEqualTo(137);
+        }
+    }
+
     private static PackagedReceiver start(Database database, Path directory) {
+        return start(database, directory, Map.of());
+    }
+
+    private static PackagedReceiver start(Database database, Path directory, Map<String, String> settings) {
         Map<String, String> environment = new HashMap<>(Database.environment(database.port()));
+        environment.putAll(settings);
         environment.put("STRIPE_WEBHOOK_SECRET", SECRET);
         environment.put("GITHUB_WEBHOOK_SECRET", SECRET);
         environment.put("WAREHOUSE_TOKEN_SHA256", Fingerprint.sha256(SECRET.getBytes(UTF_8)));

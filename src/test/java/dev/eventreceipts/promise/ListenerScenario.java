@@ -30,12 +30,14 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.security.crypto.bcrypt.BCrypt;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * The promise for listeners, tenants and releases. Each acknowledged event must have its effect exactly once in each
  * listener that subscribes to it. Two tenants use the same event ids, and must not affect each other. A release that
- * fails before it is ready must change nothing.
+ * fails before it is ready must change nothing. The releases differ in which listeners have batches.
  */
 final class ListenerScenario implements AutoCloseable {
 
@@ -70,6 +72,10 @@ final class ListenerScenario implements AutoCloseable {
         void add(String listener, CloudEvent event) {
             jdbc.update("insert into effect values (?, ?, ?)", listener, event.getExtension("tenant"), event.getId());
             if (!jdbc.queryForList("select 1 where nextval('calls') % 5 = 0").isEmpty()) {
+                // A sequence is not rolled back.
+                jdbc.execute("""
+                        select nextval('failed_batches') from effect
+                        where transaction_id = txid_current() having count(*) > 1""");
                 throw new NonRetryableEventException("Not this time");
             }
         }
@@ -144,16 +150,21 @@ final class ListenerScenario implements AutoCloseable {
         this.database = database;
         this.jdbc = new JdbcTemplate(new DriverManagerDataSource(database, "postgres", "postgres"));
         this.random = random;
-        jdbc.execute("create table effect (listener text, tenant text, event text); create sequence calls");
-        instances.add(start(FirstRelease.class, arguments -> {}));
+        jdbc.execute("""
+                create table effect (listener text, tenant text, event text, transaction_id bigint default txid_current());
+                create sequence calls;
+                create sequence failed_batches""");
+        instances.add(start(FirstRelease.class, "mail", arguments -> {}));
         listeners.put("book", event -> true);
         listeners.put("mail", event -> event.type().equals(PAID) && event.tenant.equals("acme"));
     }
 
     /** Delivers a few webhooks, does one random thing, and checks the promise. */
     void step() {
-        for (int i = 0; i < 6; i++) {
-            deliver();
+        if (random.nextBoolean()) {
+            deliverBacklog();
+        } else {
+            deliver(6);
         }
         pick(operations).run();
         finishMessages();
@@ -161,10 +172,29 @@ final class ListenerScenario implements AutoCloseable {
                 .containsExactlyInAnyOrderElementsOf(expected);
     }
 
+    /** Chance decides which events share a transaction, so a run may need further steps to cover both outcomes. */
+    void stepUntilBatchesHaveCommittedAndFailed() {
+        for (int i = 0; i < 50 && !(hasCommittedBatch() && hasFailedBatch()); i++) {
+            step();
+        }
+        assertThat(hasCommittedBatch()).as("Events were committed together").isTrue();
+        assertThat(hasFailedBatch())
+                .as("A bad event has rolled back a good one")
+                .isTrue();
+    }
+
+    private boolean hasCommittedBatch() {
+        return jdbc.queryForObject("select count(*) > count(distinct transaction_id) from effect", Boolean.class);
+    }
+
+    private boolean hasFailedBatch() {
+        return jdbc.queryForObject("select is_called from failed_batches", Boolean.class);
+    }
+
     /** Starts a release that crashes in its last step before it would be ready. The model does not change. */
     void failRelease(Runnable meanwhile) {
         RuntimeException crash = new IllegalStateException("The release has crashed");
-        assertThatThrownBy(() -> start(BrokenRelease.class, arguments -> {
+        assertThatThrownBy(() -> start(BrokenRelease.class, "mail", arguments -> {
                     meanwhile.run();
                     throw crash;
                 }))
@@ -173,13 +203,13 @@ final class ListenerScenario implements AutoCloseable {
 
     /** Starts a release with another listener. For a while, both releases get deliveries. */
     void rollOutRelease(Runnable meanwhile) {
-        instances.add(start(SecondRelease.class, arguments -> {}));
+        instances.add(start(SecondRelease.class, "book", arguments -> {}));
         listeners.put("refund", event -> event.type().equals(VOIDED));
         meanwhile.run();
         instances.remove(0).close();
     }
 
-    private RunningReceiver start(Class<?> release, ApplicationRunner beforeReady) {
+    private RunningReceiver start(Class<?> release, String batchingListener, ApplicationRunner beforeReady) {
         return RunningReceiver.start(
                 database,
                 application -> {
@@ -189,8 +219,24 @@ final class ListenerScenario implements AutoCloseable {
                             TenantSecrets.class, () -> (producer, tenant) -> List.of(secretOf(tenant)));
                 },
                 "--event-receipts.producers.stripe.tenants=true",
+                // A batch of five would always fail.
+                "--event-receipts.targets." + batchingListener + ".batch-size=3",
                 "--event-receipts.operators.ada.role=admin",
                 "--event-receipts.operators.ada.password=" + BCrypt.hashpw("secret", BCrypt.gensalt(4)));
+    }
+
+    /** Blocks the listeners meanwhile, because only waiting events form a batch. */
+    private void deliverBacklog() {
+        new TransactionTemplate(new JdbcTransactionManager(jdbc.getDataSource())).executeWithoutResult(status -> {
+            jdbc.execute("lock table effect");
+            deliver(12);
+        });
+    }
+
+    private void deliver(int count) {
+        for (int i = 0; i < count; i++) {
+            deliver();
+        }
     }
 
     private void deliver() {

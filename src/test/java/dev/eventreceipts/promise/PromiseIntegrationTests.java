@@ -58,6 +58,7 @@ class PromiseIntegrationTests {
                 someSteps.run();
                 scenario.rollOutRelease(someSteps);
                 someSteps.run();
+                scenario.stepUntilBatchesHaveCommittedAndFailed();
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError("Failed with -Dpromise.seed=" + seed, e);
             }

@@ -12,6 +12,7 @@ import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
 import org.springframework.boot.hibernate.autoconfigure.HibernatePropertiesCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Profile;
 import org.springframework.stereotype.Service;
 
 /** Stores each returned article under the tenant that its event names. */
@@ -48,6 +49,7 @@ class Returns {
 
         private static final ThreadLocal<String> CURRENT_TENANT = new ThreadLocal<>();
 
+        @Profile("!batches") // An interceptor needs a transaction for each event.
         @Bean
         EventInterceptor tenantOfEvent() {
             return (receipt, event, transaction) -> {
