@@ -6,7 +6,6 @@ import dev.eventreceipts.Receiver;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -64,8 +63,7 @@ final class SizeBenchmark {
 
     /** The job begins a minute after the start. */
     private static void measureRetention(Databases databases) throws InterruptedException {
-        Map<String, String> settings = new HashMap<>(MUCH_SPACE);
-        settings.put("EVENTRECEIPTS_RETENTION_RECEIPTS", "1d");
+        Map<String, String> settings = Map.of("EVENTRECEIPTS_RETENTION_RECEIPTS", "1d");
         var removed = databases
                 .jdbc("large")
                 .sql("select pg_stat_get_tuples_deleted('event_receipts_receipt'::regclass)")

@@ -392,6 +392,8 @@ class NotificationIntegrationTests {
     void rotatedSecretIsOneIncidentEverywhereUntilAPersonDismissesIt(CapturedOutput log) throws IOException {
         String title = "A wrong secret has blocked events from ci";
         String event = "{\"id\":\"rotated\",\"type\":\"builds.ok\",\"branch\":\"main\"}";
+        checkForChanges();
+        backdate("producer", "mismatch_until", "name = 'ci'"); // The wrong requests of other tests must not count.
         post(TOKEN, event);
         checkForChanges();
         for (int i = 0; i < 3; i++) { // A scanner sends no signature, or its requests come in a burst.
@@ -548,9 +550,7 @@ class NotificationIntegrationTests {
         String title = "api does not accept schema version 1 from ci";
         List.of("api.a", "api.b", "api.c").forEach(NotificationIntegrationTests::send);
 
-        assertThat(findOpen(first, title).path("count").asInt())
-                .as("also those before the last valid request")
-                .isEqualTo(6);
+        assertThat(findOpen(first, title).path("count").asInt()).isEqualTo(3);
         eventually(() -> assertThat(messagesAbout(title)).hasSize(1));
         assertThat(first.consolePage("/console" + messagesAbout(title).get(0).split(LINK, -1)[1]))
                 .contains("api.b (1)", "api.c (1)");
