@@ -33,6 +33,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
@@ -66,7 +67,10 @@ final class HandlerSender implements Sender {
     private final OutboxStore store;
     private final @Nullable EventInterceptor interceptor;
 
-    /** The calls that had not returned at their timeout, by the id of their message. */
+    /**
+     * The calls that had not returned at their timeout, by the id of their message, or by a random id if that is
+     * unknown.
+     */
     private final Map<UUID, Transaction> hanging = new ConcurrentHashMap<>();
 
     /** A call of the handler, whose arguments were created before the transaction. */
@@ -188,7 +192,7 @@ final class HandlerSender implements Sender {
     private void callHandler(Batch batch, List<PreparedCall> calls, Transaction transaction) {
         store.limitIdleTime(target.timeout());
         for (PreparedCall each : calls) {
-            batch.runPart(each.item, () -> transaction.call(each.call));
+            batch.runPart(each.item, () -> transaction.call(each.item.message(), each.call));
         }
     }
 
@@ -196,8 +200,10 @@ final class HandlerSender implements Sender {
         Throwable location = new TimeoutException("The handler was here at its timeout");
         location.setStackTrace(transaction.stackTrace());
         transaction.abort();
-        OutboxMessage message = batch.items().get(transaction.indexOfLastCall()).message();
-        hanging.put(message.id(), transaction);
+        // If a batch hangs in a flush or a callback, any of its messages may be the cause, so none is held back.
+        OutboxMessage cause =
+                batch.isShared() ? transaction.currentMessage() : batch.single().message();
+        hanging.put(cause == null ? UUID.randomUUID() : cause.id(), transaction);
         if (transaction.isCommitted()) {
             log.error(
                     "The handler {} has committed {}, but its work after the commit has timed out, and is not"
@@ -208,12 +214,12 @@ final class HandlerSender implements Sender {
                     location);
             return HANDLED;
         }
-        log.atLevel(message.failureLevel())
+        log.atLevel(cause == null ? Level.WARN : cause.failureLevel())
                 .log(
                         "The handler {} has timed out on {}. What it has not committed is rolled back. Give the"
                                 + " handler's own calls a timeout, or raise the timeout in event-receipts.targets",
                         target,
-                        message.describeEvent(),
+                        cause == null ? batch.describe() : cause.describeEvent(),
                         location);
         return AttemptResult.HANDLER_TIMED_OUT
                 .toAttempt(target.timeout())

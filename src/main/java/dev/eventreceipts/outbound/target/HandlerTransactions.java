@@ -2,6 +2,7 @@ package dev.eventreceipts.outbound.target;
 
 import com.zaxxer.hikari.HikariConfigMXBean;
 import com.zaxxer.hikari.HikariDataSource;
+import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.target.TargetProperties.TargetSettings;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
@@ -186,8 +187,10 @@ final class HandlerTransactions {
         /** Null before {@link #startThread}. */
         private @Nullable Thread thread;
 
-        /** How many calls of the handler have begun. */
-        private int calls;
+        /** The message for which the handler is being called; null before, between and after the calls. */
+        private volatile @Nullable OutboxMessage current;
+
+        private boolean hasCalled;
 
         private volatile boolean aborted;
         private volatile boolean isSuspended;
@@ -232,11 +235,11 @@ final class HandlerTransactions {
         }
 
         /** Calls the handler for one event. */
-        void call(Handler.Call call) {
-            boolean isFirst = beginCall() == 1;
-            if (!isFirst) {
+        void call(OutboxMessage message, Handler.Call call) {
+            if (hasCalled) {
                 resetPersistenceContext();
             }
+            beginCall(message);
             try {
                 call.run();
             } catch (RuntimeException e) {
@@ -244,15 +247,16 @@ final class HandlerTransactions {
             } catch (Exception e) { // A checked exception must roll the transaction back too.
                 throw new UndeclaredThrowableException(e);
             } finally {
+                current = null;
                 Thread.interrupted(); // If the handler has left this flag set, H2 would close its file.
             }
         }
 
         /** After an abort, the remaining events of a batch belong to other attempts. */
-        private synchronized int beginCall() {
+        private synchronized void beginCall(OutboxMessage message) {
             Assert.state(!aborted, "The handler has returned after its timeout");
-            calls++;
-            return calls;
+            hasCalled = true;
+            current = message;
         }
 
         /**
@@ -273,9 +277,9 @@ final class HandlerTransactions {
             }
         }
 
-        /** Counts from 0, which it also returns before the first call. */
-        synchronized int indexOfLastCall() {
-            return Math.max(0, calls - 1);
+        @Nullable
+        OutboxMessage currentMessage() {
+            return current;
         }
 
         synchronized boolean isRunning() {

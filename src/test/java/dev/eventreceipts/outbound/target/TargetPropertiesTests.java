@@ -76,6 +76,20 @@ class TargetPropertiesTests {
         assertThatException().isThrownBy(() -> targets(setting)).withMessageContaining(message);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a.batch-size=2 a.url=https://shop/hook a.idempotent=true | is for listeners and handlers only
+            a.batch-size=2 a.topic=a                                 | is for listeners and handlers only
+            forward-plain.batch-size=2                               | is for listeners and handlers only
+            book.batch-size=0                                        | must be between 1 and 200
+            book.batch-size=201                                      | must be between 1 and 200
+            """)
+    void batchSizeThatCannotBeObeyedIsRejected(String settings, String message) {
+        assertThatException()
+                .isThrownBy(() -> targets(settings.split(" ")))
+                .withStackTraceContaining("batch-size " + message);
+    }
+
     @Test
     void answerThatIsCutWithinAHeadersValueHidesItsBeginning() {
         String padding = ".".repeat(Attempt.MAX_ANSWER - 10);
