@@ -152,7 +152,7 @@ class OperatorIntegrationTests {
                 "events?q=",
                 "events?subject=",
                 "events?outcome=rejected&type=",
-                "outbox?result=",
+                "consumer?id=orders-projection@1&state=FAILED&result=",
                 "types?type=",
                 "event?source=a&id=")) {
             assertThat(receiver.get("/console/" + page + "a%00b").status())
