@@ -23,7 +23,7 @@ class ModularityTests {
                     console
                     operations.incident operations.replay operations.retention operations.search operations.compatibility
                     inbound.redelivery inbound.kafka inbound.delivery
-                    outbound.listener outbound.target outbound.outbox
+                    outbound.listener outbound.sender outbound.outbox
                     core.ledger core.rejection core.traffic
                     core.revision
                     core.contract core.producer

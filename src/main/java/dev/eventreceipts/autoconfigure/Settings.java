@@ -7,7 +7,7 @@ import dev.eventreceipts.inbound.delivery.DeliveryProperties;
 import dev.eventreceipts.operations.incident.NotificationProperties;
 import dev.eventreceipts.operations.replay.ReplayProperties;
 import dev.eventreceipts.operations.retention.RetentionLimits;
-import dev.eventreceipts.outbound.target.TargetProperties;
+import dev.eventreceipts.outbound.sender.TargetProperties;
 import dev.eventreceipts.support.database.DatabaseProperties;
 import dev.eventreceipts.support.host.HostProperties;
 import dev.eventreceipts.support.host.InvalidSetupException;

@@ -2,7 +2,7 @@ package dev.eventreceipts.standalone;
 
 import dev.eventreceipts.autoconfigure.Settings;
 import dev.eventreceipts.core.producer.ProducerProperties;
-import dev.eventreceipts.outbound.target.TargetProperties;
+import dev.eventreceipts.outbound.sender.TargetProperties;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;

@@ -5,7 +5,7 @@ import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.search.EventHistories;
 import dev.eventreceipts.outbound.outbox.AttemptEnded;
-import dev.eventreceipts.outbound.target.TargetProperties;
+import dev.eventreceipts.outbound.sender.TargetProperties;
 import dev.eventreceipts.test.ConsumerOutcome.Kind;
 import jakarta.servlet.ServletException;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import dev.eventreceipts.core.producer.ProducerProperties;
 import dev.eventreceipts.core.producer.ProducerProperties.Entry;
 import dev.eventreceipts.core.producer.ProducerProperties.Topic;
 import dev.eventreceipts.core.provider.ProviderDefinition;
-import dev.eventreceipts.outbound.target.TargetProperties;
+import dev.eventreceipts.outbound.sender.TargetProperties;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import dev.eventreceipts.support.security.SecurityProperties;
 import java.io.IOException;

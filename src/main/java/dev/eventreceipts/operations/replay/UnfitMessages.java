@@ -11,7 +11,7 @@ import dev.eventreceipts.outbound.outbox.MessageDecisions.Decision;
 import dev.eventreceipts.outbound.outbox.MessageSearch;
 import dev.eventreceipts.outbound.outbox.MessageState;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
-import dev.eventreceipts.outbound.target.Handler;
+import dev.eventreceipts.outbound.sender.Handler;
 import dev.eventreceipts.support.database.DatabaseClock;
 import java.time.Instant;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.producer.Producers;
 import dev.eventreceipts.core.revision.ContractSource;
 import dev.eventreceipts.core.revision.Declaration;
-import dev.eventreceipts.outbound.target.Handler;
+import dev.eventreceipts.outbound.sender.Handler;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 /**
  * The transactional outbox: it sends each recorded event to the target of its consumer, retries, and stores the
- * results. It knows no transport: the package {@code target} supplies a {@link Sender} for each {@link Target}.
+ * results. It knows no transport: the package {@code sender} supplies a {@link Sender} for each {@link Target}.
  *
  * <h2>How a message is sent</h2>
  *

@@ -1,4 +1,4 @@
-package dev.eventreceipts.outbound.target;
+package dev.eventreceipts.outbound.sender;
 
 import dev.eventreceipts.EventHandler;
 import dev.eventreceipts.Receipt;

@@ -1,4 +1,4 @@
-package dev.eventreceipts.outbound.target;
+package dev.eventreceipts.outbound.sender;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import dev.eventreceipts.core.cloudevent.CloudEventWriter;
@@ -14,8 +14,8 @@ import dev.eventreceipts.outbound.outbox.Attempt;
 import dev.eventreceipts.outbound.outbox.Batch;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.Sender;
-import dev.eventreceipts.outbound.target.TargetProperties.Body;
-import dev.eventreceipts.outbound.target.TargetProperties.TargetSettings;
+import dev.eventreceipts.outbound.sender.TargetProperties.Body;
+import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import io.micrometer.observation.transport.Kind;
 import java.io.IOException;

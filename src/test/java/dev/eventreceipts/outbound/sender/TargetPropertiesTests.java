@@ -1,4 +1,4 @@
-package dev.eventreceipts.outbound.target;
+package dev.eventreceipts.outbound.sender;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
@@ -8,7 +8,7 @@ import dev.eventreceipts.autoconfigure.Settings;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.outbound.outbox.Attempt;
-import dev.eventreceipts.outbound.target.TargetProperties.TargetSettings;
+import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;
 import java.lang.reflect.Method;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

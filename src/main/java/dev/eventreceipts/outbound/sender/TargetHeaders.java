@@ -1,4 +1,4 @@
-package dev.eventreceipts.outbound.target;
+package dev.eventreceipts.outbound.sender;
 
 import dev.eventreceipts.outbound.outbox.Attempt;
 import java.util.Comparator;

@@ -1,4 +1,4 @@
-package dev.eventreceipts.outbound.target;
+package dev.eventreceipts.outbound.sender;
 
 import java.lang.reflect.AnnotatedElement;
 import java.util.Map;

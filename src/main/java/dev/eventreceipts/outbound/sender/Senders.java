@@ -1,4 +1,4 @@
-package dev.eventreceipts.outbound.target;
+package dev.eventreceipts.outbound.sender;
 
 import dev.eventreceipts.EventInterceptor;
 import dev.eventreceipts.core.producer.Producers;
@@ -9,7 +9,7 @@ import dev.eventreceipts.core.revision.ForwardContracts;
 import dev.eventreceipts.outbound.outbox.OutboxStore;
 import dev.eventreceipts.outbound.outbox.Sender;
 import dev.eventreceipts.outbound.outbox.Target;
-import dev.eventreceipts.outbound.target.TargetProperties.TargetSettings;
+import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;

@@ -1,9 +1,9 @@
-package dev.eventreceipts.outbound.target;
+package dev.eventreceipts.outbound.sender;
 
 import com.zaxxer.hikari.HikariConfigMXBean;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
-import dev.eventreceipts.outbound.target.TargetProperties.TargetSettings;
+import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import java.lang.reflect.UndeclaredThrowableException;

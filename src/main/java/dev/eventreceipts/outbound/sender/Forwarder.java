@@ -1,4 +1,4 @@
-package dev.eventreceipts.outbound.target;
+package dev.eventreceipts.outbound.sender;
 
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.producer.Provider;

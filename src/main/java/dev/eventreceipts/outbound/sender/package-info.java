@@ -13,6 +13,6 @@
  * outbox decides whether and when the message is retried.
  */
 @NullMarked
-package dev.eventreceipts.outbound.target;
+package dev.eventreceipts.outbound.sender;
 
 import org.jspecify.annotations.NullMarked;
