@@ -60,7 +60,7 @@ class ListenerIds implements SmartInitializingSingleton {
                         ("Change the id back to %1$s; you can rename the class and the method instead."
                                         + " If the id must change, keep the listener %1$s, add %2$s as a second"
                                         + " method, and let a cutover time decide which of them handles an event, as"
-                                        + " \"Change a listener's id\" in listener-reference.md shows."
+                                        + " \"Change a listener's id\" in library-reference.md shows."
                                         + " If %2$s does different work, give its method another name.")
                                 .formatted(oldId, id));
             }

@@ -274,10 +274,10 @@ class ContractYamlTests {
                 "src/main/resources/dev/eventreceipts/core/revision/orders-projection.yaml",
                 "http-samples/two-consumers/contracts/orders-projection-1.yaml",
                 "http-samples/two-consumers/contracts/orders-projection-2.yaml",
-                "src/docs/contract-reference.md"
+                "src/docs/contracts.md"
             })
     void exampleIsValidAndNamesTheSchemaForEditors(Path file) throws IOException {
-        String text = Files.readString(file).replaceFirst("(?s)^.*?```yaml\n(.*?)```.*", "$1");
+        String text = Files.readString(file).replaceFirst("(?s)^.*?## Keys\\s+```yaml\n(.*?)```.*", "$1");
 
         assertThat(read(text).reads()).isNotEmpty();
         assertThat(text).startsWith("# yaml-language-server: $schema=").containsPattern("[=/]contract.schema.json\n");

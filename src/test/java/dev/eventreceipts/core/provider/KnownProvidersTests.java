@@ -313,7 +313,7 @@ class KnownProvidersTests {
     }
 
     @Test
-    void documentationListsAsSupportedOnlyWhatHasEvidence() throws IOException {
+    void documentationListsAsVerifiedOnlyWhatHasEvidence() throws IOException {
         Set<String> proven = webhooks()
                 .filter(sample -> !sample.evidence.startsWith("none"))
                 .map(Sample::provider)
@@ -325,6 +325,13 @@ class KnownProvidersTests {
         assertThat(listed(page.split("### Defined")[0]))
                 .containsExactlyInAnyOrderElementsOf(proven)
                 .hasSizeGreaterThan(50);
+
+        int known = ProviderDefinition.knownProviders().size();
+        assertThat(Files.readString(Path.of("README.md")))
+                .containsSubsequence(
+                        "[%d providers]".formatted(known),
+                        "Of these, %d are verified".formatted(proven.size()),
+                        "and %d are not.".formatted(known - proven.size()));
     }
 
     private static Stream<String> listed(String page) {
