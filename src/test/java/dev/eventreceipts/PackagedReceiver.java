@@ -1,5 +1,7 @@
 package dev.eventreceipts;
 
+import static org.awaitility.Awaitility.await;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -10,6 +12,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -195,8 +198,32 @@ public final class PackagedReceiver implements AutoCloseable {
         process.destroy();
     }
 
-    /** Sends a signal: {@code STOP} freezes the process, and {@code CONT} lets it continue. */
-    public void signal(String name) throws IOException {
+    /**
+     * Like {@code kill -STOP}, but returns only when all threads have stopped. Linux delivers the signal to one thread,
+     * and the other threads keep running until that thread gets a processor.
+     */
+    public void freeze() throws IOException {
+        signal("STOP");
+        await().ignoreException(NoSuchFileException.class).until(this::isFrozen);
+    }
+
+    private boolean isFrozen() throws IOException {
+        try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/" + process.pid(), "task"))) {
+            for (Path thread : threads) {
+                if (!Files.readString(thread.resolve("status")).contains("T (stopped)")) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
+
+    /** Like {@code kill -CONT}. */
+    public void resume() throws IOException {
+        signal("CONT");
+    }
+
+    private void signal(String name) throws IOException {
         run(new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).redirectErrorStream(true));
     }
 

@@ -49,7 +49,7 @@ class FreezeFaultTests {
                 statement.execute(TRAP);
                 deliver(first, 0);
                 frozen = awaitInstance(jdbc, "wait_event = 'advisory'").equals("first") ? first : second;
-                frozen.signal("STOP");
+                frozen.freeze();
             }
             PackagedReceiver other = frozen == first ? second : first;
             awaitInstance(jdbc, "state = 'idle in transaction' and query like '%head_of = ordering_key%'");
@@ -59,7 +59,7 @@ class FreezeFaultTests {
             }
             awaitEffects(jdbc, 10);
 
-            frozen.signal("CONT");
+            frozen.resume();
             other.terminate();
             other.exitCode();
             frozen.awaitReadiness();
