@@ -1,6 +1,7 @@
 package dev.eventreceipts.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -26,6 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -110,6 +112,60 @@ class OutboxFaultTests {
             instances.process(which).kill();
             instances.avoid(which);
         });
+        assertThatOnlyUnsafeMessagesAreUncertain(states);
+    }
+
+    /** The short run that each change must pass. All three faults happen while producers send and workers attempt. */
+    @Test
+    @Tag("short")
+    void killFreezeAndDatabaseCrashLoseAndDuplicateNothing() throws Exception {
+        try (Database database = new Database(directory.resolve("postgres"))) {
+            JdbcClient jdbc = database.jdbc();
+            try (TwoInstances instances = startInstances(database)) {
+                Producers producers = new Producers(instances::next);
+
+                deliverRound(producers, 0, () -> {
+                    instances.process(0).kill();
+                    instances.avoid(0);
+                });
+                assertThat(instances.process(0).exitCode()).isEqualTo(137);
+                instances.start(0);
+
+                // The frozen instance continues only after the other instance has taken over its messages.
+                deliverRound(producers, 1, () -> {
+                    instances.process(1).freeze();
+                    instances.avoid(1);
+                    producers.deliver(Producers.events("during-freeze", EVENTS, random));
+                    awaitEmptyOutbox(jdbc);
+                    instances.resume(1);
+                });
+
+                deliverRound(producers, 2, database::crash);
+
+                instances.process(0).awaitReadiness();
+                instances.process(1).awaitReadiness();
+                awaitEmptyOutbox(jdbc);
+            }
+            assertThatOnlyUnsafeMessagesAreUncertain(check(3, 4 * EVENTS, jdbc));
+        }
+    }
+
+    private interface Fault {
+        void cause() throws Exception;
+    }
+
+    /** Causes the fault at a random point in the round, on the thread of one producer. The other producers continue. */
+    private void deliverRound(Producers producers, int round, Fault fault) throws InterruptedException {
+        int when = EVENTS / 4 + random.nextInt(EVENTS / 2);
+        producers.deliver(Producers.eventsWithDuplicates(round, EVENTS, random), attempts -> {
+            if (attempts == when) {
+                assertThatCode(fault::cause).doesNotThrowAnyException();
+            }
+        });
+    }
+
+    /** Only a target that is not idempotent may have messages that a person must decide about. */
+    private static void assertThatOnlyUnsafeMessagesAreUncertain(Map<String, Map<String, Integer>> states) {
         assertThat(states.get("idempotent")).containsOnlyKeys("confirmed");
         assertThat(states.get("rows")).containsOnlyKeys("confirmed");
         assertThat(states.get("once"))
@@ -137,11 +193,7 @@ class OutboxFaultTests {
      */
     private Map<String, Map<String, Integer>> stop(int rounds, StopReceiver stop) throws Exception {
         try (Database database = new Database(directory.resolve("postgres"))) {
-            try (TwoInstances instances =
-                    new TwoInstances(jarWithHandler, configure(TARGETS), Database.environment(database.port()))) {
-                database.jdbc()
-                        .sql("create table handled (receipt uuid not null)")
-                        .update();
+            try (TwoInstances instances = startInstances(database)) {
                 Producers producers = new Producers(instances::next);
                 for (int round = 0; round < rounds; round++) {
                     int which = round % 2;
@@ -154,13 +206,21 @@ class OutboxFaultTests {
                     assertThat(instances.process(which).exitCode()).isIn(137, 143);
                     instances.start(which);
                 }
-                await().atMost(Duration.ofMinutes(5))
-                        .until(() ->
-                                count(database.jdbc(), "event_receipts_outbox where state in ('pending', 'sending')")
-                                        == 0);
+                awaitEmptyOutbox(database.jdbc());
             }
             return check(rounds, rounds * EVENTS, database.jdbc());
         }
+    }
+
+    private TwoInstances startInstances(Database database) throws IOException {
+        var instances = new TwoInstances(jarWithHandler, configure(TARGETS), Database.environment(database.port()));
+        database.jdbc().sql("create table handled (receipt uuid not null)").update();
+        return instances;
+    }
+
+    private static void awaitEmptyOutbox(JdbcClient jdbc) {
+        await().atMost(Duration.ofMinutes(5))
+                .until(() -> count(jdbc, "event_receipts_outbox where state in ('pending', 'sending')") == 0);
     }
 
     private Map<String, Map<String, Integer>> check(int stops, int events, JdbcClient jdbc) {

@@ -2,6 +2,7 @@ package dev.eventreceipts.faults;
 
 import dev.eventreceipts.PackagedReceiver;
 import dev.eventreceipts.Receiver;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -56,6 +57,12 @@ final class TwoInstances implements AutoCloseable {
     /** Sends all deliveries to the other instance, until this one is started again. */
     void avoid(int which) {
         clients.set(which, clients.get(1 - which));
+    }
+
+    /** Lets a frozen instance continue, and sends deliveries to it again. */
+    void resume(int which) throws IOException {
+        processes[which].resume();
+        clients.set(which, processes[which].client());
     }
 
     @Override
