@@ -7,6 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -31,7 +33,8 @@ import org.tukaani.xz.XZOutputStream;
 /**
  * A real PostgreSQL, started once per JVM. Each test takes a database of its own. Runs the programs in
  * {@code -Dpostgres.bin=…}, on the {@code PATH} or in Debian's usual directory, and without any the ones from Maven.
- * With {@code -Dpostgres.citus=true} it loads Citus, and the tables of each new database are in a distributed schema.
+ * With {@code -Dpostgres.citus=true} it is the coordinator of a Citus cluster with two workers, and the tables of each
+ * new database are in a schema on one of the workers.
  */
 public final class PostgresServer {
 
@@ -98,18 +101,38 @@ public final class PostgresServer {
     /** @param options of {@code create database}, such as {@code encoding 'LATIN1'} */
     public static String newDatabase(String options) {
         String name = "receiver" + databases.incrementAndGet();
-        execute(Shared.SERVER.getJdbcUrl("postgres", "postgres"), "create database " + name + " " + options);
-        String url = Shared.SERVER.getJdbcUrl("postgres", name);
+        String url = createDatabase(Shared.SERVER, name, options);
         if (CITUS) {
-            distributeSchema(url);
+            distributeSchema(
+                    url,
+                    Shared.WORKERS.stream()
+                            .map(worker -> createDatabase(worker, name, options))
+                            .toList());
         }
         return url;
     }
 
-    /** The schema has the user's name, which comes first in the default search path. */
-    public static void distributeSchema(String url) {
-        execute(url, "create extension citus");
-        execute(url, "set citus.enable_schema_based_sharding = on; create schema postgres");
+    private static String createDatabase(EmbeddedPostgres server, String name, String options) {
+        execute(server.getJdbcUrl("postgres", "postgres"), "create database " + name + " " + options);
+        return server.getJdbcUrl("postgres", name);
+    }
+
+    /**
+     * Makes a Citus cluster of the databases with these JDBC URLs, and creates a schema on one of its workers. The
+     * schema has the user's name, which comes first in the default search path.
+     */
+    public static void distributeSchema(String coordinator, List<String> workers) {
+        execute(coordinator, "create extension citus");
+        execute(coordinator, "select citus_set_coordinator_host('localhost', " + port(coordinator) + ")");
+        for (String worker : workers) {
+            execute(worker, "create extension citus");
+            execute(coordinator, "select citus_add_node('localhost', " + port(worker) + ")");
+        }
+        execute(coordinator, "set citus.enable_schema_based_sharding = on; create schema postgres");
+    }
+
+    private static int port(String url) {
+        return URI.create(url.substring("jdbc:".length())).getPort();
     }
 
     /** What {@code pg_dump} writes. The PostgreSQL from Maven lacks that program, so its rows are read as text. */
@@ -152,6 +175,7 @@ public final class PostgresServer {
     private static final class Shared {
 
         static final EmbeddedPostgres SERVER = start();
+        static final List<EmbeddedPostgres> WORKERS = CITUS ? List.of(start(), start()) : List.of();
 
         private static EmbeddedPostgres start() {
             try {

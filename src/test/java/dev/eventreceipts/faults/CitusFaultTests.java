@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two nodes of Citus. The receiver connects to the coordinator, and its schema starts on the worker. */
+/** A coordinator and two workers. The receiver connects to the coordinator, and its schema starts on the first worker. */
 class CitusFaultTests {
 
     @TempDir
@@ -27,6 +27,7 @@ class CitusFaultTests {
     private final Random random = Scale.random();
     private Database coordinator;
     private Database worker;
+    private Database otherWorker;
     private PackagedReceiver receiver;
     private Producers producers;
 
@@ -34,11 +35,8 @@ class CitusFaultTests {
     void start() throws Exception {
         coordinator = new Database(directory.resolve("coordinator"));
         worker = new Database(directory.resolve("worker"));
-        PostgresServer.distributeSchema(coordinator.url());
-        execute(worker, "create extension citus");
-        execute(coordinator, "select citus_set_coordinator_host('localhost', " + coordinator.port() + ")");
-        execute(coordinator, "select citus_add_node('localhost', " + worker.port() + ")");
-        allowSchemasOnCoordinator(false);
+        otherWorker = new Database(directory.resolve("other-worker"));
+        PostgresServer.distributeSchema(coordinator.url(), List.of(worker.url(), otherWorker.url()));
         Files.writeString(Files.createDirectory(directory.resolve("contracts")).resolve("orders.yaml"), """
                 id: orders@1
                 types: [%s]
@@ -60,6 +58,7 @@ class CitusFaultTests {
     void stop() throws Exception {
         receiver.close();
         worker.close();
+        otherWorker.close();
         coordinator.close();
     }
 
@@ -67,14 +66,13 @@ class CitusFaultTests {
     void deliveriesGoOnWhileTheSchemaMovesAndTheOtherNodeStops() throws Exception {
         int round = 0;
         deliver(round++);
-        allowSchemasOnCoordinator(true);
         CompletableFuture<Void> move = CompletableFuture.runAsync(() ->
-                execute(coordinator, "select citus_schema_move('postgres', 'localhost', " + coordinator.port() + ")"));
+                execute(coordinator, "select citus_schema_move('postgres', 'localhost', " + otherWorker.port() + ")"));
         while (!move.isDone()) {
             deliver(round++);
         }
         move.get();
-        assertThat(portsOfSchema()).containsExactly(coordinator.port());
+        assertThat(portsOfSchema()).containsExactly(otherWorker.port());
         int unavailable = producers.counted(Producers.UNAVAILABLE);
 
         worker.stop();
@@ -145,13 +143,6 @@ class CitusFaultTests {
 
     private void deliver(int round) throws InterruptedException {
         producers.deliver(Producers.eventsWithDuplicates(round, 100, random));
-    }
-
-    private void allowSchemasOnCoordinator(boolean allowed) {
-        execute(
-                coordinator,
-                "select citus_set_node_property('localhost', " + coordinator.port() + ", 'shouldhaveshards', " + allowed
-                        + ")");
     }
 
     private List<Integer> portsOfSchema() {
