@@ -23,7 +23,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.annotation.DirtiesContext;
@@ -52,7 +51,7 @@ class BoundsIntegrationTests {
         @LocalServerPort
         private int port;
 
-        @Autowired
+        @ReceiverBean
         private Traffic traffic;
 
         private final String id = Receiver.newId();
@@ -87,7 +86,7 @@ class BoundsIntegrationTests {
         }
 
         @Test
-        void longSourcesShareOneRowOfTraffic(@Autowired JdbcTemplate jdbc) {
+        void longSourcesShareOneRowOfTraffic(@ReceiverBean JdbcTemplate jdbc) {
             for (int i = 0; i < 3; i++) {
                 assertThat(deliver("urn:checkout:" + i + LONG, id, "order", 1).status())
                         .isEqualTo(201);
@@ -194,7 +193,7 @@ class BoundsIntegrationTests {
         /** Comes last, because a receiver does not recover. */
         @Test
         @Order(Integer.MAX_VALUE)
-        void livenessFailsWhenAThreadHasDied(@Autowired VitalThreads threads) {
+        void livenessFailsWhenAThreadHasDied(@ReceiverBean VitalThreads threads) {
             List<String> watched = Thread.getAllStackTraces().keySet().stream()
                     .filter(thread -> !(thread.getUncaughtExceptionHandler() instanceof ThreadGroup))
                     .map(Thread::getName)

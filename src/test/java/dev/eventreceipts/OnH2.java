@@ -28,7 +28,6 @@ public @interface OnH2 {
         @Override
         public void initialize(ConfigurableApplicationContext context) {
             TestPropertyValues.of("spring.datasource.url=" + newDatabase()).applyTo(context);
-            context.addApplicationListener(new ReceiverBeans());
         }
 
         /** The JDBC URL of a new, empty database. */

@@ -28,7 +28,6 @@ public @interface OnPostgres {
                             "spring.datasource.username=postgres",
                             "spring.datasource.password=postgres")
                     .applyTo(context);
-            context.addApplicationListener(new ReceiverBeans());
         }
     }
 }

@@ -55,7 +55,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.springframework.beans.factory.annotation.Autowired;
+import dev.eventreceipts.ReceiverBean;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -73,31 +73,31 @@ class LedgerIntegrationTests {
     @OnPostgres
     class OnPostgresTests extends LedgerBehaviour {
 
-        @Autowired
+        @ReceiverBean
         private Database database;
 
-        @Autowired
+        @ReceiverBean
         private ReceiptTable table;
 
-        @Autowired
+        @ReceiverBean
         private RejectionStore rejectionStore;
 
-        @Autowired
+        @ReceiverBean
         private MessageTable messages;
 
-        @Autowired
+        @ReceiverBean
         private TrafficCounter traffic;
 
-        @Autowired
+        @ReceiverBean
         private WebhookRetries webhooks;
 
-        @Autowired
+        @ReceiverBean
         private DatabaseClock clock;
 
         private final AtomicInteger statements = new AtomicInteger();
 
         @Test
-        void eventsWithoutAConsumerAreLookedUpByOneStatement(@Autowired DataSource dataSource) {
+        void eventsWithoutAConsumerAreLookedUpByOneStatement(@ReceiverBean DataSource dataSource) {
             var group =
                     IntStream.range(0, 1_900).mapToObj(n -> with(paid(id + n))).toList();
 
@@ -112,7 +112,7 @@ class LedgerIntegrationTests {
         }
 
         @Test
-        void groupOfFirstDeliveriesOfAKnownKindIsOneStatement(@Autowired DataSource dataSource) {
+        void groupOfFirstDeliveriesOfAKnownKindIsOneStatement(@ReceiverBean DataSource dataSource) {
             record(paid(id));
             var group = IntStream.range(0, 50).mapToObj(n -> paid(id + n)).toList();
 
@@ -224,22 +224,22 @@ class LedgerIntegrationTests {
 
         static final JsonMapper JSON = JsonMapper.builder().build();
 
-        @Autowired
+        @ReceiverBean
         Ledger ledger;
 
-        @Autowired
+        @ReceiverBean
         Receipts receipts;
 
-        @Autowired
+        @ReceiverBean
         Rejections rejections;
 
-        @Autowired
+        @ReceiverBean
         Events events;
 
-        @Autowired
+        @ReceiverBean
         TransactionTemplate transactions;
 
-        @Autowired
+        @ReceiverBean
         JdbcClient jdbc;
 
         final String id = Receiver.newId();
@@ -350,7 +350,7 @@ class LedgerIntegrationTests {
         }
 
         @Test
-        void secondCopyOfAnEventIsShownOnceAndMakesNoConflict(@Autowired EventHistories histories) {
+        void secondCopyOfAnEventIsShownOnceAndMakesNoConflict(@ReceiverBean EventHistories histories) {
             record(with(paid(id), accepted("a@1", "paid")));
             record(with(paid(id), accepted("b@1", "paid")));
 

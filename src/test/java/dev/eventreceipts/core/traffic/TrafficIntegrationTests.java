@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.springframework.beans.factory.annotation.Autowired;
+import dev.eventreceipts.ReceiverBean;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.annotation.DirtiesContext;
@@ -55,13 +55,13 @@ class TrafficIntegrationTests {
         @LocalServerPort
         private int port;
 
-        @Autowired
+        @ReceiverBean
         private Traffic traffic;
 
-        @Autowired
+        @ReceiverBean
         private TrafficCounter counter;
 
-        @Autowired
+        @ReceiverBean
         private JdbcTemplate jdbc;
 
         private final String source = "urn:checkout:" + Receiver.newId();
@@ -83,7 +83,7 @@ class TrafficIntegrationTests {
         }
 
         @Test
-        void countingDoesNotCommitTheCallersTransaction(@Autowired PlatformTransactionManager transactions) {
+        void countingDoesNotCommitTheCallersTransaction(@ReceiverBean PlatformTransactionManager transactions) {
             new TransactionTemplate(transactions).executeWithoutResult(status -> {
                 jdbc.update("insert into event_receipts_traffic_minute (id, measure, name) values (99999999, '', '')");
                 counter.add(Measure.DUPLICATE, null, 1);
@@ -187,7 +187,7 @@ class TrafficIntegrationTests {
 
         @Test
         void twoInstancesMergeTheirCountsAndSamplesIntoOneRow(
-                @Autowired Database database, @Autowired DatabaseClock clock) {
+                @ReceiverBean Database database, @ReceiverBean DatabaseClock clock) {
             deliver(150, n -> source, n -> "\"a\":1");
             Traffic.Row row = traffic.flushAndFind(ofThisTest).get(0);
             List<UUID> before = traffic.sample(row);

@@ -16,7 +16,7 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
-import org.springframework.beans.factory.annotation.Autowired;
+import dev.eventreceipts.ReceiverBean;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.context.DynamicPropertyRegistry;
@@ -36,16 +36,16 @@ abstract class AbstractReplayIntegrationTests {
     @LocalServerPort
     private int port;
 
-    @Autowired
+    @ReceiverBean
     ContractRegistry contracts;
 
-    @Autowired
+    @ReceiverBean
     JdbcTemplate jdbc;
 
-    @Autowired
+    @ReceiverBean
     Dismissals dismissals;
 
-    @Autowired
+    @ReceiverBean
     RejectionResolver resolver;
 
     Receiver receiver;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.beans.factory.annotation.Autowired;
+import dev.eventreceipts.ReceiverBean;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import tools.jackson.databind.JsonNode;
@@ -150,7 +150,7 @@ class EventReplayIntegrationTests {
         }
 
         @Test
-        void countThatHasStoppedIsALowerBound(@Autowired ReplaySteps steps) {
+        void countThatHasStoppedIsALowerBound(@ReceiverBean ReplaySteps steps) {
             String large = Receiver.data(1, "x".repeat(60_000));
             IntStream.range(0, 12).forEach(i -> deliver("e" + i, "order.late", large));
             declare("invoices", "types: [order.late]");

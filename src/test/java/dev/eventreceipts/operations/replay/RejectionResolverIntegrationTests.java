@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.beans.factory.annotation.Autowired;
+import dev.eventreceipts.ReceiverBean;
 
 /** Which later deliveries resolve a rejection without a replay. */
 class RejectionResolverIntegrationTests {
@@ -31,10 +31,10 @@ class RejectionResolverIntegrationTests {
 
     abstract static class Resolutions extends AbstractReplayIntegrationTests {
 
-        @Autowired
+        @ReceiverBean
         private DryRuns dryRuns;
 
-        @Autowired
+        @ReceiverBean
         private Rejections rejections;
 
         @Test

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.beans.factory.annotation.Autowired;
+import dev.eventreceipts.ReceiverBean;
 import tools.jackson.databind.JsonNode;
 
 /** Replays that run as background jobs: their selection, order, progress and failures. */
@@ -117,7 +117,7 @@ class ReplayJobIntegrationTests {
 
     abstract static class BackgroundReplays extends AbstractReplayIntegrationTests {
 
-        @Autowired
+        @ReceiverBean
         private DataSource dataSource;
 
         @ParameterizedTest

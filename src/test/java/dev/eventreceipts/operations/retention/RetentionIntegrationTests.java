@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.springframework.beans.factory.annotation.Autowired;
+import dev.eventreceipts.ReceiverBean;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
@@ -54,7 +54,7 @@ class RetentionIntegrationTests {
 
         @Test
         void storedTimesAndRetentionFollowTheDatabase(
-                @LocalServerPort int port, @Autowired Retention retention, @Autowired DatabaseClock databaseClock) {
+                @LocalServerPort int port, @ReceiverBean Retention retention, @ReceiverBean DatabaseClock databaseClock) {
             ReflectionTestUtils.setField(databaseClock, "local", wrongClock());
             Receiver receiver = new Receiver(port);
             String receipt =
@@ -80,20 +80,20 @@ class RetentionIntegrationTests {
         @LocalServerPort
         private int port;
 
-        @Autowired
+        @ReceiverBean
         private Retention retention;
 
-        @Autowired
+        @ReceiverBean
         private DataSource dataSource;
 
-        @Autowired
+        @ReceiverBean
         private JdbcTemplate jdbc;
 
         private Receiver receiver;
 
         /** While the receiver's own job runs, those of the tests would remove nothing. */
         @BeforeEach
-        void stopScheduledJob(@Autowired ScheduledTaskHolder scheduler) {
+        void stopScheduledJob(@ReceiverBean ScheduledTaskHolder scheduler) {
             assertThat(scheduler.getScheduledTasks())
                     .filteredOn(task -> task.toString().contains("RetentionJob"))
                     .hasSize(1)
@@ -142,7 +142,7 @@ class RetentionIntegrationTests {
         }
 
         @Test
-        void itemsOfABulkDecisionExpireWithTheAuditLog(@Autowired Dismissals dismissals) {
+        void itemsOfABulkDecisionExpireWithTheAuditLog(@ReceiverBean Dismissals dismissals) {
             String id = Receiver.newId();
             receiver.binary(id, Receiver.data(3, "paid"));
             dismissals.dismissAll(RejectionFilter.ALL.withId(id), "ada", "a test");
@@ -318,7 +318,7 @@ class RetentionIntegrationTests {
         /** Otherwise, nothing would revisit the event if another consumer's receipt keeps it. */
         @Test
         void receiptStaysUntilItsMessageHasReleasedTheData(
-                @Autowired LedgerRetention ledger, @Autowired Database database) {
+                @ReceiverBean LedgerRetention ledger, @ReceiverBean Database database) {
             receiver.binary(Receiver.newId(), Receiver.data(1, "paid"));
             jdbc.update("""
                     insert into event_receipts_outbox (receipt, consumer, target, state, retains_data)

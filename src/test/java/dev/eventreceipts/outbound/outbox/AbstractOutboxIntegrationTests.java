@@ -30,7 +30,7 @@ import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.springframework.beans.factory.annotation.Autowired;
+import dev.eventreceipts.ReceiverBean;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.context.annotation.Bean;
@@ -63,10 +63,10 @@ abstract class AbstractOutboxIntegrationTests {
     @LocalServerPort
     private int port;
 
-    @Autowired
+    @ReceiverBean
     JdbcTemplate jdbc;
 
-    @Autowired
+    @ReceiverBean
     TargetReports reports;
 
     Receiver receiver;

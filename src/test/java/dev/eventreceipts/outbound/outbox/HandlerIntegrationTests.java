@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.beans.factory.annotation.Autowired;
+import dev.eventreceipts.ReceiverBean;
 import org.springframework.boot.test.system.CapturedOutput;
 
 /** How handlers get their events: exactly once, even if they fail, hang or are lost with their instance. */
@@ -87,7 +87,7 @@ class HandlerIntegrationTests {
         @ParameterizedTest
         @Tag("variant")
         @ValueSource(booleans = {false, true})
-        void messagesLeasedInAdvanceGoBackIfTheHandlerHangsOrTheInstanceStops(boolean stops, @Autowired Outbox outbox) {
+        void messagesLeasedInAdvanceGoBackIfTheHandlerHangsOrTheInstanceStops(boolean stops, @ReceiverBean Outbox outbox) {
             removeMessages("invoices");
             deliverMany(20, "invoices", "quick").forEach(message -> awaitState(message, "confirmed"));
             List<String> ids = Stream.generate(Receiver::newId).limit(10).toList();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.beans.factory.annotation.Autowired;
+import dev.eventreceipts.ReceiverBean;
 import org.springframework.beans.factory.annotation.Value;
 
 /** What the console shows about messages, and the decisions that operators make there. */
@@ -288,7 +288,7 @@ class OutboxConsoleIntegrationTests {
 
         @Test
         void replayedEventKeepsItsFirstTimeAndShowsWhoDecidedAmongMany(
-                @Autowired Dismissals dismissals, @Value("${event-receipts.contracts}") String contracts)
+                @ReceiverBean Dismissals dismissals, @Value("${event-receipts.contracts}") String contracts)
                 throws IOException {
             String replayed = Receiver.newId();
             String dismissed = Receiver.newId();

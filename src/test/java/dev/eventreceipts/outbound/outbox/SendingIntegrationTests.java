@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.springframework.beans.factory.annotation.Autowired;
+import dev.eventreceipts.ReceiverBean;
 import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -46,7 +46,7 @@ class SendingIntegrationTests {
 
         @Test
         @Tag("plan")
-        void leaseReadsOnlyWhatItTakes(@Autowired TransactionTemplate transactions) {
+        void leaseReadsOnlyWhatItTakes(@ReceiverBean TransactionTemplate transactions) {
             transactions.executeWithoutResult(transaction -> {
                 transaction.setRollbackOnly();
                 jdbc.execute("""
@@ -76,7 +76,7 @@ class SendingIntegrationTests {
         @Tag("variant")
         @Tag("plan")
         void leaseDoesNotReadTheBacklogOfAnotherConsumer(
-                @Autowired TransactionTemplate transactions, @Autowired MessageUpdates updates) {
+                @ReceiverBean TransactionTemplate transactions, @ReceiverBean MessageUpdates updates) {
             transactions.executeWithoutResult(transaction -> {
                 transaction.setRollbackOnly();
                 jdbc.execute("""
@@ -108,14 +108,14 @@ class SendingIntegrationTests {
         @Tag("variant")
         @Tag("plan")
         void workerSkipsTheDeadIndexEntriesOfEarlierMessages(
-                @Autowired TransactionTemplate transactions,
-                @Autowired Database database,
-                @Autowired OutboxMessages messages,
-                @Autowired MessageUpdates updates,
-                @Autowired MessageRoutes routes,
-                @Autowired DatabaseClock clock,
-                @Autowired Sequencer sequencer,
-                @Autowired Sender.Source senders) {
+                @ReceiverBean TransactionTemplate transactions,
+                @ReceiverBean Database database,
+                @ReceiverBean OutboxMessages messages,
+                @ReceiverBean MessageUpdates updates,
+                @ReceiverBean MessageRoutes routes,
+                @ReceiverBean DatabaseClock clock,
+                @ReceiverBean Sequencer sequencer,
+                @ReceiverBean Sender.Source senders) {
             Poller poller = new Poller(jdbc, routes, clock); // The scheduled one would move the bounds during the test.
             var store = new OutboxStore(
                     database, jdbc, messages, updates, routes, sequencer, poller, new SimpleMeterRegistry());
@@ -180,10 +180,10 @@ class SendingIntegrationTests {
 
         @Test
         void retryWhoseLeaseIsCancelledIsNotOverdue(
-                @Autowired Database database,
-                @Autowired OutboxMessages messages,
-                @Autowired MessageUpdates updates,
-                @Autowired MessageCounts counts) {
+                @ReceiverBean Database database,
+                @ReceiverBean OutboxMessages messages,
+                @ReceiverBean MessageUpdates updates,
+                @ReceiverBean MessageCounts counts) {
             String message = deliverUntil("failed", "billing", "422-200");
             database.runInWriteTransaction(() -> {
                 leaveBehind(message, """
@@ -205,9 +205,9 @@ class SendingIntegrationTests {
         /** Its last change of state was before its backoff, so that time does not say how long it has waited. */
         @Test
         void retryThatWaitsForItsKeyIsOverdueOnlyIfTheKeyIsStuck(
-                @Autowired TransactionTemplate transactions,
-                @Autowired Database database,
-                @Autowired MessageCounts counts) {
+                @ReceiverBean TransactionTemplate transactions,
+                @ReceiverBean Database database,
+                @ReceiverBean MessageCounts counts) {
             transactions.executeWithoutResult(transaction -> {
                 transaction.setRollbackOnly();
                 database.joinAsWriter();

@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
-import org.springframework.beans.factory.annotation.Autowired;
+import dev.eventreceipts.ReceiverBean;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.transaction.support.TransactionTemplate;
 import tools.jackson.databind.JsonNode;
@@ -27,10 +27,10 @@ class AuditLogIntegrationTests {
 
     abstract static class AuditLogTests {
 
-        @Autowired
+        @ReceiverBean
         AuditLog audit;
 
-        @Autowired
+        @ReceiverBean
         TransactionTemplate transactions;
 
         @LocalServerPort

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.springframework.beans.factory.annotation.Autowired;
+import dev.eventreceipts.ReceiverBean;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.context.TestPropertySource;
 import org.springframework.web.bind.annotation.RestController;
@@ -41,7 +41,7 @@ class ApiIntegrationTests {
     private int port;
 
     @Test
-    void descriptionIsValidAndHasEveryPath(@Autowired RequestMappingHandlerMapping requestMappingHandlerMapping) {
+    void descriptionIsValidAndHasEveryPath(@ReceiverBean RequestMappingHandlerMapping requestMappingHandlerMapping) {
         JsonNode description = get("/api/openapi.json").body();
 
         assertThat(SCHEMAS.getSchema(SchemaLocation.of("https://spec.openapis.org/oas/3.1/schema/2025-09-15"))
