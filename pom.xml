@@ -68,8 +68,11 @@
     <axe.version>4.10.1</axe.version>
     <jazzer.version>0.30.0</jazzer.version>
     <exec.version>3.6.2</exec.version>
-    <!-- for the JVMs of tests, which end before a second compiler would pay -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+    <!--
+      For the JVMs of tests, which end before a second compiler would pay. With one compiler, the code cache has only 48 MB
+      by default. The integration tests fill that within a minute, and then the JVM discards and recompiles code.
+    -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:-UseCodeCacheFlushing -XX:+UseSerialGC -Xmn256m -XX:MetaspaceSize=512m</argLine>
     <!-- how many classes of integration tests run at a time -->
     <it.forks>2</it.forks>
     <!-- the profile "all" runs these tests too -->
@@ -384,6 +387,13 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-test</artifactId>
       <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <!-- No test uses a mock, and Spring would still start Mockito's agent in each JVM. -->
+          <groupId>org.mockito</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework.kafka</groupId>
@@ -651,6 +661,29 @@
             </goals>
             <configuration>
               <skip>${check.skip}</skip>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <rules>
+                <requireFilesDontExist>
+                  <files>
+                    <file>contracts</file>
+                  </files>
+                  <message>The tests expect the sample contract, which the directory "contracts" replaces. Rename or delete that directory.</message>
+                </requireFilesDontExist>
+              </rules>
             </configuration>
           </execution>
         </executions>

@@ -49,10 +49,10 @@ class AlertRulesIntegrationTests {
             }
             Receiver bob = running.client().as("Basic " + HttpHeaders.encodeBasicAuth("bob", "bob-password", null));
 
-            await().atMost(Duration.ofMinutes(1))
-                    .pollInterval(Duration.ofSeconds(1))
-                    .untilAsserted(() ->
-                            assertThat(bob.get("/actuator/prometheus").text()).contains(metrics));
+            await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+                running.runTasksOf("OutboxMetrics");
+                assertThat(bob.get("/actuator/prometheus").text()).contains(metrics);
+            });
             assertThat(bob.get("/target-failures").text())
                     .contains("not sent: no connection")
                     .doesNotContain("Exception");

@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
+import org.springframework.scheduling.config.ScheduledTask;
 import org.htmlunit.WebClient;
 import org.htmlunit.html.HtmlForm;
 import org.htmlunit.html.HtmlPage;
@@ -86,9 +88,17 @@ public final class RunningReceiver implements AutoCloseable {
 
     /** Cancels the scheduled tasks of the class with this simple name, so that they run only when a test calls them. */
     public void cancelTasksOf(String className) {
-        bean(ScheduledTaskHolder.class).getScheduledTasks().stream()
-                .filter(task -> task.toString().contains(className))
-                .forEach(task -> task.cancel(false));
+        findTasksOf(className).forEach(task -> task.cancel(false));
+    }
+
+    /** Runs the scheduled tasks of the class with this simple name now, so that a test need not wait for their turn. */
+    public void runTasksOf(String className) {
+        findTasksOf(className).forEach(task -> task.getTask().getRunnable().run());
+    }
+
+    private Stream<ScheduledTask> findTasksOf(String className) {
+        return bean(ScheduledTaskHolder.class).getScheduledTasks().stream()
+                .filter(task -> task.toString().contains(className));
     }
 
     @Override

@@ -59,21 +59,6 @@ class TestCredentialsTests {
         assertThat(bound.producers().values()).singleElement().matches(producer -> producer.redelivery() == null);
     }
 
-    /** Here too, spring-test and the tester are on the class path. */
-    @Test
-    void unsetSecretFailsStartupOutsideSpringTests() {
-        var application = new SpringApplicationBuilder(WebhookTesterIntegrationTests.Application.class)
-                .properties(
-                        "spring.config.name=none",
-                        "spring.jpa.properties.jakarta.persistence.validation.mode=none",
-                        "server.port=0",
-                        "event-receipts.producers.stripe.secrets=${UNSET}");
-
-        assertThatException()
-                .isThrownBy(application::run)
-                .withStackTraceContaining("has a placeholder or a variable that is not set");
-    }
-
     private static String makeUp(String provider, String configured) {
         var key = ConfigurationPropertyName.of("event-receipts.producers." + provider + ".secrets");
         return (String)

@@ -1,5 +1,7 @@
 package dev.eventreceipts.test;
 
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static dev.eventreceipts.EventOrder.LATEST;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -171,6 +173,21 @@ class WebhookTesterIntegrationTests {
         public Validator getValidator() {
             return Validator.forInstanceOf(Void.class, (value, errors) -> {});
         }
+    }
+
+    /** Spring-test and the tester are on the class path, but this application is not started by a test context. */
+    @Test
+    void unsetSecretFailsStartupOutsideSpringTests() {
+        var application = new SpringApplicationBuilder(Application.class)
+                .properties(
+                        "spring.config.name=none",
+                        "spring.jpa.properties.jakarta.persistence.validation.mode=none",
+                        "server.port=0",
+                        "event-receipts.producers.stripe.secrets=${UNSET}");
+
+        assertThatException()
+                .isThrownBy(application::run)
+                .withStackTraceContaining("has a placeholder or a variable that is not set");
     }
 
     @Test

@@ -10,6 +10,8 @@ import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.Together;
+import dev.eventreceipts.core.revision.ContractDirectory;
+import dev.eventreceipts.core.revision.ContractRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -255,6 +257,7 @@ class DatabaseIntegrationTests {
                 contracts.resolve("orders.yaml"),
                 CONTRACT.replace("version: 1 }", "version: 1 }, { version: 2 }")
                         + "  - { field: note, type: string, default: none }");
+        ContractDirectory.reload(running.bean(ContractRegistry.class));
 
         await().until(() -> receiver.binary(rejected, Receiver.data(2, "paid")).status() == 201);
         assertThat(receiver.binary(paid, "{\"schemaVersion\":1,\"status\":\"paid\",\"note\":\"b\"}")
@@ -263,6 +266,7 @@ class DatabaseIntegrationTests {
         Response conflict = receiver.binary(paid, "{\"schemaVersion\":1,\"status\":\"lost\",\"note\":\"a\"}");
         assertThat(conflict.line()).isEqualTo("409 rejected identity-conflict");
 
+        running.runTasksOf("RejectionResolver");
         await().atMost(Duration.ofSeconds(10)).until(() -> resolution(rejection).equals("resolved"));
         assertThat(resolution(invalid)).isEqualTo("resolved");
         assertThat(resolution(conflict)).isEqualTo("open");

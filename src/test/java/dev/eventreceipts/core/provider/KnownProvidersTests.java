@@ -31,6 +31,8 @@ class KnownProvidersTests {
 
     private static final JsonMapper JSON = JsonMapper.shared();
 
+    private static List<Sample> samples;
+
     record Sample(
             String provider,
             String evidence,
@@ -64,8 +66,12 @@ class KnownProvidersTests {
     }
 
     static Stream<Sample> samples() throws IOException {
-        return Files.readAllLines(Path.of("src/test/resources/webhooks.jsonl")).stream()
-                .map(line -> JSON.readValue(line, Sample.class));
+        if (samples == null) {
+            samples = Files.readAllLines(Path.of("src/test/resources/webhooks.jsonl")).stream()
+                    .map(line -> JSON.readValue(line, Sample.class))
+                    .toList();
+        }
+        return samples.stream();
     }
 
     static Stream<Sample> webhooks() throws IOException {

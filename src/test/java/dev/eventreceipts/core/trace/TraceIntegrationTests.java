@@ -16,6 +16,7 @@ import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.sdk.common.CompletableResultCode;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
+import dev.eventreceipts.core.revision.ContractDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -129,8 +130,7 @@ class TraceIntegrationTests {
 
         void addConsumer(String id, String type) throws IOException {
             Files.writeString(contracts.resolve(id + ".yaml"), contract(id, type));
-            await().until(() -> running.bean(ContractRegistry.class).current().all().stream()
-                    .anyMatch(contract -> contract.id().equals(id)));
+            ContractDirectory.reload(running.bean(ContractRegistry.class));
         }
 
         /** @param more names and values of headers */

@@ -20,7 +20,8 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,15 +36,16 @@ class ReplayAfterRetentionIntegrationTests {
 
     private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
 
-    private final ContractDirectory contracts = new ContractDirectory();
+    private static final ContractDirectory contracts = new ContractDirectory();
+
+    private static WebServer target;
+    private static RunningReceiver running;
+    private static Receiver receiver;
+
     private final String id = Receiver.newId();
 
-    private WebServer target;
-    private RunningReceiver running;
-    private Receiver receiver;
-
-    @BeforeEach
-    void start() throws IOException {
+    @BeforeAll
+    static void start() throws IOException {
         target = new WebServer(WebServer.answer(204));
         contracts.write("mail", yaml("mail", "versions: [1]"));
         running = RunningReceiver.start(
@@ -59,10 +61,21 @@ class ReplayAfterRetentionIntegrationTests {
         running.cancelTasksOf("RejectionResolver");
     }
 
-    @AfterEach
-    void stop() {
+    @AfterAll
+    static void stop() {
         running.close();
         target.close();
+    }
+
+    /** Each test begins with an empty ledger, and with "mail" as the only consumer of the type. */
+    @BeforeEach
+    void reset() {
+        running.bean(JdbcTemplate.class).execute("""
+                delete from event_receipts_outbox; delete from event_receipts_receipt;
+                delete from event_receipts_rejection; delete from event_receipts_event;
+                update event_receipts_retention set recorded_at = 'epoch'""");
+        contracts.write("billing", "{ id: billing, types: [other] }");
+        changeContract("mail", "versions: [1]");
     }
 
     @Test

@@ -116,7 +116,8 @@ class UnhandledTypesIntegrationTests {
             assertThat(readAll("/unhandled-types?producer=ci&limit=20"))
                     .hasSize(55)
                     .doesNotHaveDuplicates();
-            await().untilAsserted(() -> assertThat(metric("unhandled")).isEqualTo(110));
+            running.runTasksOf("RejectionMetrics");
+await().untilAsserted(() -> assertThat(metric("unhandled")).isEqualTo(110));
             assertThat(metric("open")).isZero();
             assertThat(log)
                     .containsPattern("INFO.*No consumer subscribes to")
