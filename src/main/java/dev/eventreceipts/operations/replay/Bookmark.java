@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -22,11 +21,32 @@ final class Bookmark {
 
     private @Nullable String cursor;
 
+    /** Whether the bookmark may move past a page that has been processed. */
+    enum PageResult {
+        DONE,
+
+        /** The processing ends here, and the next call begins with this page. */
+        RETRY_LATER
+    }
+
+    /** Processes the next pages, oldest first, for about two seconds at most. */
+    <T> void processNext(Search<T> search, Function<List<T>, PageResult> processor, Instant now) {
+        long deadline = System.nanoTime() + TIME_LIMIT.toNanos();
+        Page<T> page;
+        do {
+            page = read(search, cursor);
+            if (!page.items().isEmpty() && processor.apply(page.items()) == PageResult.RETRY_LATER) {
+                return;
+            }
+            movePast(page, now);
+        } while (page.next() != null && hasTimeLeft(deadline));
+    }
+
     /**
-     * Continues the search, oldest first, for about two seconds at most. The bookmark does not move past a page in
+     * Searches the next pages, oldest first, for about two seconds at most. The bookmark does not move past a page in
      * which something is found, so the next search checks that it has been dealt with.
      *
-     * @param finder returns what it finds in one page
+     * @param finder returns what it finds in one page, and changes nothing
      * @param enough how many findings end the search early
      */
     <T, R> List<R> findNext(Search<T> search, Function<List<T>, List<R>> finder, int enough, Instant now) {
@@ -34,15 +54,27 @@ final class Bookmark {
         List<R> found = new ArrayList<>();
         String next = cursor;
         do {
-            Page<T> page = search.oldestFirst().read(new Paging(DryRuns.INPUTS_AT_ONCE, next));
+            Page<T> page = read(search, next);
             if (!page.items().isEmpty()) {
                 found.addAll(finder.apply(page.items()));
             }
-            next = page.next();
             if (found.isEmpty()) {
-                cursor = next != null ? next : new Position(now.minus(OVERLAP), new UUID(0, 0)).toString();
+                movePast(page, now);
             }
-        } while (next != null && found.size() < enough && System.nanoTime() - deadline < 0);
+            next = page.next();
+        } while (next != null && found.size() < enough && hasTimeLeft(deadline));
         return found;
+    }
+
+    private static <T> Page<T> read(Search<T> search, @Nullable String start) {
+        return search.oldestFirst().read(new Paging(DryRuns.INPUTS_AT_ONCE, start));
+    }
+
+    private void movePast(Page<?> page, Instant now) {
+        cursor = page.next() != null ? page.next() : new Position(now.minus(OVERLAP)).toString();
+    }
+
+    private static boolean hasTimeLeft(long deadline) {
+        return System.nanoTime() - deadline < 0;
     }
 }
