@@ -40,7 +40,7 @@ public class OpenRejections {
      *
      * @param consumer null if the event is invalid or no consumer subscribes to its type
      */
-    public record LastSighting(
+    public record LastRejection(
             UUID rejectionId,
             @Nullable String consumer,
             @Nullable String producer,
@@ -67,10 +67,10 @@ public class OpenRejections {
                 where resolution = 'open'""", UUID.class, SqlValues.timestamp(time), PAGE_SIZE);
     }
 
-    public List<LastSighting> findLastSightings(List<UUID> ids) {
+    public List<LastRejection> findLastRejections(List<UUID> ids) {
         return jdbc.query(
                 "select id, consumer, producer, reason, last_seen_at from event_receipts_rejection where id = any(?)",
-                (row, number) -> new LastSighting(
+                (row, number) -> new LastRejection(
                         row.getObject("id", UUID.class),
                         row.getString("consumer"),
                         row.getString("producer"),

@@ -132,7 +132,7 @@ public class RejectionGroups implements IncidentDetector {
                 .collect(Collectors.groupingBy(RejectionGroups::incidentOf, LinkedHashMap::new, Collectors.toList()));
         latest = new Counts(counts, byIncident);
         return byIncident.values().stream()
-                .filter(causes -> !causes.stream().allMatch(this::mayBeSettledByCopy))
+                .filter(causes -> !causes.stream().allMatch(this::mayBeResolvedByCopy))
                 .map(causes ->
                         describe(causes, causes.stream().mapToLong(counts::get).sum()))
                 .toList();
@@ -142,7 +142,7 @@ public class RejectionGroups implements IncidentDetector {
      * While two endpoints get each event in different versions, the copy that comes second may resolve the rejection of
      * the first. Each endpoint has its own secret, so with only one secret there is no copy to wait for.
      */
-    private boolean mayBeSettledByCopy(RejectionCause cause) {
+    private boolean mayBeResolvedByCopy(RejectionCause cause) {
         return cause.consumer() != null
                 && producers
                         .findProvider(cause.producer())

@@ -20,13 +20,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replay of one rejection would do now. This is the only place that decides whether a rejection is settled.
+ * What a replay of one rejection would do now. This is the only place that decides whether a rejection may be resolved.
  *
- * <p>A rejection is settled when every event in its input is accounted for. For each consumer that the event is for,
+ * <p>A rejection is resolvable when every event in its input is accounted for. For each consumer that the event is for,
  * one of these holds:
  *
  * <ul>
@@ -79,8 +80,20 @@ public final class DryRun {
         this.otherRejections = findStored.apply(rejectedByOthers());
     }
 
+    /** For each rejection that is resolvable, the receipts that resolve it. */
+    static Map<Rejection, List<UUID>> receiptsOfResolvable(List<DryRun> runs) {
+        return runs.stream()
+                .filter(DryRun::isResolvable)
+                .collect(Collectors.toMap(run -> run.rejection, DryRun::receipts));
+    }
+
+    /** This dry run after the rejections of other consumers have been stored. It does not read the ledger again. */
+    DryRun withOtherRejections(Function<List<NewRejection>, Set<UUID>> findStored) {
+        return new DryRun(input, ledgerOutcomes, recordings, provider, findStored);
+    }
+
     /** Whether closing the rejection loses nothing. */
-    public boolean isSettled() {
+    public boolean isResolvable() {
         return areInvalidEventsCorrected
                 && outcomes.stream().noneMatch(Outcome::hasEffect)
                 && rejections().noneMatch(this::isOwn)
@@ -93,7 +106,7 @@ public final class DryRun {
                 && outcomes.stream()
                         .allMatch(outcome -> outcome.rejections().isEmpty()
                                 || !outcome.receipts().isEmpty());
-        return input.isValid() ? isAccepted : isSettled();
+        return input.isValid() ? isAccepted : isResolvable();
     }
 
     /**
@@ -132,7 +145,7 @@ public final class DryRun {
     }
 
     /** The ids of the receipts of the input's events and of their corrections. */
-    List<UUID> receipts() {
+    private List<UUID> receipts() {
         Stream<UUID> recorded = outcomes.stream()
                 .flatMap(outcome -> outcome.receipts().stream())
                 .map(entry -> entry.receipt().id());

@@ -134,7 +134,7 @@ class EventReplayer {
                 .map(item -> new Item(item.event, item.hasOwnRejection, outcomes.next()))
                 .toList();
         storeRejections(replayed); // A concurrent delivery may have taken an id.
-        resolver.resolveSettled(page.rejected());
+        resolver.resolveWherePossible(page.rejected());
         return replayed;
     }
 

@@ -7,14 +7,13 @@ import dev.eventreceipts.core.ledger.Ledger.Recording;
 import dev.eventreceipts.core.ledger.WebhookRetries;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.rejection.OpenRejections;
-import dev.eventreceipts.core.rejection.OpenRejections.LastSighting;
+import dev.eventreceipts.core.rejection.OpenRejections.LastRejection;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.Rejections;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -24,7 +23,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
 /**
- * Closes rejections that have become {@linkplain DryRun#isSettled settled} without a replay, because the producer has
+ * Closes rejections that have become {@linkplain DryRun#isResolvable resolvable} without a replay, because the producer has
  * sent their events again. It cycles through all open rejections in the background, so that deliveries do no extra
  * work.
  */
@@ -90,14 +89,14 @@ public class RejectionResolver {
         List<UUID> candidates = page.isEmpty() ? page : findWithLaterReceipt(page);
         for (int i = 0; i < candidates.size(); i += DryRuns.INPUTS_AT_ONCE) {
             List<UUID> some = candidates.subList(i, Math.min(i + DryRuns.INPUTS_AT_ONCE, candidates.size()));
-            rejections.searchWithInputs(some).pages().forEach(this::resolveSettled);
+            rejections.searchWithInputs(some).pages().forEach(this::resolveWherePossible);
         }
         return !candidates.isEmpty();
     }
 
     /**
      * Finds the rejections whose consumer has recorded an event with the same source and id since they were last seen.
-     * A rejection's row is read only if its event has a receipt, which is rare. The rows lie at random places, and
+     * A rejection's row is read only if its event has a receipt, which is rare. The rows are scattered over the table, and
      * reading them all would push the index that deliveries need out of the database's cache.
      */
     private List<UUID> findWithLaterReceipt(List<UUID> rejectionIds) {
@@ -106,10 +105,10 @@ public class RejectionResolver {
         List<UUID> withReceipt = rejectionIds.stream()
                 .filter(id -> byEvent.containsKey(Ids.lowest(id)))
                 .toList();
-        return openRejections.findLastSightings(withReceipt).stream()
-                .filter(sighting -> byEvent.getOrDefault(Ids.lowest(sighting.rejectionId()), List.of()).stream()
-                        .anyMatch(recording -> recording.follows(sighting.consumer(), settledAfter(sighting))))
-                .map(LastSighting::rejectionId)
+        return openRejections.findLastRejections(withReceipt).stream()
+                .filter(last -> byEvent.getOrDefault(Ids.lowest(last.rejectionId()), List.of()).stream()
+                        .anyMatch(recording -> recording.follows(last.consumer(), earliestResolvingTime(last))))
+                .map(LastRejection::rejectionId)
                 .sorted()
                 .toList();
     }
@@ -118,25 +117,21 @@ public class RejectionResolver {
      * A provider sends the copies of one event in two versions at the same moment. One copy can therefore be rejected
      * after the other's receipt got its time, but before that receipt was committed.
      */
-    private Instant settledAfter(LastSighting sighting) {
-        ProviderDefinition provider = webhookRetries.findDefinition(sighting.producer());
+    private Instant earliestResolvingTime(LastRejection last) {
+        ProviderDefinition provider = webhookRetries.findDefinition(last.producer());
         boolean mayBeCopy = provider != null
                 && provider.sameIdInAllVersions()
-                && sighting.consumer() != null
-                && !sighting.reason().equals(Reason.IDENTITY_CONFLICT.code());
-        return mayBeCopy ? Instant.MIN : sighting.at();
+                && last.consumer() != null
+                && !last.reason().equals(Reason.IDENTITY_CONFLICT.code());
+        return mayBeCopy ? Instant.MIN : last.at();
     }
 
     /** @param candidates loaded with their inputs */
-    void resolveSettled(List<Rejection> candidates) {
-        Map<Rejection, List<UUID>> settled = new HashMap<>();
-        for (DryRun run : dryRuns.run(dryRuns.readForOwnConsumer(candidates))) {
-            if (run.isSettled()) {
-                settled.put(run.input().rejection(), run.receipts());
-            }
-        }
-        if (!settled.isEmpty()) {
-            database.runInWriteTransaction(() -> openRejections.resolve(settled));
+    void resolveWherePossible(List<Rejection> candidates) {
+        Map<Rejection, List<UUID>> resolvable =
+                DryRun.receiptsOfResolvable(dryRuns.run(dryRuns.readForOwnConsumer(candidates)));
+        if (!resolvable.isEmpty()) {
+            database.runInWriteTransaction(() -> openRejections.resolve(resolvable));
         }
     }
 }

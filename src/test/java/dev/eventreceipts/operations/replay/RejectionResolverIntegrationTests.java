@@ -104,7 +104,7 @@ class RejectionResolverIntegrationTests {
                             List.of(rejections.findById(UUID.fromString(id)).orElseThrow()))
                     .get(0);
 
-            assertThat(run.isSettled()).isFalse();
+            assertThat(run.isResolvable()).isFalse();
             assertThat(run.input().invalidEvents().size()).isEqualTo(2);
             dismissals.dismiss(UUID.fromString(id), "ada", "not needed");
         }
