@@ -52,7 +52,7 @@ public record NewRejection(
         return new NewRejection(id, details, event.summary(), schemaVersion, delivery, offeredTo, firstSeenAt);
     }
 
-    /** The time of this sighting, which must not be before the first. */
+    /** The time of this delivery, which must not be before the first delivery. */
     Instant lastSeenAt(Instant now) {
         return firstSeenAt.isAfter(now) ? firstSeenAt : now;
     }

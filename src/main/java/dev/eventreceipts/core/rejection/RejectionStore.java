@@ -1,16 +1,15 @@
 package dev.eventreceipts.core.rejection;
 
-import dev.eventreceipts.core.cloudevent.Delivery;
-import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.database.Dialect.KeyRange;
+import dev.eventreceipts.support.database.Rows;
 import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.database.SqlWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.time.OffsetDateTime;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -21,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.jdbc.support.SqlArrayValue;
 import org.springframework.stereotype.Component;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -30,14 +30,10 @@ import tools.jackson.databind.json.JsonMapper;
 @Component
 public class RejectionStore {
 
-    private static final String INSERT = """
-            insert into event_receipts_rejection (id, first_seen_at, last_seen_at, size, state, reason, consumer, violations,
-                source, event_id, type, subject, schema_version, producer, headers, webhook_context, body, cause, source_hash,
-                offered_to, unhandled)
-            values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)""";
+    private static final String TABLE = "event_receipts_rejection";
 
     /** A retry never makes an open rejection unhandled, because that rejection waits for a person's decision. */
-    private static final String COUNT_SIGHTING = """
+    private static final String COUNT_DELIVERY = """
             update event_receipts_rejection set seen = seen + 1, last_seen_at = ?, offered_to = ?,
                 unhandled = (? and (unhandled or resolution <> 'open')),
                 resolution = 'open', closed_at = null, receipts = null
@@ -45,7 +41,7 @@ public class RejectionStore {
 
     private static final String SELECT_IDS = "select id from event_receipts_rejection where id = any(?)";
 
-    /** An index entry is limited to 2,700 bytes. The stored input still has the whole text. */
+    /** An index entry is limited to 2,700 bytes. The stored input still has the whole value. */
     private static final int MAX_INDEXED_LENGTH = 250;
 
     private final UnhandledTypes unhandled;
@@ -63,10 +59,7 @@ public class RejectionStore {
      * in {@link Database#inWriteTransaction}.
      */
     public void storeFromReplay(List<NewRejection> rejections) {
-        Set<UUID> stored = findUnresolved(rejections);
-        List<NewRejection> others =
-                rejections.stream().filter(each -> !stored.contains(each.id())).toList();
-        store(database.shared(), others, clock.instant());
+        store(database.shared(), without(findUnresolved(rejections), rejections), clock.instant());
     }
 
     /** Returns the ids of those rejections that exist, and are open or dismissed. */
@@ -79,7 +72,7 @@ public class RejectionStore {
         List<KeyRange> ranges = events.stream()
                 .map(id -> new KeyRange(Ids.lowest(id), Ids.highest(id)))
                 .toList();
-        return database.dialect().findKeys(database.shared().jdbc(), "event_receipts_rejection", ranges);
+        return database.dialect().findKeys(database.shared().jdbc(), TABLE, ranges);
     }
 
     /** Stores rejected inputs, such as those of a group of deliveries. */
@@ -87,21 +80,18 @@ public class RejectionStore {
         if (rejections.isEmpty()) {
             return;
         }
-        Set<UUID> known = findIds(writer, SELECT_IDS, rejections);
-        List<NewRejection> toInsert = new ArrayList<>();
-        for (NewRejection rejection : rejections) {
-            if (known.add(rejection.id())) {
-                toInsert.add(rejection);
-            }
-        }
+        Set<UUID> stored = findIds(writer, SELECT_IDS, rejections);
         writer.runAtomically(() -> {
-            writer.insertMissing(
-                    INSERT, inLockOrder(toInsert).map(each -> toRow(each, now)).toList());
-            countSightings(writer, rejections, now);
+            writer.insertMissingRowByRow(toRows(without(stored, rejections), now));
+            countDeliveries(writer, rejections, now);
         });
     }
 
-    private void countSightings(SqlWriter writer, List<NewRejection> rejections, Instant now) {
+    private static List<NewRejection> without(Set<UUID> ids, List<NewRejection> rejections) {
+        return rejections.stream().filter(each -> !ids.contains(each.id())).toList();
+    }
+
+    private void countDeliveries(SqlWriter writer, List<NewRejection> rejections, Instant now) {
         List<Object[]> rows = inLockOrder(rejections)
                 .map(each -> new Object[] {
                     SqlValues.timestamp(each.lastSeenAt(now)),
@@ -110,7 +100,7 @@ public class RejectionStore {
                     each.id()
                 })
                 .toList();
-        if (IntStream.of(writer.jdbc().batchUpdate(COUNT_SIGHTING, rows)).anyMatch(updated -> updated == 0)) {
+        if (IntStream.of(writer.jdbc().batchUpdate(COUNT_DELIVERY, rows)).anyMatch(updated -> updated == 0)) {
             throw new ConcurrencyFailureException("Retention has removed a rejection that was about to be counted");
         }
     }
@@ -131,36 +121,42 @@ public class RejectionStore {
         return new HashSet<>(ids.isEmpty() ? ids : writer.jdbc().queryForList(select, UUID.class, SqlValues.ids(ids)));
     }
 
-    private @Nullable Object[] toRow(NewRejection rejection, Instant now) {
-        RejectionDetails details = rejection.details();
-        EventSummary event = rejection.event();
-        Delivery delivery = rejection.delivery();
-        String reason = indexable(details.reason());
-        String type = indexable(event.type());
-        String version = indexable(rejection.schemaVersion());
-        return new @Nullable Object[] {
-            rejection.id(),
-            SqlValues.timestamp(rejection.firstSeenAt()),
-            SqlValues.timestamp(rejection.lastSeenAt(now)), // Already final, so that COUNT_SIGHTING changes no index.
-            delivery.size(),
-            details.state().text(),
-            reason,
-            details.consumer(),
-            json(details.violations()),
-            storable(event.source()),
-            storable(event.id()),
-            type,
-            storable(event.subject()),
-            version,
-            delivery.producer(),
-            json(delivery.headers()),
-            storable(delivery.webhook().toJson()),
-            delivery.body(),
-            Rejection.hash(reason, details.consumer(), delivery.producer(), version, type),
-            Rejection.hash(storable(event.source())),
-            SqlValues.array(String.class, rejection.offeredTo()),
-            isUnhandled(rejection)
-        };
+    private Rows<NewRejection> toRows(List<NewRejection> rejections, Instant now) {
+        return new Rows<>(TABLE, rejections, "id", NewRejection::id)
+                .column("first_seen_at", OffsetDateTime.class, each -> SqlValues.timestamp(each.firstSeenAt()))
+                // Already final, so that COUNT_DELIVERY changes no index.
+                .column("last_seen_at", OffsetDateTime.class, each -> SqlValues.timestamp(each.lastSeenAt(now)))
+                // Why it was rejected
+                .column("state", String.class, each -> each.details().state().text())
+                .column("reason", String.class, each -> indexable(each.details().reason()))
+                .column("consumer", String.class, each -> each.details().consumer())
+                .column("violations", String.class, each -> json(each.details().violations()))
+                .column("cause", Long.class, RejectionStore::hashOfCause)
+                .column("offered_to", SqlArrayValue.class, each -> SqlValues.array(String.class, each.offeredTo()))
+                .column("unhandled", Boolean.class, this::isUnhandled)
+                // What could be read of the event
+                .column("source", String.class, each -> storable(each.event().source()))
+                .column("source_hash", Long.class, each -> Rejection.hash(storable(each.event().source())))
+                .column("event_id", String.class, each -> storable(each.event().id()))
+                .column("type", String.class, each -> indexable(each.event().type()))
+                .column("subject", String.class, each -> storable(each.event().subject()))
+                .column("schema_version", String.class, each -> indexable(each.schemaVersion()))
+                // The input
+                .column("producer", String.class, each -> each.delivery().producer())
+                .column("headers", String.class, each -> json(each.delivery().headers()))
+                .column("webhook_context", String.class, each -> storable(each.delivery().webhook().toJson()))
+                .column("body", byte[].class, each -> each.delivery().body())
+                .column("size", Long.class, each -> each.delivery().size());
+    }
+
+    /** Hashes the values as they are stored, so that the cause that is read from a row has the same hash. */
+    private static long hashOfCause(NewRejection rejection) {
+        return Rejection.hash(
+                indexable(rejection.details().reason()),
+                rejection.details().consumer(),
+                rejection.delivery().producer(),
+                indexable(rejection.schemaVersion()),
+                indexable(rejection.event().type()));
     }
 
     private static @Nullable String indexable(@Nullable String text) {

@@ -1,7 +1,6 @@
 package dev.eventreceipts.operations.incident;
 
 import dev.eventreceipts.core.detection.IncidentKind;
-import dev.eventreceipts.operations.incident.Incident.Notified;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.database.SqlValues;
@@ -9,14 +8,16 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
+import java.time.OffsetDateTime;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.DataClassRowMapper;
+import org.springframework.jdbc.core.RowMapper;
+import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
+import org.springframework.jdbc.core.namedparam.SqlParameterSource;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
@@ -28,104 +29,108 @@ class IncidentTable {
     private static final Duration RETENTION = Duration.ofDays(30);
     private static final int BATCH_SIZE = 1_000;
 
+    /** The aliases are the names of {@link Incident}'s components. */
+    private static final String SELECT = """
+            select id, kind, subject, cause, title, detail, event_count as count, max_count as maxCount,
+                started_at as startedAt, closed_at as closedAt, escalated_at as escalatedAt, notified,
+                unsent_event as unsentEvent
+            from event_receipts_incident
+            """;
+
+    private static final String INSERT = """
+            insert into event_receipts_incident (id, kind, subject, cause, title, detail, event_count, max_count,
+                started_at, closed_at, escalated_at, notified, unsent_event)
+            values (:id, :kind, :subject, :cause, :title, :detail, :count, :maxCount,
+                :startedAt, :closedAt, :escalatedAt, :notified, :unsentEvent)""";
+
+    private static final String UPDATE = """
+            update event_receipts_incident set kind = :kind, subject = :subject, cause = :cause, title = :title,
+                detail = :detail, event_count = :count, max_count = :maxCount, started_at = :startedAt,
+                closed_at = :closedAt, escalated_at = :escalatedAt, notified = :notified, unsent_event = :unsentEvent
+            where id = :id""";
+
     private final Database database;
-    private final JdbcTemplate jdbc;
+    private final JdbcClient jdbc;
     private final DatabaseClock clock;
+    private final RowMapper<Incident> mapper = new IncidentMapper();
 
     IncidentTable(Database database, DatabaseClock clock) {
         this.database = database;
-        this.jdbc = database.shared().jdbc();
+        this.jdbc = JdbcClient.create(database.shared().jdbc());
         this.clock = clock;
     }
 
     Optional<Incident> find(UUID id) {
-        return select("id = ?", id).stream().findFirst();
+        return jdbc.sql(SELECT + "where id = :id").param("id", id).query(mapper).optional();
     }
 
     List<Incident> findOpen() {
-        return select("closed_at is null");
+        return jdbc.sql(SELECT + "where closed_at is null").query(mapper).list();
     }
 
     /** The latest first. */
     List<Incident> findClosedSince(Instant time, int limit) {
-        return select("closed_at > ? order by closed_at desc limit ?", SqlValues.timestamp(time), limit);
-    }
-
-    private List<Incident> select(String condition, Object... values) {
-        String select = """
-                select id, kind, subject, cause, title, detail, event_count, max_count, started_at, closed_at, escalated_at,
-                    notified, unsent_event
-                from event_receipts_incident where\s""";
-        return jdbc.query(select + condition, IncidentTable::read, values);
-    }
-
-    private static Incident read(ResultSet row, int number) throws SQLException {
-        return new Incident(
-                row.getObject("id", UUID.class),
-                IncidentKind.fromCode(row.getString("kind")),
-                row.getString("subject"),
-                row.getString("cause"),
-                row.getString("title"),
-                row.getString("detail"),
-                row.getLong("event_count"),
-                row.getLong("max_count"),
-                SqlValues.readInstant(row, "started_at"),
-                row.getObject("closed_at") == null ? null : SqlValues.readInstant(row, "closed_at"),
-                row.getObject("escalated_at") == null ? null : SqlValues.readInstant(row, "escalated_at"),
-                Notified.valueOf(row.getString("notified")),
-                row.getString("unsent_event"));
+        return jdbc.sql(SELECT + "where closed_at > :time order by closed_at desc limit :limit")
+                .param("time", SqlValues.timestamp(time))
+                .param("limit", limit)
+                .query(mapper)
+                .list();
     }
 
     /** How often incidents have been stored. */
     long readVersion() {
-        return Objects.requireNonNull(jdbc.queryForObject("select version from event_receipts_watcher", Long.class));
+        return jdbc.sql("select version from event_receipts_watcher").query(Long.class).single();
     }
 
     /** Inserts or replaces incidents. Returns false and stores nothing if the version has changed since it was read. */
     boolean store(long version, List<Incident> incidents) {
-        String insert = """
-                insert into event_receipts_incident (kind, subject, cause, title, detail, event_count, max_count,
-                    started_at, closed_at, escalated_at, notified, unsent_event, id)
-                values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)""";
-        String update = """
-                update event_receipts_incident set kind = ?, subject = ?, cause = ?, title = ?, detail = ?, event_count = ?,
-                    max_count = ?, started_at = ?, closed_at = ?, escalated_at = ?, notified = ?, unsent_event = ?
-                where id = ?""";
-        JdbcClient client = JdbcClient.create(jdbc);
         return database.inWriteTransaction(() -> {
-            if (jdbc.update("update event_receipts_watcher set version = version + 1 where version = ?", version)
-                    == 0) {
+            if (!incrementVersion(version)) {
                 return false;
             }
-            for (Incident incident : incidents) {
-                if (client.sql(update).params(toRow(incident)).update() == 0) {
-                    client.sql(insert).params(toRow(incident)).update();
-                }
-            }
+            incidents.forEach(this::updateOrInsert);
             return true;
         });
     }
 
-    private static List<?> toRow(Incident each) {
-        return Arrays.<@Nullable Object>asList(
-                each.kind().toString(),
-                each.subject(),
-                each.cause(),
-                each.title(),
-                each.detail(),
-                each.count(),
-                each.maxCount(),
-                SqlValues.timestamp(each.startedAt()),
-                each.closedAt() == null ? null : SqlValues.timestamp(each.closedAt()),
-                each.escalatedAt() == null ? null : SqlValues.timestamp(each.escalatedAt()),
-                each.notified().name(),
-                each.unsentEvent(),
-                each.id());
+    private boolean incrementVersion(long expected) {
+        String update = "update event_receipts_watcher set version = version + 1 where version = :expected";
+        return jdbc.sql(update).param("expected", expected).update() > 0;
+    }
+
+    private void updateOrInsert(Incident incident) {
+        SqlParameterSource parameters = toParameters(incident);
+        if (jdbc.sql(UPDATE).paramSource(parameters).update() == 0) {
+            jdbc.sql(INSERT).paramSource(parameters).update();
+        }
+    }
+
+    private static SqlParameterSource toParameters(Incident incident) {
+        return new MapSqlParameterSource()
+                .addValue("id", incident.id())
+                .addValue("kind", incident.kind().toString())
+                .addValue("subject", incident.subject())
+                .addValue("cause", incident.cause())
+                .addValue("title", incident.title())
+                .addValue("detail", incident.detail())
+                .addValue("count", incident.count())
+                .addValue("maxCount", incident.maxCount())
+                .addValue("startedAt", SqlValues.timestamp(incident.startedAt()))
+                .addValue("closedAt", timestampOrNull(incident.closedAt()))
+                .addValue("escalatedAt", timestampOrNull(incident.escalatedAt()))
+                .addValue("notified", incident.notified().name())
+                .addValue("unsentEvent", incident.unsentEvent());
+    }
+
+    private static @Nullable OffsetDateTime timestampOrNull(@Nullable Instant time) {
+        return time == null ? null : SqlValues.timestamp(time);
     }
 
     void markSent(UUID id, String event) {
-        String update = "update event_receipts_incident set unsent_event = null where id = ? and unsent_event = ?";
-        database.runInWriteTransaction(() -> jdbc.update(update, id, event));
+        String update =
+                "update event_receipts_incident set unsent_event = null where id = :id and unsent_event = :event";
+        database.runInWriteTransaction(
+                () -> jdbc.sql(update).param("id", id).param("event", event).update());
     }
 
     @Scheduled(initialDelay = 10, fixedDelay = 10, timeUnit = TimeUnit.MINUTES)
@@ -133,5 +138,22 @@ class IncidentTable {
         Instant cutoff = clock.instant().minus(RETENTION);
         database.runInWriteTransaction(
                 () -> database.shared().deleteOldest("event_receipts_incident", "closed_at", cutoff, BATCH_SIZE));
+    }
+
+    /** Maps columns to the record's components by name. Only two types need help. */
+    private static final class IncidentMapper extends DataClassRowMapper<Incident> {
+
+        IncidentMapper() {
+            super(Incident.class);
+        }
+
+        @Override
+        protected @Nullable Object getColumnValue(ResultSet row, int index, Class<?> type) throws SQLException {
+            if (type == IncidentKind.class) {
+                return IncidentKind.fromCode(row.getString(index));
+            }
+            // PostgreSQL's driver cannot read an Instant, and Spring's fallback costs an exception for each value.
+            return super.getColumnValue(row, index, type == Instant.class ? OffsetDateTime.class : type);
+        }
     }
 }

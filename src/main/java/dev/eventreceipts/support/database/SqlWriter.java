@@ -98,6 +98,16 @@ public final class SqlWriter {
         }
     }
 
+    /**
+     * Like {@link #insertMissing(Rows)}, but with an {@code insert … values} for each row. A column may then have any
+     * type that JDBC can bind, such as an array.
+     */
+    public void insertMissingRowByRow(Rows<?> rows) {
+        if (!rows.isEmpty()) {
+            insertMissing(rows.insertOneSql(), rows.parametersOfEachRow());
+        }
+    }
+
     /** Runs an {@code insert … values} for each row, and skips those whose keys exist. */
     public void insertMissing(String insert, List<@Nullable Object[]> rows) {
         dialect.insertMissing(jdbc, insert, rows);
