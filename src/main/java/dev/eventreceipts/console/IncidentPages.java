@@ -12,8 +12,8 @@ import dev.eventreceipts.operations.replay.Selection;
 import dev.eventreceipts.operations.search.RejectionFilter;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.security.Operators;
+import dev.eventreceipts.support.web.OffsetPaging;
 import dev.eventreceipts.support.web.Page;
-import dev.eventreceipts.support.web.Paging;
 import dev.eventreceipts.support.web.ProblemException;
 import java.time.Instant;
 import java.util.List;
@@ -59,7 +59,7 @@ class IncidentPages {
     }
 
     @GetMapping("/incidents")
-    String closed(Paging paging, Model model) {
+    String closed(OffsetPaging paging, Model model) {
         Page<Incident> page = paging.cut(incidents.findClosedSince(Instant.EPOCH));
         model.addAttribute("incidents", page.items()).addAttribute("next", OverviewPage.nextAddress(page));
         return "closed-incidents";

@@ -10,6 +10,7 @@ import dev.eventreceipts.outbound.outbox.TargetFailures;
 import dev.eventreceipts.outbound.outbox.TargetReports;
 import dev.eventreceipts.outbound.outbox.TargetStatus;
 import dev.eventreceipts.support.web.CappedCount;
+import dev.eventreceipts.support.web.OffsetPaging;
 import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.Paging;
 import jakarta.servlet.http.HttpServletResponse;
@@ -60,7 +61,7 @@ class OverviewPage {
 
     /** @param wasUnused true if the page polls for the first event, which changes all of it */
     @GetMapping("/console")
-    String overview(Paging paging, boolean wasUnused, Model model, HttpServletResponse response) {
+    String overview(OffsetPaging paging, boolean wasUnused, Model model, HttpServletResponse response) {
         OpenIncidents open = incidents.findOpen(paging);
         boolean hasReceipts = !receipts.search().read(Paging.first(1)).items().isEmpty();
         List<TargetStatus> targets = reports.findAll();

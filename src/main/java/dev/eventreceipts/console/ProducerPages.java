@@ -11,7 +11,7 @@ import dev.eventreceipts.operations.incident.Incidents;
 import dev.eventreceipts.operations.incident.NotificationProperties;
 import dev.eventreceipts.operations.incident.RejectionGroups;
 import dev.eventreceipts.operations.search.EventTypes;
-import dev.eventreceipts.support.web.Paging;
+import dev.eventreceipts.support.web.OffsetPaging;
 import dev.eventreceipts.support.web.ProblemException;
 import java.util.List;
 import java.util.Objects;
@@ -79,7 +79,7 @@ class ProducerPages {
 
     /** @param name null for the event types of all producers, also of those that are no longer configured */
     @GetMapping("/console/producer")
-    String producer(@RequestParam(required = false) @Nullable String name, Paging paging, Model model) {
+    String producer(@RequestParam(required = false) @Nullable String name, OffsetPaging paging, Model model) {
         model.addAttribute("name", name).addAttribute("types", types.findOfProducer(name));
         if (name != null) {
             Producer producer = producers.find(name).orElseThrow(() -> ProblemException.notFound("producer"));

@@ -1,8 +1,8 @@
 package dev.eventreceipts.operations.incident;
 
 import dev.eventreceipts.support.security.Operators;
+import dev.eventreceipts.support.web.OffsetPaging;
 import dev.eventreceipts.support.web.Page;
-import dev.eventreceipts.support.web.Paging;
 import dev.eventreceipts.support.web.ProblemType;
 import java.time.Instant;
 import java.util.UUID;
@@ -27,13 +27,13 @@ class IncidentController {
 
     /** Open incidents with their totals, the most urgent first. */
     @GetMapping("/incidents")
-    Incidents.OpenIncidents listIncidents(Paging paging) {
+    Incidents.OpenIncidents listIncidents(OffsetPaging paging) {
         return incidents.findOpen(paging);
     }
 
     /** Up to 1,000 closed incidents of the last 30 days, the latest first. */
     @GetMapping("/incidents/closed")
-    Page<Incident> listClosedIncidents(Paging paging) {
+    Page<Incident> listClosedIncidents(OffsetPaging paging) {
         return paging.cut(incidents.findClosedSince(Instant.EPOCH));
     }
 
@@ -65,7 +65,7 @@ class IncidentController {
 
     /** The stored events of a provider's unhandled types, by type and schema version. They are not incidents. */
     @GetMapping("/unhandled-types")
-    Page<RejectionGroups.Group> listUnhandledTypes(@RequestParam String producer, Paging paging) {
+    Page<RejectionGroups.Group> listUnhandledTypes(@RequestParam String producer, OffsetPaging paging) {
         return rejections.read(rejections.findUnhandled(producer), paging);
     }
 }

@@ -15,8 +15,8 @@ import dev.eventreceipts.core.rejection.UnhandledTypes;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.replay.RejectionResolver;
 import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.web.OffsetPaging;
 import dev.eventreceipts.support.web.Page;
-import dev.eventreceipts.support.web.Paging;
 import dev.eventreceipts.support.web.ProblemType;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -209,7 +209,7 @@ public class RejectionGroups implements IncidentDetector {
     }
 
     List<Group> findOf(Incident incident) {
-        return read(findCauses(incident), Paging.first(MAX_GROUPS_PER_INCIDENT)).items();
+        return read(findCauses(incident), OffsetPaging.first(MAX_GROUPS_PER_INCIDENT)).items();
     }
 
     /** Sorts incidents as {@link RejectionQueries#countOpenByCause} sorts their causes. */
@@ -302,7 +302,7 @@ public class RejectionGroups implements IncidentDetector {
     }
 
     /** Reads the details of one page of causes. A cause whose rejections have closed in the meantime is left out. */
-    public Page<Group> read(List<RejectionCause> causes, Paging paging) {
+    public Page<Group> read(List<RejectionCause> causes, OffsetPaging paging) {
         Page<RejectionCause> page = paging.cut(causes);
         return new Page<>(
                 page.items().stream()
