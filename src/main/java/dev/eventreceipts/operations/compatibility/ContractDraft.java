@@ -16,6 +16,7 @@ import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.support.web.Position;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
@@ -80,10 +82,6 @@ public class ContractDraft {
         }
     }
 
-    private static String show(JsonNode value) {
-        return StringUtils.truncate(value.toString(), 60);
-    }
-
     /** {@code customerId} for {@code /customer/id}. */
     private static String name(JsonPointer pointer) {
         StringBuilder name = new StringBuilder();
@@ -114,16 +112,25 @@ public class ContractDraft {
                 .orElse(MissingNode.getInstance());
         List<MissingField> missingFields = new ArrayList<>();
         for (Field field : contract.reads()) {
-            if (samples.stream().noneMatch(event -> finds(with(contract, event, Map.of()), event, field))) {
+            if (isMissingInAll(contract, field, samples)) {
                 missingFields.add(findCandidates(contract, field, samples, before));
-            } else if ((before.isMissingNode()
-                            || !before.at(field.placeIn(before)).isMissingNode())
-                    && samples.stream().allMatch(event -> isAbsent(contract, event, field))) {
+            } else if (mayDefaultHideMove(contract, field, samples, before)) {
                 MissingField missing = findCandidates(contract, field, samples, before);
                 missing.likelyLocation().ifPresent(pointer -> missingFields.add(missing));
             }
         }
         return missingFields;
+    }
+
+    private static boolean isMissingInAll(ConsumerContract contract, Field field, List<ValidEvent> samples) {
+        return samples.stream().noneMatch(event -> finds(with(contract, event, Map.of()), event, field));
+    }
+
+    /** No sample has the field, although the last accepted event had it, or no such event is known. */
+    private static boolean mayDefaultHideMove(
+            ConsumerContract contract, Field field, List<ValidEvent> samples, JsonNode before) {
+        boolean wasAbsentBefore = !before.isMissingNode() && before.at(field.placeIn(before)).isMissingNode();
+        return !wasAbsentBefore && samples.stream().allMatch(event -> isAbsent(contract, event, field));
     }
 
     private static boolean isAbsent(ConsumerContract contract, ValidEvent event, Field field) {
@@ -133,47 +140,82 @@ public class ContractDraft {
     }
 
     /** A location in a sample, rated by {@link FieldSimilarity}. */
-    private record Candidate(JsonPointer pointer, ValidEvent event, double similarity) {}
+    private record Candidate(JsonPointer pointer, ValidEvent event, double similarity) {
+
+        int depth() {
+            return StringUtils.countOccurrencesOf(pointer.toString(), "/");
+        }
+
+        /** The same for all items of a list. */
+        String pointerWithoutIndexes() {
+            return pointer.toString().replaceAll("/\\d+(?=/|$)", "/*");
+        }
+
+        boolean wouldBeAccepted(ConsumerContract contract, Field field) {
+            return finds(with(contract, event, Map.of(field.name(), pointer)), event, field);
+        }
+
+        String example() {
+            return StringUtils.truncate(event.json().at(pointer).toString(), 60);
+        }
+    }
 
     /**
-     * Searches the samples for the new location of a field. Among equally similar locations, those in the field's old
-     * object come first, and then the less deeply nested ones. Stripe's object therefore comes before its
-     * {@code previous_attributes}, and an invoice before its lines.
+     * Searches the samples for the new location of a field.
      *
-     * @param before the data of an event that the contract has accepted. A location that already existed there is a
-     *     candidate only if it held the field's value, or if the field was already missing from its old location
+     * @param before the data of an event that the contract has accepted
      */
     private MissingField findCandidates(
             ConsumerContract contract, Field field, List<ValidEvent> samples, JsonNode before) {
+        Set<String> seen = new HashSet<>();
+        Map<JsonPointer, String> examples = new LinkedHashMap<>();
+        rateLocations(field, samples, before).stream()
+                .sorted(mostLikelyFirst(field.placeIn(before)))
+                .filter(candidate -> seen.add(candidate.pointerWithoutIndexes()))
+                .limit(MAX_LOCATIONS_TRIED)
+                .filter(candidate -> candidate.wouldBeAccepted(contract, field))
+                .limit(MAX_CANDIDATES)
+                .forEach(candidate -> examples.put(candidate.pointer, candidate.example()));
+        return new MissingField(field, List.copyOf(examples.keySet()), examples);
+    }
+
+    /**
+     * Rates the locations that have a value of the field's type. A location that already existed before is a candidate
+     * only if it held the field's value, or if its name is similar and the field was already missing from its old
+     * location.
+     */
+    private Collection<Candidate> rateLocations(Field field, List<ValidEvent> samples, JsonNode before) {
         JsonPointer oldPointer = field.placeIn(before);
         boolean hadMovedBefore = before.at(oldPointer).isMissingNode();
         FieldSimilarity similarity = new FieldSimilarity(field.name(), oldPointer, before.at(oldPointer));
+        Predicate<JsonPointer> isNew = pointer -> before.at(pointer).isMissingNode();
+        Predicate<JsonPointer> mayHaveHeldField = hadMovedBefore
+                ? pointer -> isSimilar(pointer, field)
+                : pointer -> similarity.isOldValue(before.at(pointer));
+        Predicate<JsonPointer> isPossible = isNew.or(mayHaveHeldField);
+
         Map<JsonPointer, Candidate> found = new LinkedHashMap<>();
         for (ValidEvent event : samples) {
             values(event).forEach((pointer, value) -> {
-                boolean isPossible = before.at(pointer).isMissingNode()
-                        || (hadMovedBefore ? isSimilar(pointer, field) : similarity.isOldValue(before.at(pointer)));
-                if (isPossible && field.type().includes(value) && found.size() < MAX_LOCATIONS) {
+                if (isPossible.test(pointer) && field.type().includes(value) && found.size() < MAX_LOCATIONS) {
                     found.computeIfAbsent(
                             pointer, key -> new Candidate(pointer, event, similarity.rate(pointer, value)));
                 }
             });
         }
+        return found.values();
+    }
+
+    /**
+     * Among equally similar locations, those in the field's old object come first, and then the less deeply nested
+     * ones. Stripe's object therefore comes before its {@code previous_attributes}, and an invoice before its lines.
+     */
+    private static Comparator<Candidate> mostLikelyFirst(JsonPointer oldPointer) {
         String oldObject = Objects.toString(oldPointer.head(), "") + "/";
-        Set<String> withoutIndexes = new HashSet<>();
-        Map<JsonPointer, String> examples = new LinkedHashMap<>();
-        found.values().stream()
-                .sorted(Comparator.comparing((Candidate each) -> -each.similarity)
-                        .thenComparing(each -> !each.pointer.toString().startsWith(oldObject))
-                        .thenComparing(each -> StringUtils.countOccurrencesOf(each.pointer.toString(), "/")))
-                .filter(each -> withoutIndexes.add(each.pointer.toString().replaceAll("/\\d+(?=/|$)", "/*")))
-                .limit(MAX_LOCATIONS_TRIED)
-                .filter(each ->
-                        finds(with(contract, each.event, Map.of(field.name(), each.pointer)), each.event, field))
-                .limit(MAX_CANDIDATES)
-                .forEach(each ->
-                        examples.put(each.pointer, show(each.event.json().at(each.pointer))));
-        return new MissingField(field, List.copyOf(examples.keySet()), examples);
+        return Comparator.comparingDouble(Candidate::similarity)
+                .reversed()
+                .thenComparing(candidate -> !candidate.pointer.toString().startsWith(oldObject))
+                .thenComparingInt(Candidate::depth);
     }
 
     private static boolean isSimilar(JsonPointer pointer, Field field) {
@@ -190,10 +232,6 @@ public class ContractDraft {
                 || rejected.violations().stream()
                         .noneMatch(violation -> violation.reason().equals(Reason.MISSING_DATA_FIELD.code(field.name()))
                                 || violation.reason().equals(Reason.INVALID_DATA_FIELD.code(field.name())));
-    }
-
-    static String adapter(String field, JsonPointer pointer) {
-        return "{ field: %s, pointer: %s }".formatted(quote(field), quote(pointer.toString()));
     }
 
     /**
@@ -274,16 +312,6 @@ public class ContractDraft {
                 .orElse(0);
     }
 
-    static String version(ValidEvent event, long number) {
-        JsonNode named = proposeVersion(event);
-        if (named != null && named.isNumber()) {
-            return "{ version: %s }".formatted(named);
-        }
-        return named == null
-                ? "{ version: %s, dataschema: %s }".formatted(number, quote(String.valueOf(event.dataschema())))
-                : "{ version: %s, name: %s }".formatted(number, named);
-    }
-
     /** The values and objects in an event's data, except the schema version and values with very long pointers. */
     private Map<JsonPointer, JsonNode> values(ValidEvent event) {
         Map<JsonPointer, JsonNode> values = new LinkedHashMap<>();
@@ -307,11 +335,5 @@ public class ContractDraft {
                 collect(node.get(i), pointer.appendIndex(i), values);
             }
         }
-    }
-
-    static String quote(String text) {
-        return text.matches("(?!(true|false|null)$)[A-Za-z/][\\w./@-]*")
-                ? text
-                : StringNode.valueOf(text).toString();
     }
 }

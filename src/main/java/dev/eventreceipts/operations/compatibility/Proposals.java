@@ -19,8 +19,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonPointer;
@@ -76,11 +74,11 @@ public class Proposals {
             return new Fix(null, true, annotationForNewListener(event, producer), null);
         }
         List<String> lines = new ArrayList<>();
-        lines.add("id: " + ContractDraft.quote(ListenerCode.proposeId(event.type())));
+        lines.add("id: " + YamlCode.quote(ListenerCode.proposeId(event.type())));
         if (producer != null) {
-            lines.add("from: [%s]".formatted(ContractDraft.quote(producer)));
+            lines.add("from: [%s]".formatted(YamlCode.quote(producer)));
         }
-        lines.add("types: [%s]".formatted(ContractDraft.quote(event.type())));
+        lines.add("types: [%s]".formatted(YamlCode.quote(event.type())));
         acceptsOfNewConsumer(event).ifPresent(lines::add);
         lines.add("# Add deliver-to with the name of a target. Without it, the events are only recorded.");
         return new Fix(null, false, String.join("\n", lines), null);
@@ -151,14 +149,14 @@ public class Proposals {
     private static Optional<String> acceptsOfNewConsumer(ValidEvent event) {
         JsonNode version = event.schemaVersion();
         boolean isDefault = version == null || version.toString().equals("1");
-        return isDefault ? Optional.empty() : Optional.of("accepts: [%s]".formatted(ContractDraft.version(event, 1)));
+        return isDefault ? Optional.empty() : Optional.of("accepts: [%s]".formatted(YamlCode.version(event, 1)));
     }
 
     private String describeNewConsumer(ValidEvent event, @Nullable String producer) {
         if (host.isStandalone()) {
             return "To subscribe to it, write a contract with types: [%s]%s."
                     .formatted(
-                            ContractDraft.quote(event.type()),
+                            YamlCode.quote(event.type()),
                             acceptsOfNewConsumer(event).map(" and "::concat).orElse(""));
         }
         return "To subscribe to it, write a method with %s.".formatted(annotationForNewListener(event, producer));
@@ -173,7 +171,6 @@ public class Proposals {
 
     /** A listener for such a provider must name its versions, even if the version is 1. */
     private boolean sendsApiVersion(@Nullable String producer) {
-
         return producers
                 .findProvider(producer)
                 .map(provider -> provider.definition().schemaVersion())
@@ -264,15 +261,15 @@ public class Proposals {
         if (contract.findVersion(event) == null) {
             long number = ContractDraft.nextNumber(contract);
             String key = number == 0 ? "accepts (the long form of versions)" : "accepts";
-            changes.add(ContractDraft.version(event, number) + " under " + key);
+            changes.add(YamlCode.version(event, number) + " under " + key);
         }
         for (MissingField missing : missingFields) {
             String field = missing.field().name();
             JsonPointer pointer = missing.likelyLocation().orElse(null);
             if (pointer != null && hasMovedWithinVersion(contract, event, missing)) {
-                changes.add(otherPointers(missing.field(), pointer) + " for the field " + field);
+                changes.add(YamlCode.otherPointers(missing.field(), pointer) + " for the field " + field);
             } else if (pointer != null) {
-                changes.add("adapt: [%s] for this version".formatted(ContractDraft.adapter(field, pointer)));
+                changes.add("adapt: [%s] for this version".formatted(YamlCode.adapter(field, pointer)));
             } else if (wouldDefaultHelp(contract, event, missing.field())) {
                 changes.add("default: null for the field " + field);
             }
@@ -290,35 +287,41 @@ public class Proposals {
         ConsumerContract proposed = propose(contract, event, toAdapt);
         if (!proposed.equals(contract)) {
             lines.add("# This replaces accepts or versions.");
-            proposed.toYaml()
-                    .lines()
-                    .dropWhile(line -> !line.equals("accepts:"))
-                    .takeWhile(line -> line.equals("accepts:") || line.startsWith(" "))
-                    .forEach(lines::add);
+            lines.addAll(YamlCode.accepts(proposed));
         }
         for (MissingField missing : missingFields) {
+            boolean isWithinVersion = hasMovedWithinVersion(contract, event, missing);
             String field = missing.field().name();
             JsonPointer likely = missing.likelyLocation().orElse(null);
-            if (likely != null) {
-                if (!toAdapt.contains(missing)) {
-                    lines.add("# Add this to the entry of %s in reads.".formatted(field));
-                    lines.add(otherPointers(missing.field(), likely));
+            if (likely == null) {
+                lines.addAll(isWithinVersion ? suggestOtherPointers(missing) : suggestAdapters(missing));
+                if (wouldDefaultHelp(contract, event, missing.field())) {
+                    lines.add("# If %s is optional, add default: null to its entry in reads.".formatted(field));
                 }
-                continue;
+            } else if (isWithinVersion) {
+                lines.add("# Add this to the entry of %s in reads.".formatted(field));
+                lines.add(YamlCode.otherPointers(missing.field(), likely));
             }
-            if (!toAdapt.contains(missing)) {
-                missing.candidates()
-                        .forEach(pointer -> lines.add("# If %s has moved there, add %s to its entry in reads."
-                                .formatted(field, otherPointers(missing.field(), pointer))));
-            } else if (!missing.candidates().isEmpty()) {
-                lines.add("# If %s has moved, add its location to the version of these events:".formatted(field));
-                missing.candidates()
-                        .forEach(pointer ->
-                                lines.add("    # adapt: [%s]".formatted(ContractDraft.adapter(field, pointer))));
-            }
-            if (wouldDefaultHelp(contract, event, missing.field())) {
-                lines.add("# If %s is optional, add default: null to its entry in reads.".formatted(field));
-            }
+        }
+        return lines;
+    }
+
+    private static List<String> suggestOtherPointers(MissingField missing) {
+        return missing.candidates().stream()
+                .map(pointer -> "# If %s has moved there, add %s to its entry in reads."
+                        .formatted(missing.field().name(), YamlCode.otherPointers(missing.field(), pointer)))
+                .toList();
+    }
+
+    private static List<String> suggestAdapters(MissingField missing) {
+        if (missing.candidates().isEmpty()) {
+            return List.of();
+        }
+        String field = missing.field().name();
+        List<String> lines = new ArrayList<>();
+        lines.add("# If %s has moved, add its location to the version of these events:".formatted(field));
+        for (JsonPointer pointer : missing.candidates()) {
+            lines.add("    # adapt: [%s]".formatted(YamlCode.adapter(field, pointer)));
         }
         return lines;
     }
@@ -330,12 +333,6 @@ public class Proposals {
         return version != null
                 && version.adapter(field.name()).isEmpty()
                 && event.json().at(field.placeIn(event.json())).isMissingNode();
-    }
-
-    private static String otherPointers(Field field, JsonPointer added) {
-        return Stream.concat(field.otherPointers().stream(), Stream.of(added))
-                .map(pointer -> ContractDraft.quote(pointer.toString()))
-                .collect(Collectors.joining(", ", "other-pointers: [", "]"));
     }
 
     private static boolean wouldDefaultHelp(ConsumerContract contract, ValidEvent event, Field field) {
