@@ -33,9 +33,6 @@ import org.springframework.stereotype.Component;
 @Component
 class Statuses {
 
-    private static final Set<IncidentKind> OF_TARGETS =
-            Set.of(IncidentKind.CONSUMER_STALLED, IncidentKind.TARGET_UNREACHABLE, IncidentKind.MESSAGES_NEED_DECISION);
-
     /** A revision that has filtered this many events, and passed none, probably has a wrong condition. */
     private static final int MANY_FILTERED = 20;
 
@@ -199,23 +196,28 @@ class Statuses {
         return contract.deliverTo() == null ? Layer.OF_CONSUMER : Layer.OF_CONSUMER_WITH_TARGET;
     }
 
-    /** The subject of an incident about rejections is the consumer, if there is one. Its causes name the producer. */
     List<Incident> selectOfProducer(List<Incident> all, String producer) {
-        return all.stream()
-                .filter(each -> each.kind() == IncidentKind.EVENTS_REJECTED && each.isOpen()
-                        ? rejections.findCauses(each).stream()
-                                .anyMatch(cause -> producer.equals(Objects.toString(cause.producer(), "")))
-                        : !OF_TARGETS.contains(each.kind()) && each.subject().equals(producer))
-                .toList();
+        return all.stream().filter(incident -> concernsProducer(incident, producer)).toList();
+    }
+
+    /** The subject of an incident about rejections is the consumer, if there is one. Its causes name the producer. */
+    private boolean concernsProducer(Incident incident, String producer) {
+        if (incident.kind() == IncidentKind.EVENTS_REJECTED && incident.isOpen()) {
+            return rejections.findCauses(incident).stream()
+                    .anyMatch(cause -> producer.equals(Objects.toString(cause.producer(), "")));
+        }
+        return !incident.isAboutMessages() && incident.subject().equals(producer);
     }
 
     static List<Incident> selectOfConsumer(List<Incident> all, ConsumerContract contract) {
-        return all.stream()
-                .filter(each -> OF_TARGETS.contains(each.kind())
-                        ? each.subject().equals(contract.deliverTo())
-                        : each.kind() == IncidentKind.EVENTS_REJECTED
-                                && each.subject().equals(contract.id()))
-                .toList();
+        return all.stream().filter(incident -> concernsConsumer(incident, contract)).toList();
+    }
+
+    private static boolean concernsConsumer(Incident incident, ConsumerContract contract) {
+        if (incident.isAboutMessages()) {
+            return incident.subject().equals(contract.deliverTo());
+        }
+        return incident.kind() == IncidentKind.EVENTS_REJECTED && incident.subject().equals(contract.id());
     }
 
     private static Instant later(Instant one, Instant other) {
