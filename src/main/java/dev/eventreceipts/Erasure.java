@@ -54,14 +54,14 @@ public record Erasure(
     }
 
     /**
-     * Selects the events to erase: by subject, by source and id, or by a text. Create it with {@link #bySubject},
+     * Selects the events to erase: by subject, by source and id, or by a search string. Create it with {@link #bySubject},
      * {@link #byEvent} or {@link #byText}, and limit it with {@link #inSource}; the components that are not used are
      * null.
      *
      * @param subject the events' {@code subject}
      * @param source the events' {@code source}; null for all sources
      * @param id the event's {@code id}
-     * @param text a text that the events contain
+     * @param text a string that the events contain
      */
     public record Scope(
             @Nullable String subject,
@@ -108,7 +108,7 @@ public record Erasure(
         }
 
         /**
-         * Selects all events whose data, subject or extensions contain a text.
+         * Selects all events whose data, subject or extensions contain a string.
          *
          * @param text 4 to 1,000 characters, compared case-insensitively
          * @return the scope
@@ -118,9 +118,9 @@ public record Erasure(
         }
 
         /**
-         * Limits this scope to one source. Always do so if the subject or the text comes from an event, because its
-         * sender could otherwise erase the events of other producers and tenants. Texts that belong to no source, such
-         * as the reasons in the audit log, are then not redacted.
+         * Limits this scope to one source. Always do so if the subject or the string comes from an event, because its
+         * sender could otherwise erase the events of other producers and tenants. Text that belongs to no source, such
+         * as the reasons in the audit log, is then not redacted.
          *
          * @param source the events' {@code source}, compared exactly, such as {@link Receipt#source()}
          * @return the limited scope
@@ -143,7 +143,7 @@ public record Erasure(
      * @param undeliveredMessages outbox messages of these events that are dismissed, and therefore never delivered
      * @param rejections rejected inputs that are deleted
      * @param openRejections how many of these rejections were open, and could still have been replayed
-     * @param quotes other occurrences of the text that are redacted: in targets' responses to other events, in reasons
+     * @param quotes other occurrences of the string that are redacted: in targets' responses to other events, in reasons
      *     in the audit log, and in jobs
      */
     public record Counts(long events, long undeliveredMessages, long rejections, long openRejections, long quotes) {}

@@ -49,13 +49,13 @@ final class SettingSources {
      */
     InvalidSetupException mistake(String message) {
         ConfigurationPropertyName key = ConfigurationPropertyName.adapt(message.split(" ", 2)[0], '.');
-        String place = Stream.iterate(key, name -> !name.isEmpty(), ConfigurationPropertyName::getParent)
+        String location = Stream.iterate(key, name -> !name.isEmpty(), ConfigurationPropertyName::getParent)
                 .flatMap(this::findAt)
                 .flatMap(property -> Stream.ofNullable(property.getOrigin()))
                 .map(origin -> origin + ": ")
                 .findFirst()
                 .orElse("");
         // A key that comes from an environment variable has lost the hyphen of its prefix.
-        return new InvalidSetupException(place + message.replace("eventreceipts.", PREFIX + "."));
+        return new InvalidSetupException(location + message.replace("eventreceipts.", PREFIX + "."));
     }
 }

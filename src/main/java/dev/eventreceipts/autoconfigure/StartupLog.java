@@ -71,16 +71,16 @@ final class StartupLog {
         hasLogged = true;
         List<String> consumers =
                 contracts.current().all().stream().map(ConsumerContract::id).toList();
-        String address = server() + environment.getProperty("server.servlet.context-path", "") + path;
+        String baseUrl = server() + environment.getProperty("server.servlet.context-path", "") + path;
         LOG.info(
                 "Event Receipts {} listens on {} {}. Database: {}, schema {}. Contracts: {}",
                 beans.getEnvironment().getProperty("spring.application.version"),
-                address,
+                baseUrl,
                 isOpen ? "for this machine only, because no credentials are configured" : "with credentials",
                 database.url(),
                 beans.getBean(Database.class).schema(),
                 consumers.isEmpty() ? "none" : String.join(", ", consumers) + " from " + contracts.origin());
-        LOG.info("Producers send to {}. Console: {}", String.join(", ", deliveryAddresses(address)), console(address));
+        LOG.info("Producers send to {}. Console: {}", String.join(", ", deliveryUrls(baseUrl)), console(baseUrl));
         describeRules();
         warnAboutAccess();
         warnAboutContracts();
@@ -131,19 +131,19 @@ final class StartupLog {
                 && producers.cloudEventsProducers().isEmpty();
     }
 
-    private List<String> deliveryAddresses(String address) {
-        List<String> addresses = new ArrayList<>();
+    private List<String> deliveryUrls(String baseUrl) {
+        List<String> urls = new ArrayList<>();
         if (!hasOnlyProviders()) {
-            addresses.add(address + "/events");
+            urls.add(baseUrl + "/events");
         }
         WebhookPaths paths = beans.getBean(WebhookPaths.class);
-        producers.providers().forEach(provider -> addresses.add(paths.describeUrl(provider, address)));
-        return addresses;
+        producers.providers().forEach(provider -> urls.add(paths.describeUrl(provider, baseUrl)));
+        return urls;
     }
 
-    private String console(String address) {
+    private String console(String baseUrl) {
         return hasConsole
-                ? address + "/console"
+                ? baseUrl + "/console"
                 : "none. It needs spring-boot-starter-thymeleaf, and event-receipts.console must not be false";
     }
 

@@ -73,7 +73,7 @@ final class ValueChecks implements BindHandler {
     }
 
     private void check(ConfigurationPropertyName key, Class<?> type, Object value) {
-        // Spring ignores a text in place of a group if another source has keys of that group.
+        // Spring ignores a string in place of a group if another source has keys of that group.
         if (isGroup(type)) {
             throw sources.mistake(key + " must be a group of keys");
         }
@@ -83,7 +83,7 @@ final class ValueChecks implements BindHandler {
         }
     }
 
-    /** A webhook may also be a text: the name of a provider. */
+    /** A webhook may also be a string: the name of a provider. */
     private static boolean isGroup(Class<?> type) {
         return type == Map.class || (type.isRecord() && type != ProviderDefinition.class);
     }

@@ -106,7 +106,7 @@ class EventPages {
             return null;
         }
         Position reached = Position.parse(page.next());
-        String next = address("cursor", page.next()) + "&shown=" + total;
+        String next = urlWith("cursor", page.next()) + "&shown=" + total;
         boolean isFull = page.items().size() == missing;
         model.addAttribute("reached", reached.time())
                 .addAttribute("more", isFull ? null : next)
@@ -135,26 +135,26 @@ class EventPages {
                 .toList();
     }
 
-    /** A filter of the current list, and the address of the list without it. */
+    /** A filter of the current list, and the URL of the list without it. */
     record Chip(String name, String value, String without) {}
 
     private static List<Chip> findChips(WebRequest request) {
         List<Chip> chips = new ArrayList<>();
         request.getParameterMap().forEach((name, values) -> {
             if (!values[0].isEmpty() && !PAGING.contains(name) && !WITHOUT_CHIP.contains(name)) {
-                chips.add(new Chip(name, values[0], address(name)));
+                chips.add(new Chip(name, values[0], urlWith(name)));
             }
         });
         return chips;
     }
 
     /** The first page of the current list, with other values of a parameter or without it. */
-    static String address(String parameter, Object... values) {
-        var address = ServletUriComponentsBuilder.fromCurrentRequest()
+    static String urlWith(String parameter, Object... values) {
+        var url = ServletUriComponentsBuilder.fromCurrentRequest()
                 .replaceQueryParam("cursor")
                 .replaceQueryParam("shown");
-        address.replaceQueryParam(parameter, values);
-        return "?" + Objects.toString(address.build().getQuery(), "");
+        url.replaceQueryParam(parameter, values);
+        return "?" + Objects.toString(url.build().getQuery(), "");
     }
 
     static List<List<EventRow>> byEvent(List<StoredReceipt> receipts) {

@@ -53,10 +53,10 @@ record IncidentCause(String reason, String consumer, String type, String schemaV
         return RejectionFilter.ALL.withCause(reason, consumer, producer, onlyType, schemaVersion);
     }
 
-    /** The address of the page, relative to the context path. */
-    public String address(String path) {
+    /** The URL of the page, relative to the context path. */
+    public String path(String suffix) {
         String query = "?reason={reason}&consumer={consumer}&type={type}&schemaVersion={version}&producer={name}";
-        return UriComponentsBuilder.fromUriString("/console/incident" + path + query)
+        return UriComponentsBuilder.fromUriString("/console/incident" + suffix + query)
                 .build(reason, consumer, type, schemaVersion, producer)
                 .toString();
     }

@@ -90,9 +90,9 @@ class IncidentDiagnosis {
             List<Rejection> newest,
             List<ValidEvent> samples,
             Model model) {
-        Violation obstacle = contract.findObstacle(samples.get(0));
-        if (obstacle != null) { // The violation names the fix.
-            model.addAttribute("why", obstacle);
+        Violation violation = contract.findObstacle(samples.get(0));
+        if (violation != null) { // The violation names the fix.
+            model.addAttribute("why", violation);
             return;
         }
         List<MissingField> missingFields = proposal.proposeChange(contract, samples, model);

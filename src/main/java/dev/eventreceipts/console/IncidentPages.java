@@ -61,7 +61,7 @@ class IncidentPages {
     @GetMapping("/incidents")
     String closed(OffsetPaging paging, Model model) {
         Page<Incident> page = paging.cut(incidents.findClosedSince(Instant.EPOCH));
-        model.addAttribute("incidents", page.items()).addAttribute("next", OverviewPage.nextAddress(page));
+        model.addAttribute("incidents", page.items()).addAttribute("next", OverviewPage.nextPageUrl(page));
         return "closed-incidents";
     }
 
@@ -76,7 +76,7 @@ class IncidentPages {
                 .addAttribute(
                         "title",
                         rejected.isEmpty() ? incident.title() : rejected.get(0).title())
-                .addAttribute("address", addressOf(id))
+                .addAttribute("pagePath", pathOf(id))
                 .addAttribute("groups", rejected)
                 .addAttribute("count", rejected.size() == 1 ? rejected.get(0).count() : incident.count());
         rejected.stream()
@@ -105,7 +105,7 @@ class IncidentPages {
                 .or(() -> groups.find(cause.toRejectionCause(), Resolution.RESOLVED, Resolution.DISMISSED))
                 .orElseThrow(() -> ProblemException.notFound("incident"));
         model.addAttribute("title", group.title())
-                .addAttribute("address", cause.address(""))
+                .addAttribute("pagePath", cause.path(""))
                 .addAttribute("count", group.count());
         diagnosis.describe(group, model);
         addReplay(cause.incidentKey(), group.firstSeenAt(), Instant.MAX, model);
@@ -153,17 +153,17 @@ class IncidentPages {
     String dismissGap(
             @PathVariable UUID id, @RequestParam(required = false) @Nullable Long count, @RequestParam String reason) {
         boolean isClosed = incidents.dismiss(id, count, Operators.actingAs(null), reason);
-        return "redirect:" + addressOf(id) + (isClosed ? "" : "?changed=true");
+        return "redirect:" + pathOf(id) + (isClosed ? "" : "?changed=true");
     }
 
     private String findPage(IncidentCause cause) {
         return incidents
                 .findOpen(cause.toRejectionCause())
-                .map(open -> addressOf(open.id()))
-                .orElse(cause.address(""));
+                .map(open -> pathOf(open.id()))
+                .orElse(cause.path(""));
     }
 
-    static String addressOf(UUID incident) {
+    static String pathOf(UUID incident) {
         return "/console/incidents/" + incident;
     }
 }

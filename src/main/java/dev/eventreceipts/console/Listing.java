@@ -39,8 +39,8 @@ record Listing<T>(String columns, Function<Paging, Page<T>> pages) {
 
     void addLinks(@Nullable String next, boolean hasRows, Model model) {
         model.addAttribute("listing", this)
-                .addAttribute("older", next == null ? null : EventPages.address("cursor", next))
-                .addAttribute("export", hasRows ? EventPages.address("export", "") : null);
+                .addAttribute("older", next == null ? null : EventPages.urlWith("cursor", next))
+                .addAttribute("export", hasRows ? EventPages.urlWith("export", "") : null);
     }
 
     /** Holds one page at a time, and no transaction. Throws an exception when the client disconnects. */

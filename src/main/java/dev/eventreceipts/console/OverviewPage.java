@@ -80,7 +80,7 @@ class OverviewPage {
         addStatuses(targets, model);
         model.addAttribute("open", open)
                 .addAttribute("rejected", open.rejected())
-                .addAttribute("next", nextAddress(open.page()))
+                .addAttribute("next", nextPageUrl(open.page()))
                 .addAttribute(
                         "closed",
                         incidents
@@ -138,7 +138,7 @@ class OverviewPage {
         return byTarget;
     }
 
-    static @Nullable String nextAddress(Page<?> page) {
-        return page.next() == null ? null : EventPages.address("cursor", page.next());
+    static @Nullable String nextPageUrl(Page<?> page) {
+        return page.next() == null ? null : EventPages.urlWith("cursor", page.next());
     }
 }

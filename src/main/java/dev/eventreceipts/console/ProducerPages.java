@@ -33,7 +33,7 @@ class ProducerPages {
     private final EventTypes types;
     private final Incidents incidents;
     private final RejectionGroups rejections;
-    private final boolean consoleHasOwnAddress;
+    private final boolean consoleHasOwnUrl;
 
     ProducerPages(
             Producers producers,
@@ -49,7 +49,7 @@ class ProducerPages {
         this.types = types;
         this.incidents = incidents;
         this.rejections = rejections;
-        this.consoleHasOwnAddress = notifications.consoleUrl() != null;
+        this.consoleHasOwnUrl = notifications.consoleUrl() != null;
     }
 
     /** How a producer's first event can be sent. */
@@ -95,7 +95,7 @@ class ProducerPages {
                                     .distinct()
                                     .count())
                     .addAttribute("unhandled", page.items())
-                    .addAttribute("next", OverviewPage.nextAddress(page));
+                    .addAttribute("next", OverviewPage.nextPageUrl(page));
         } else if (producers.all().isEmpty()) {
             model.addAttribute("setup", describeAll().get(0));
         }
@@ -142,9 +142,9 @@ class ProducerPages {
         return isGitHub ? FirstEvent.GITHUB : FirstEvent.OTHER_PROVIDER;
     }
 
-    /** Only the path if the console has an address of its own, because producers may not reach its host. */
+    /** Only the path if the console has a URL of its own, because producers may not reach its host. */
     private String receiverUrl() {
         UriComponents url = ServletUriComponentsBuilder.fromCurrentContextPath().build();
-        return consoleHasOwnAddress ? Objects.toString(url.getPath(), "") : url.toUriString();
+        return consoleHasOwnUrl ? Objects.toString(url.getPath(), "") : url.toUriString();
     }
 }

@@ -65,7 +65,7 @@ class ReplayPage {
             @RequestParam Job.State state,
             @RequestParam(required = false) @Nullable UUID incident) {
         replays.changeState(id, state, Operators.actingAs(null), null);
-        return "redirect:" + (incident == null ? "/console/replay/" + id : IncidentPages.addressOf(incident));
+        return "redirect:" + (incident == null ? "/console/replay/" + id : IncidentPages.pathOf(incident));
     }
 
     private String show(Selection selection, Model model) {

@@ -151,9 +151,9 @@ public class Rejection implements Sized {
     @SuppressWarnings("NullAway.Init")
     protected Rejection() {}
 
-    /** A hash that an index holds instead of texts that may be too long for it. Null counts as an empty text. */
-    public static long hash(@Nullable String... texts) {
-        String all = Stream.of(texts).map(text -> Objects.toString(text, "")).collect(Collectors.joining("\n"));
+    /** A hash that an index holds instead of strings that may be too long for it. Null counts as an empty string. */
+    public static long hash(@Nullable String... values) {
+        String all = Stream.of(values).map(value -> Objects.toString(value, "")).collect(Collectors.joining("\n"));
         return ByteBuffer.wrap(DigestUtils.md5Digest(all.getBytes(StandardCharsets.UTF_8)))
                 .getLong();
     }

@@ -146,7 +146,7 @@ public class RejectionStore {
                 .column("headers", String.class, each -> json(each.delivery().headers()))
                 .column("webhook_context", String.class, each -> storable(each.delivery().webhook().toJson()))
                 .column("body", byte[].class, each -> each.delivery().body())
-                .column("size", Long.class, each -> each.delivery().size());
+                .column("size", Integer.class, each -> each.delivery().size());
     }
 
     /** Hashes the values as they are stored, so that the cause that is read from a row has the same hash. */

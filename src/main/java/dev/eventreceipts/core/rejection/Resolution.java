@@ -18,12 +18,12 @@ public enum Resolution {
     @EnumeratedValue
     private final String text = name().toLowerCase(Locale.ROOT);
 
-    /** The reverse of {@link #toString}; empty if the text is unknown. */
+    /** The reverse of {@link #toString}; empty if the string is unknown. */
     public static Optional<Resolution> fromText(String text) {
         return Stream.of(values()).filter(each -> each.text.equals(text)).findFirst();
     }
 
-    /** The text in responses and in the table. */
+    /** The name in responses and in the table. */
     @JsonValue
     @Override
     public String toString() {

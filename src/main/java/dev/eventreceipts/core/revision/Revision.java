@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param number from 1, for each consumer
  * @param at when it became active
  * @param text the contract in YAML; empty if the consumer ends here
- * @param schemas the texts of the schemas that it names
+ * @param schemas the contents of the schemas that it names
  * @param source where the contract is declared
  * @param undeclaredSince since when no running instance declares the consumer; null while one does
  */

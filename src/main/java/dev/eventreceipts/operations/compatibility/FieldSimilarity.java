@@ -22,7 +22,7 @@ record FieldSimilarity(String field, JsonPointer oldPointer, JsonNode oldValue) 
     /** A name such as {@code id} or {@code type} says little without the name of its object. */
     private static final int MAX_VAGUE_NAME = 4;
 
-    /** The letters and digits of a text, without the prefix of an id such as {@code sub_1MhUT}. */
+    /** The letters and digits of a string, without the prefix of an id such as {@code sub_1MhUT}. */
     private static final Pattern VARYING_PART = Pattern.compile("(?U)(?<!\\p{Alnum})(?!^[a-z]+[_-])\\p{Alnum}+");
 
     double rate(JsonPointer pointer, JsonNode value) {

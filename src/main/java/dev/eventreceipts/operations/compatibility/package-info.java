@@ -1,7 +1,7 @@
 /**
  * Helps a developer to change a contract when events are rejected.
  *
- * <p>{@link ContractDraft} and {@link Proposals} propose the change, as YAML or as a listener's annotations.
+ * <p>{@link ContractDraft} and {@link Proposals} propose the change, as {@link YamlCode} or as {@link ListenerCode}.
  * {@link CompatibilityCheck} tries a candidate contract on recorded events and open rejections.
  */
 @NullMarked

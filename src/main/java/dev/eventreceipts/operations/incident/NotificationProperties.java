@@ -7,7 +7,7 @@ import org.springframework.util.Assert;
 /**
  * The link in notifications about incidents.
  *
- * @param consoleUrl the address at which operators open the console, such as {@code https://receipts.example/console}
+ * @param consoleUrl the URL at which operators open the console, such as {@code https://receipts.example/console}
  */
 @ConfigurationProperties("event-receipts")
 public record NotificationProperties(@Nullable String consoleUrl) {

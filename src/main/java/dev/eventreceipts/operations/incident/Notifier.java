@@ -62,13 +62,15 @@ class Notifier {
         List<Incident> result = new ArrayList<>();
         for (Incident incident : incidents) {
             boolean isDue = incident.unsentEvent() == null && isDue(incident, now);
-            int place = isDue && incident.notified() == Notified.NOTHING
-                    ? active.merge(limitOf(incident), 1, Integer::sum)
-                    : 0;
-            result.add(
-                    isDue && place <= MAX_PER_SUBJECT
-                            ? addNotification(incident, place == MAX_PER_SUBJECT, now)
-                            : incident);
+            if (!isDue) {
+                result.add(incident);
+            } else if (incident.notified() != Notified.NOTHING) { // It already counts towards the limit.
+                result.add(addNotification(incident, false, now));
+            } else {
+                int count = active.merge(limitOf(incident), 1, Integer::sum);
+                boolean reachesLimit = count == MAX_PER_SUBJECT;
+                result.add(count > MAX_PER_SUBJECT ? incident : addNotification(incident, reachesLimit, now));
+            }
         }
         return result;
     }

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an erasure searches for, as its job stores it until it ends. A text is stored as a hash. A subject and an id
+ * What an erasure searches for, as its job stores it until it ends. A search string is stored as a hash. A subject and an id
  * stay readable, because indexes find their events.
  */
 record Criterion(
@@ -27,7 +27,7 @@ record Criterion(
         return new Criterion(scope.subject(), scope.source(), scope.id(), text == null ? null : SearchText.from(text));
     }
 
-    /** Whether a subject or a text is searched everywhere, also in texts that belong to no source. */
+    /** Whether a subject or a string is searched everywhere, also in text that belongs to no source. */
     boolean coversAllSources() {
         return source == null;
     }

@@ -20,12 +20,12 @@ import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a text by its hash, so that a job's row and its backups never contain the text. A rolling checksum picks the
- * few places where the text may occur (Rabin-Karp), and a salted SHA-256 decides. Case is ignored.
+ * Finds a string by its hash, so that a job's row and its backups never contain the string. A rolling checksum picks the
+ * few positions where the string may occur (Rabin-Karp), and a salted SHA-256 decides. Case is ignored.
  *
  * <p>The search also decodes JSON escapes, percent-encoding, Base64, gzip and deflate.
  *
- * @param checksum only 16 bits, which tell little about the text
+ * @param checksum only 16 bits, which tell little about the string
  */
 record SearchText(int length, short checksum, String salt, String hash) {
 

@@ -48,7 +48,7 @@ public enum EventOutcome {
                 .orElseThrow();
     }
 
-    /** @throws ProblemException with 400 if the text is not the name of an outcome in lower case */
+    /** @throws ProblemException with 400 if the string is not the name of an outcome in lower case */
     static EventOutcome parse(String text) {
         List<String> names = Stream.of(values()).map(EventOutcome::toString).toList();
         ProblemType.INVALID_PARAMETER.throwIf(

@@ -54,7 +54,7 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
      */
     void beginWriting(JdbcTemplate jdbc, Duration lockTimeout);
 
-    /** The placeholder of a text that goes into a column of the type {@code json}. */
+    /** The placeholder of a string that goes into a column of the type {@code json}. */
     String jsonPlaceholder();
 
     /** See {@link SqlWriter#claim}. */

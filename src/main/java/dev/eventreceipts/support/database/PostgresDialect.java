@@ -217,7 +217,7 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     /**
      * Locks the rows in the order of their keys; an update alone would lock them in the order of its plan. It has no
      * join, because in a table that was analyzed while empty, PostgreSQL compared every row with every other: 13 s for
-     * 3,000 rows. Instead, {@code width_bucket} finds a row's place in the arrays by a binary search in the keys.
+     * 3,000 rows. Instead, {@code width_bucket} finds a row's index in the arrays by a binary search in the keys.
      */
     static <T> void updateInOneStatement(JdbcTemplate jdbc, Rows<T> rows, String assignments, String condition) {
         SqlArrayValue keys = SqlValues.ids(rows.itemsByKey().keySet());

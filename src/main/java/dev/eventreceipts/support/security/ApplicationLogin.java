@@ -48,7 +48,7 @@ public class ApplicationLogin implements Filter {
         }
     }
 
-    /** Whether the application has security rules, and they do not apply to the receiver's addresses. */
+    /** Whether the application has security rules, and they do not apply to the receiver's URLs. */
     public boolean isBypassed() {
         return isAvailable && !security.authorities().isSet();
     }

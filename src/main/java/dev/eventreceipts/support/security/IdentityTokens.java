@@ -90,7 +90,7 @@ public final class IdentityTokens {
                 || Boolean.TRUE.equals(claims.getClaim("email_verified")) && subject.equals(claims.getClaim("email"));
     }
 
-    /** Reads the address of the keys from the issuer's configuration (OpenID Connect Discovery 1.0 section 4). */
+    /** Reads the URL of the keys from the issuer's configuration (OpenID Connect Discovery 1.0 section 4). */
     private Resource loadKeys(URL configuration) throws IOException {
         isUnreachable = true;
         try {

@@ -65,7 +65,7 @@ class OperatorPasswords extends BCryptPasswordEncoder {
      */
     boolean matches(String network, String digest, BooleanSupplier comparison) {
         Client client = findClient(network);
-        // Requests that wait behind their own client leave half of the places to other clients.
+        // Requests that wait behind their own client leave half of the queue to other clients.
         return holding(client.turn, MAX_WAITING / 2, () -> {
             // The attempt counts as a failure until it succeeds: even a full queue reveals that the cache has missed.
             ConsumptionProbe attempt = client.failures.tryConsumeAndReturnRemaining(1);

@@ -11,8 +11,8 @@ import org.springframework.web.servlet.HandlerInterceptor;
 
 /**
  * Limits operators' concurrent requests according to the heap size, so that queries cannot use up the memory that
- * deliveries need. Further requests wait, and get 503 after a timeout. A quarter of the places is reserved for
- * administrators, because a client that reads slowly keeps its place for as long as it likes.
+ * deliveries need. Further requests wait, and get 503 after a timeout. A quarter of the permits is reserved for
+ * administrators, because a client that reads slowly keeps its permit for as long as it likes.
  */
 class ConcurrencyLimit implements HandlerInterceptor {
 
@@ -27,9 +27,9 @@ class ConcurrencyLimit implements HandlerInterceptor {
 
     /** @param heap in bytes */
     ConcurrencyLimit(long heap, Duration timeout) {
-        int places = (int) Math.max(MIN_REQUESTS, Math.min(heap / HEAP_PER_REQUEST, 1_000));
-        this.running = new Semaphore(places, true);
-        this.runningForViewers = new Semaphore(places - places / 4, true);
+        int permits = (int) Math.max(MIN_REQUESTS, Math.min(heap / HEAP_PER_REQUEST, 1_000));
+        this.running = new Semaphore(permits, true);
+        this.runningForViewers = new Semaphore(permits - permits / 4, true);
         this.timeout = timeout;
     }
 

@@ -21,7 +21,7 @@ public final class Links {
                 : path;
     }
 
-    /** The address of everything about one event. */
+    /** The URL of everything about one event. */
     public static String toEvent(String source, String id) {
         return to("/events?source=" + UriUtils.encode(source, StandardCharsets.UTF_8) + "&id="
                 + UriUtils.encode(id, StandardCharsets.UTF_8));

@@ -67,7 +67,7 @@ public class OperatorTexts extends RequestBodyAdviceAdapter {
      * Checks every text in the JSON form of a value.
      *
      * @param name the name of the value in the error message
-     * @throws ProblemException with 400 if a text is not allowed
+     * @throws ProblemException with 400 if a string is not allowed
      */
     public static void checkAllTexts(String name, Object value) {
         checkTree(name, JsonMapper.shared().valueToTree(value));

@@ -7,7 +7,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.Sort.Direction;
 
-/** A position in a listing, which is sorted by time and then by id. As text, it is a cursor. */
+/** A position in a listing, which is sorted by time and then by id. As a string, it is a cursor. */
 public record Position(Instant time, UUID id) {
 
     /** Before all rows. */
@@ -32,7 +32,7 @@ public record Position(Instant time, UUID id) {
 
     /** The order of a listing that is read in this direction. */
     public static Comparator<Position> order(Direction direction) {
-        // Databases sort ids like their texts. UUID.compareTo does not, because it compares signed numbers.
+        // Databases sort ids like their strings. UUID.compareTo does not, because it compares signed numbers.
         Comparator<Position> ascending =
                 Comparator.comparing(Position::time).thenComparing(position -> position.id.toString());
         return direction.isAscending() ? ascending : ascending.reversed();

@@ -20,11 +20,11 @@ public interface Sized {
         return rows.stream().mapToLong(Sized::payloadBytes).sum() >= MAX_PAYLOAD_BYTES;
     }
 
-    /** The characters of all texts together. */
-    static long lengthOf(@Nullable String... texts) {
+    /** The characters of all strings together. */
+    static long lengthOf(@Nullable String... strings) {
         long length = 0;
-        for (String text : texts) {
-            length += text == null ? 0 : text.length();
+        for (String string : strings) {
+            length += string == null ? 0 : string.length();
         }
         return length;
     }

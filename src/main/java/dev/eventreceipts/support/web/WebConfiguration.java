@@ -85,7 +85,7 @@ class WebConfiguration implements WebMvcConfigurer {
         configurer.strategies(List.of(WebConfiguration::acceptedMediaTypes));
     }
 
-    /** {@code Accept} chooses between representations of one address, and never causes a 406. */
+    /** {@code Accept} chooses between representations of one URL, and never causes a 406. */
     private static List<MediaType> acceptedMediaTypes(NativeWebRequest request) {
         List<MediaType> types = new ArrayList<>();
         try {
