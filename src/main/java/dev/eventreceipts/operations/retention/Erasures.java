@@ -138,7 +138,41 @@ public class Erasures implements JobKind<Criterion> {
         return true;
     }
 
-    /** A cursor is the ordinal of a {@link Table}, a hyphen, and the last key that was read there. */
+    /**
+     * Where the next step continues. As a string, it must have the form that {@link Paging} accepts: a number, a hyphen
+     * and a UUID.
+     *
+     * @param lastKey the last key that was read in the table
+     */
+    private record Cursor(Table table, UUID lastKey) {
+
+        static Cursor startOf(Table table) {
+            return new Cursor(table, Eraser.HIGHEST_KEY);
+        }
+
+        static Cursor parse(String cursor) {
+            String[] parts = cursor.split("-", 2);
+            return new Cursor(TABLES.get(Integer.parseInt(parts[0])), UUID.fromString(parts[1]));
+        }
+
+        /**
+         * @param reachedKey null if the table has been read to its end
+         * @return null after the last table
+         */
+        @Nullable Cursor advanceTo(@Nullable UUID reachedKey) {
+            if (reachedKey != null) {
+                return new Cursor(table, reachedKey);
+            }
+            int nextTable = TABLES.indexOf(table) + 1;
+            return nextTable < TABLES.size() ? startOf(TABLES.get(nextTable)) : null;
+        }
+
+        @Override
+        public String toString() {
+            return TABLES.indexOf(table) + "-" + lastKey;
+        }
+    }
+
     @Override
     public Step findNextStep(Job job, Criterion criterion, Paging paging) {
         if (job.skipsNextItem()) { // An erasure that has skipped rows must not count as finished.
@@ -147,13 +181,11 @@ public class Erasures implements JobKind<Criterion> {
                     clock.instant());
             return new Step(List.of(), null, List::of);
         }
-        String[] cursor = Objects.requireNonNullElse(paging.cursor(), toCursor(0, Eraser.HIGHEST_KEY))
-                .split("-", 2);
-        int table = Integer.parseInt(cursor[0]);
+        Cursor start = paging.cursor() == null ? Cursor.startOf(TABLES.get(0)) : Cursor.parse(paging.cursor());
         Findings found = new Findings(criterion);
-        UUID last = eraser.search(TABLES.get(table), UUID.fromString(cursor[1]), found, SEARCH_IN_STEP, paging.size());
-        String nextTable = table + 1 < TABLES.size() ? toCursor(table + 1, Eraser.HIGHEST_KEY) : null;
-        return new Step(List.of(), last == null ? nextTable : toCursor(table, last), () -> {
+        UUID reachedKey = eraser.search(start.table(), start.lastKey(), found, SEARCH_IN_STEP, paging.size());
+        Cursor next = start.advanceTo(reachedKey);
+        return new Step(List.of(), next == null ? null : next.toString(), () -> {
             if (paging.cursor() == null) {
                 audit.add(job.operator(), "erase-start", path(job.id()), job.reason(), "running");
             }
@@ -163,10 +195,6 @@ public class Erasures implements JobKind<Criterion> {
 
     static String path(UUID id) {
         return "/erasures/" + id;
-    }
-
-    private static String toCursor(int table, UUID key) {
-        return table + "-" + key;
     }
 
     /** The audit entry documents the decision that these messages and rejections will never reach their consumers. */
