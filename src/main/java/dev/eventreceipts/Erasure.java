@@ -54,9 +54,9 @@ public record Erasure(
     }
 
     /**
-     * Selects the events to erase: by subject, by source and id, or by a search string. Create it with {@link #bySubject},
-     * {@link #byEvent} or {@link #byText}, and limit it with {@link #inSource}; the components that are not used are
-     * null.
+     * Selects the events to erase: by subject, by source and id, or by a search string. Create it with
+     * {@link #bySubject}, {@link #byEvent} or {@link #byText}, and limit it with {@link #inSource}; the components that
+     * are not used are null.
      *
      * @param subject the events' {@code subject}
      * @param source the events' {@code source}; null for all sources
@@ -143,8 +143,8 @@ public record Erasure(
      * @param undeliveredMessages outbox messages of these events that are dismissed, and therefore never delivered
      * @param rejections rejected inputs that are deleted
      * @param openRejections how many of these rejections were open, and could still have been replayed
-     * @param quotes other occurrences of the string that are redacted: in targets' responses to other events, in reasons
-     *     in the audit log, and in jobs
+     * @param quotes other occurrences of the string that are redacted: in targets' responses to other events, in
+     *     reasons in the audit log, and in jobs
      */
     public record Counts(long events, long undeliveredMessages, long rejections, long openRejections, long quotes) {}
 

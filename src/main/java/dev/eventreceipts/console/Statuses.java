@@ -197,7 +197,9 @@ class Statuses {
     }
 
     List<Incident> selectOfProducer(List<Incident> all, String producer) {
-        return all.stream().filter(incident -> concernsProducer(incident, producer)).toList();
+        return all.stream()
+                .filter(incident -> concernsProducer(incident, producer))
+                .toList();
     }
 
     /** The subject of an incident about rejections is the consumer, if there is one. Its causes name the producer. */
@@ -210,14 +212,17 @@ class Statuses {
     }
 
     static List<Incident> selectOfConsumer(List<Incident> all, ConsumerContract contract) {
-        return all.stream().filter(incident -> concernsConsumer(incident, contract)).toList();
+        return all.stream()
+                .filter(incident -> concernsConsumer(incident, contract))
+                .toList();
     }
 
     private static boolean concernsConsumer(Incident incident, ConsumerContract contract) {
         if (incident.isAboutMessages()) {
             return incident.subject().equals(contract.deliverTo());
         }
-        return incident.kind() == IncidentKind.EVENTS_REJECTED && incident.subject().equals(contract.id());
+        return incident.kind() == IncidentKind.EVENTS_REJECTED
+                && incident.subject().equals(contract.id());
     }
 
     private static Instant later(Instant one, Instant other) {

@@ -136,7 +136,10 @@ public class RejectionStore {
                 .column("unhandled", Boolean.class, this::isUnhandled)
                 // What could be read of the event
                 .column("source", String.class, each -> storable(each.event().source()))
-                .column("source_hash", Long.class, each -> Rejection.hash(storable(each.event().source())))
+                .column(
+                        "source_hash",
+                        Long.class,
+                        each -> Rejection.hash(storable(each.event().source())))
                 .column("event_id", String.class, each -> storable(each.event().id()))
                 .column("type", String.class, each -> indexable(each.event().type()))
                 .column("subject", String.class, each -> storable(each.event().subject()))
@@ -144,7 +147,10 @@ public class RejectionStore {
                 // The input
                 .column("producer", String.class, each -> each.delivery().producer())
                 .column("headers", String.class, each -> json(each.delivery().headers()))
-                .column("webhook_context", String.class, each -> storable(each.delivery().webhook().toJson()))
+                .column(
+                        "webhook_context",
+                        String.class,
+                        each -> storable(each.delivery().webhook().toJson()))
                 .column("body", byte[].class, each -> each.delivery().body())
                 .column("size", Integer.class, each -> each.delivery().size());
     }

@@ -129,7 +129,8 @@ public class ContractDraft {
     /** No sample has the field, although the last accepted event had it, or no such event is known. */
     private static boolean mayDefaultHideMove(
             ConsumerContract contract, Field field, List<ValidEvent> samples, JsonNode before) {
-        boolean wasAbsentBefore = !before.isMissingNode() && before.at(field.placeIn(before)).isMissingNode();
+        boolean wasAbsentBefore =
+                !before.isMissingNode() && before.at(field.placeIn(before)).isMissingNode();
         return !wasAbsentBefore && samples.stream().allMatch(event -> isAbsent(contract, event, field));
     }
 

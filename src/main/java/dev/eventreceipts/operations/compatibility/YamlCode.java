@@ -56,6 +56,8 @@ final class YamlCode {
     }
 
     static String quote(String value) {
-        return NEEDS_NO_QUOTES.matcher(value).matches() ? value : StringNode.valueOf(value).toString();
+        return NEEDS_NO_QUOTES.matcher(value).matches()
+                ? value
+                : StringNode.valueOf(value).toString();
     }
 }

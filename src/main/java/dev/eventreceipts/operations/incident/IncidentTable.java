@@ -79,7 +79,9 @@ class IncidentTable {
 
     /** How often incidents have been stored. */
     long readVersion() {
-        return jdbc.sql("select version from event_receipts_watcher").query(Long.class).single();
+        return jdbc.sql("select version from event_receipts_watcher")
+                .query(Long.class)
+                .single();
     }
 
     /** Inserts or replaces incidents. Returns false and stores nothing if the version has changed since it was read. */

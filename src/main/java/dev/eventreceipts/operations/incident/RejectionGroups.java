@@ -209,7 +209,8 @@ public class RejectionGroups implements IncidentDetector {
     }
 
     List<Group> findOf(Incident incident) {
-        return read(findCauses(incident), OffsetPaging.first(MAX_GROUPS_PER_INCIDENT)).items();
+        return read(findCauses(incident), OffsetPaging.first(MAX_GROUPS_PER_INCIDENT))
+                .items();
     }
 
     /** Sorts incidents as {@link RejectionQueries#countOpenByCause} sorts their causes. */

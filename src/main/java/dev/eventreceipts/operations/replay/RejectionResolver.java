@@ -23,8 +23,8 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
 /**
- * Closes rejections that have become {@linkplain DryRun#isResolvable resolvable} without a replay, because the producer has
- * sent their events again. It cycles through all open rejections in the background, so that deliveries do no extra
+ * Closes rejections that have become {@linkplain DryRun#isResolvable resolvable} without a replay, because the producer
+ * has sent their events again. It cycles through all open rejections in the background, so that deliveries do no extra
  * work.
  */
 @Component
@@ -96,8 +96,8 @@ public class RejectionResolver {
 
     /**
      * Finds the rejections whose consumer has recorded an event with the same source and id since they were last seen.
-     * A rejection's row is read only if its event has a receipt, which is rare. The rows are scattered over the table, and
-     * reading them all would push the index that deliveries need out of the database's cache.
+     * A rejection's row is read only if its event has a receipt, which is rare. The rows are scattered over the table,
+     * and reading them all would push the index that deliveries need out of the database's cache.
      */
     private List<UUID> findWithLaterReceipt(List<UUID> rejectionIds) {
         Map<UUID, List<Recording>> byEvent = ledger.findRecordings(rejectionIds).stream()

@@ -4,8 +4,8 @@
  * <p>{@code Replayer} replays rejections, and {@code DryRun} decides whether a rejection may be closed.
  * {@code StoredEvents} reads a period, and {@code EventReplayer} replays it. An operator's replay of many inputs is a
  * job ({@code ReplayJobs}, {@code ReplaySteps}). Two periodic tasks need no operator: {@code DeploymentReplay} replays
- * what a listener has rejected and accepts after a deployment ({@code ListenerRejections}, {@code UnfitMessages}), and {@code RejectionResolver} closes the rejections
- * whose events the producer has sent again.
+ * what a listener has rejected and accepts after a deployment ({@code ListenerRejections}, {@code UnfitMessages}), and
+ * {@code RejectionResolver} closes the rejections whose events the producer has sent again.
  */
 @NullMarked
 package dev.eventreceipts.operations.replay;

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an erasure searches for, as its job stores it until it ends. A search string is stored as a hash. A subject and an id
- * stay readable, because indexes find their events.
+ * What an erasure searches for, as its job stores it until it ends. A search string is stored as a hash. A subject and
+ * an id stay readable, because indexes find their events.
  */
 record Criterion(
         @Nullable String subject,

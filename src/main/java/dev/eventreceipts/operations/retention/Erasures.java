@@ -159,7 +159,8 @@ public class Erasures implements JobKind<Criterion> {
          * @param reachedKey null if the table has been read to its end
          * @return null after the last table
          */
-        @Nullable Cursor advanceTo(@Nullable UUID reachedKey) {
+        @Nullable
+        Cursor advanceTo(@Nullable UUID reachedKey) {
             if (reachedKey != null) {
                 return new Cursor(table, reachedKey);
             }

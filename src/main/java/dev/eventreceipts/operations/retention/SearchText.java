@@ -20,8 +20,8 @@ import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a string by its hash, so that a job's row and its backups never contain the string. A rolling checksum picks the
- * few positions where the string may occur (Rabin-Karp), and a salted SHA-256 decides. Case is ignored.
+ * Finds a string by its hash, so that a job's row and its backups never contain the string. A rolling checksum picks
+ * the few positions where the string may occur (Rabin-Karp), and a salted SHA-256 decides. Case is ignored.
  *
  * <p>The search also decodes JSON escapes, percent-encoding, Base64, gzip and deflate.
  *
