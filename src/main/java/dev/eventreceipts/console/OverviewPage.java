@@ -10,6 +10,7 @@ import dev.eventreceipts.outbound.outbox.TargetFailures;
 import dev.eventreceipts.outbound.outbox.TargetReports;
 import dev.eventreceipts.outbound.outbox.TargetStatus;
 import dev.eventreceipts.support.web.CappedCount;
+import dev.eventreceipts.support.web.OffsetPaging;
 import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.Paging;
 import jakarta.servlet.http.HttpServletResponse;
@@ -60,7 +61,7 @@ class OverviewPage {
 
     /** @param wasUnused true if the page polls for the first event, which changes all of it */
     @GetMapping("/console")
-    String overview(Paging paging, boolean wasUnused, Model model, HttpServletResponse response) {
+    String overview(OffsetPaging paging, boolean wasUnused, Model model, HttpServletResponse response) {
         OpenIncidents open = incidents.findOpen(paging);
         boolean hasReceipts = !receipts.search().read(Paging.first(1)).items().isEmpty();
         List<TargetStatus> targets = reports.findAll();
@@ -79,7 +80,7 @@ class OverviewPage {
         addStatuses(targets, model);
         model.addAttribute("open", open)
                 .addAttribute("rejected", open.rejected())
-                .addAttribute("next", nextAddress(open.page()))
+                .addAttribute("next", nextPageUrl(open.page()))
                 .addAttribute(
                         "closed",
                         incidents
@@ -137,7 +138,7 @@ class OverviewPage {
         return byTarget;
     }
 
-    static @Nullable String nextAddress(Page<?> page) {
-        return page.next() == null ? null : EventPages.address("cursor", page.next());
+    static @Nullable String nextPageUrl(Page<?> page) {
+        return page.next() == null ? null : EventPages.urlWith("cursor", page.next());
     }
 }

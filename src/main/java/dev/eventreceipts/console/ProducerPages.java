@@ -11,7 +11,7 @@ import dev.eventreceipts.operations.incident.Incidents;
 import dev.eventreceipts.operations.incident.NotificationProperties;
 import dev.eventreceipts.operations.incident.RejectionGroups;
 import dev.eventreceipts.operations.search.EventTypes;
-import dev.eventreceipts.support.web.Paging;
+import dev.eventreceipts.support.web.OffsetPaging;
 import dev.eventreceipts.support.web.ProblemException;
 import java.util.List;
 import java.util.Objects;
@@ -33,7 +33,7 @@ class ProducerPages {
     private final EventTypes types;
     private final Incidents incidents;
     private final RejectionGroups rejections;
-    private final boolean consoleHasOwnAddress;
+    private final boolean consoleHasOwnUrl;
 
     ProducerPages(
             Producers producers,
@@ -49,7 +49,7 @@ class ProducerPages {
         this.types = types;
         this.incidents = incidents;
         this.rejections = rejections;
-        this.consoleHasOwnAddress = notifications.consoleUrl() != null;
+        this.consoleHasOwnUrl = notifications.consoleUrl() != null;
     }
 
     /** How a producer's first event can be sent. */
@@ -79,7 +79,7 @@ class ProducerPages {
 
     /** @param name null for the event types of all producers, also of those that are no longer configured */
     @GetMapping("/console/producer")
-    String producer(@RequestParam(required = false) @Nullable String name, Paging paging, Model model) {
+    String producer(@RequestParam(required = false) @Nullable String name, OffsetPaging paging, Model model) {
         model.addAttribute("name", name).addAttribute("types", types.findOfProducer(name));
         if (name != null) {
             Producer producer = producers.find(name).orElseThrow(() -> ProblemException.notFound("producer"));
@@ -95,7 +95,7 @@ class ProducerPages {
                                     .distinct()
                                     .count())
                     .addAttribute("unhandled", page.items())
-                    .addAttribute("next", OverviewPage.nextAddress(page));
+                    .addAttribute("next", OverviewPage.nextPageUrl(page));
         } else if (producers.all().isEmpty()) {
             model.addAttribute("setup", describeAll().get(0));
         }
@@ -142,9 +142,9 @@ class ProducerPages {
         return isGitHub ? FirstEvent.GITHUB : FirstEvent.OTHER_PROVIDER;
     }
 
-    /** Only the path if the console has an address of its own, because producers may not reach its host. */
+    /** Only the path if the console has a URL of its own, because producers may not reach its host. */
     private String receiverUrl() {
         UriComponents url = ServletUriComponentsBuilder.fromCurrentContextPath().build();
-        return consoleHasOwnAddress ? Objects.toString(url.getPath(), "") : url.toUriString();
+        return consoleHasOwnUrl ? Objects.toString(url.getPath(), "") : url.toUriString();
     }
 }
