@@ -10,6 +10,11 @@ public sealed interface ReadResult {
         return List.of();
     }
 
+    /** Whether the events came in batched mode. False if the delivery is invalid, because it is rejected as a whole. */
+    default boolean batch() {
+        return false;
+    }
+
     /**
      * Valid events.
      *
@@ -36,6 +41,11 @@ public sealed interface ReadResult {
 
         public Invalid(Reason reason, String detail, EventSummary event) {
             this(List.of(new Violation(reason, detail)), event);
+        }
+
+        /** Whether the reason is that the producer may not use the event's source. */
+        public boolean hasForeignSource() {
+            return violations.get(0).kind() == Reason.SOURCE_NOT_ALLOWED;
         }
     }
 }

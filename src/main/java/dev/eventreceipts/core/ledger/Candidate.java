@@ -3,6 +3,7 @@ package dev.eventreceipts.core.ledger;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.ReadResult;
+import dev.eventreceipts.core.cloudevent.TraceContext;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.contract.Verdict;
@@ -22,6 +23,12 @@ public sealed interface Candidate {
 
     /** The delivery that carried the event. It is stored if the event is rejected. */
     Delivery delivery();
+
+    /** The verdict of each consumer that subscribes to the event; empty for an invalid delivery. */
+    List<Verdict> verdicts();
+
+    /** This candidate with the trace context that is stored with it; null keeps the one of its delivery. */
+    Candidate withTrace(@Nullable TraceContext trace);
 
     /** If a tombstone with any of these ids exists, the candidate was erased and must not be stored again. */
     List<UUID> tombstoneIds();
@@ -60,6 +67,11 @@ public sealed interface Candidate {
                     Ids.contentId(event),
                     receiptIds(event, verdicts),
                     null);
+        }
+
+        @Override
+        public Valid withTrace(@Nullable TraceContext trace) {
+            return new Valid(event, delivery.withTrace(trace), verdicts, contracts, contentId, receiptIds, arrivedAt);
         }
 
         /** This event for a replay. A consumer that orders events by arrival sorts it by its first delivery. */
@@ -132,14 +144,25 @@ public sealed interface Candidate {
             this(delivery, result, Ids.rejectionId(delivery, result));
         }
 
+        @Override
+        public List<Verdict> verdicts() {
+            return List.of();
+        }
+
+        @Override
+        public Invalid withTrace(@Nullable TraceContext trace) {
+            return new Invalid(delivery.withTrace(trace), result, rejectionId);
+        }
+
         /** An invalid batch carries the source and id of one event, whose tombstone must not suppress the others. */
         @Override
         public List<UUID> tombstoneIds() {
             String source = result.event().source();
             String id = result.event().id();
-            return source != null && id != null && !mayBeBatch()
-                    ? List.of(rejectionId, Ids.identity(source, id))
-                    : List.of(rejectionId);
+            if (source == null || id == null || mayBeBatch()) {
+                return List.of(rejectionId);
+            }
+            return List.of(rejectionId, Ids.identity(source, id));
         }
 
         @Override

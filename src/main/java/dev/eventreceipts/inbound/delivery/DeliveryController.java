@@ -44,6 +44,7 @@ class DeliveryController {
     private final ProducerAuthentication authentication;
     private final RateLimits rateLimits;
     private final DeliveryService deliveries;
+    private final DeliveryMonitor monitor;
     private final BodyReader bodies;
     private final JsonMapper mapper;
 
@@ -52,12 +53,14 @@ class DeliveryController {
             ProducerAuthentication authentication,
             RateLimits rateLimits,
             DeliveryService deliveries,
+            DeliveryMonitor monitor,
             BodyReader bodies,
             JsonMapper mapper) {
         this.producers = producers;
         this.authentication = authentication;
         this.rateLimits = rateLimits;
         this.deliveries = deliveries;
+        this.monitor = monitor;
         this.bodies = bodies;
         this.mapper = mapper;
     }
@@ -70,8 +73,7 @@ class DeliveryController {
             return respond(process(request, sender), Preferences.from(request));
         } catch (ProblemException e) {
             if (e.getBody().getStatus() == ProblemType.EVENT_TOO_LARGE.status()) {
-                deliveries.noteNotStored(
-                        sender.tokenOwner(), "413. " + e.getBody().getDetail());
+                monitor.noteNotStored(sender.tokenOwner(), "413. " + e.getBody().getDetail());
             }
             throw e;
         }

@@ -1,0 +1,179 @@
+package dev.eventreceipts.inbound.delivery;
+
+import dev.eventreceipts.core.cloudevent.Delivery;
+import dev.eventreceipts.core.contract.Verdict;
+import dev.eventreceipts.core.ledger.Candidate;
+import dev.eventreceipts.core.ledger.Outcome;
+import dev.eventreceipts.core.ledger.ReceiptView;
+import dev.eventreceipts.core.rejection.RejectionDetails;
+import dev.eventreceipts.core.rejection.UnhandledTypes;
+import dev.eventreceipts.core.traffic.Measure;
+import dev.eventreceipts.core.traffic.ProducerActivity;
+import dev.eventreceipts.core.traffic.TrafficCounter;
+import dev.eventreceipts.support.database.DatabaseUnavailableException;
+import dev.eventreceipts.support.host.Host;
+import dev.eventreceipts.support.web.LogLimit;
+import io.micrometer.observation.ObservationRegistry;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.core.log.LogFormatUtils;
+import org.springframework.stereotype.Component;
+
+/**
+ * Reports what happens to deliveries: in metrics, traces and the log, in the traffic that the console shows, and in the
+ * producers' activity from which incidents are detected. It decides nothing about a delivery.
+ */
+@Component
+class DeliveryMonitor {
+
+    private static final Logger log = LoggerFactory.getLogger(DeliveryMonitor.class);
+
+    private final Map<String, LogLimit> logLimits = new ConcurrentHashMap<>();
+    private final DeliveryMetrics metrics;
+    private final TrafficCounter traffic;
+    private final ProducerActivity activity;
+    private final UnhandledTypes unhandledTypes;
+    private final ApplicationEventPublisher publisher;
+    private final ObservationRegistry observations;
+
+    DeliveryMonitor(
+            DeliveryMetrics metrics,
+            TrafficCounter traffic,
+            ProducerActivity activity,
+            UnhandledTypes unhandledTypes,
+            ApplicationEventPublisher publisher,
+            Host host) {
+        this.metrics = metrics;
+        this.traffic = traffic;
+        this.activity = activity;
+        this.unhandledTypes = unhandledTypes;
+        this.publisher = publisher;
+        this.observations = host.observations();
+    }
+
+    /** Notes that the producer is not silent, whatever becomes of its delivery. */
+    void noteReceived(Delivery delivery) {
+        activity.noteEvent(delivery.producer());
+    }
+
+    /** Counts a delivery that has failed before any contract could give a verdict. */
+    void noteUnavailable(Delivery delivery, DatabaseUnavailableException failure) {
+        countUnavailable(delivery.producer(), List.of(), failure);
+    }
+
+    /** Reports an event that is rejected, and not stored, because its producer may not use its source. */
+    void noteForeignSource(@Nullable String producer, Outcome outcome) {
+        metrics.count(producer, outcome);
+        String source = LogFormatUtils.formatValue(outcome.event().source(), 200, true);
+        noteNotStored(
+                producer,
+                "403. The source %s is not in event-receipts.producers.%s.sources.".formatted(source, producer));
+    }
+
+    /**
+     * Opens the incident "Events may be missing" for a delivery that was not stored, and that its sender may never
+     * retry.
+     *
+     * @param producer null if the sender is not authenticated, which opens no incident
+     * @param response the status and its explanation, for the log
+     */
+    void noteNotStored(@Nullable String producer, String response) {
+        if (producer == null) {
+            return;
+        }
+        activity.noteMissing(producer);
+        if (logLimits.computeIfAbsent(producer, any -> new LogLimit()).tryAcquire()) {
+            log.warn("A delivery from {} was not stored, and was answered {}", producer, response);
+        }
+    }
+
+    /** Starts a span for each candidate. The caller must {@linkplain LedgerCall#end end} the call. */
+    LedgerCall startLedgerCall(List<? extends Candidate> candidates) {
+        return new LedgerCall(candidates.stream()
+                .map(candidate -> new DeliverySpan(observations, candidate))
+                .toList());
+    }
+
+    /** Observes the candidates that are passed to the ledger together. */
+    final class LedgerCall {
+
+        private final List<DeliverySpan> spans;
+
+        private LedgerCall(List<DeliverySpan> spans) {
+            this.spans = spans;
+        }
+
+        /** The candidates with the trace contexts that the ledger must store. */
+        List<Candidate> tracedCandidates() {
+            return spans.stream().map(DeliverySpan::candidate).toList();
+        }
+
+        /** @param outcomes one for each candidate, in the same order */
+        void noteCommitted(List<Outcome> outcomes) {
+            for (int i = 0; i < spans.size(); i++) {
+                spans.get(i).setOutcome(outcomes.get(i));
+            }
+            for (int i = 0; i < spans.size(); i++) {
+                report(spans.get(i).candidate(), outcomes.get(i));
+            }
+        }
+
+        void noteUnavailable(DatabaseUnavailableException failure) {
+            for (DeliverySpan span : spans) {
+                Candidate candidate = span.candidate();
+                countUnavailable(candidate.delivery().producer(), candidate.verdicts(), failure);
+            }
+        }
+
+        void end() {
+            spans.forEach(DeliverySpan::end);
+        }
+    }
+
+    private void report(Candidate candidate, Outcome outcome) {
+        String producer = candidate.delivery().producer();
+        metrics.count(producer, outcome);
+        outcome.storedRejections(candidate).forEach(publisher::publishEvent);
+        traffic.add(measureOf(producer, outcome), producer, 1);
+        countTrafficOfConsumers(outcome);
+    }
+
+    /** An event counts once for its producer, however many consumers it has. */
+    private Measure measureOf(@Nullable String producer, Outcome outcome) {
+        List<RejectionDetails> rejections = outcome.rejections();
+        if (rejections.isEmpty()) {
+            return outcome.hasEffect() ? Measure.ACCEPTED : Measure.DUPLICATE;
+        }
+        RejectionDetails last = rejections.get(rejections.size() - 1);
+        return unhandledTypes.contains(last, outcome.event().type(), producer) ? Measure.UNHANDLED : Measure.REJECTED;
+    }
+
+    private void countTrafficOfConsumers(Outcome outcome) {
+        for (RejectionDetails rejection : outcome.rejections()) {
+            if (rejection.consumer() != null) {
+                traffic.add(Measure.REJECTED_BY_CONSUMER, rejection.consumer(), 1);
+            }
+        }
+        for (Outcome.Entry entry : outcome.receipts()) {
+            if (entry.duplicate()) {
+                continue;
+            }
+            ReceiptView receipt = entry.receipt();
+            traffic.add(Measure.ACCEPTED_BY_CONSUMER, receipt.consumer(), 1);
+            if (receipt.filteredBy() != null) {
+                traffic.add(Measure.FILTERED, receipt.consumer(), 1);
+            }
+        }
+    }
+
+    private void countUnavailable(
+            @Nullable String producer, List<Verdict> verdicts, DatabaseUnavailableException failure) {
+        metrics.countUnavailable(producer, verdicts, failure);
+        traffic.add(Measure.UNAVAILABLE, producer, 1);
+    }
+}

@@ -1,0 +1,70 @@
+package dev.eventreceipts.inbound.delivery;
+
+import dev.eventreceipts.core.cloudevent.Delivery;
+import dev.eventreceipts.core.cloudevent.TraceContext;
+import dev.eventreceipts.core.ledger.Candidate;
+import dev.eventreceipts.core.ledger.Outcome;
+import dev.eventreceipts.core.trace.EventSpan;
+import dev.eventreceipts.inbound.delivery.DeliveryService.Result;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.transport.Kind;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The span of one event while it is recorded. Each event of a batch or of a topic has a trace of its own. */
+final class DeliverySpan {
+
+    private static final Logger log = LoggerFactory.getLogger(DeliverySpan.class);
+
+    private final EventSpan span;
+    private final Candidate candidate;
+
+    /** Null as long as nothing is known to be recorded. */
+    private @Nullable Outcome outcome;
+
+    /** Starts the span. */
+    DeliverySpan(ObservationRegistry registry, Candidate untraced) {
+        this.span = start(registry, untraced);
+        TraceContext trace = TraceContext.read(span.handOver("record", Kind.PRODUCER)::get);
+        this.candidate = untraced.withTrace(trace);
+    }
+
+    private static EventSpan start(ObservationRegistry registry, Candidate candidate) {
+        Delivery delivery = candidate.delivery();
+        if (candidate instanceof Candidate.Valid valid) {
+            TraceContext parent = TraceContext.find(valid.event(), delivery);
+            String consumers = String.join(",", valid.consumers());
+            return new EventSpan(registry, "delivery", valid.event().summary(), consumers, parent);
+        }
+        var invalid = (Candidate.Invalid) candidate;
+        return new EventSpan(registry, "delivery", invalid.result().event(), "", delivery.trace());
+    }
+
+    /** The candidate with this span's trace context, which the ledger stores. */
+    Candidate candidate() {
+        return candidate;
+    }
+
+    void setOutcome(Outcome outcome) {
+        this.outcome = outcome;
+    }
+
+    void end() {
+        if (outcome == null) {
+            logResult("unavailable");
+            span.end("unavailable", false);
+            return;
+        }
+        Result result = Result.ofSingleEvent(outcome);
+        String summary = result.summary();
+        logResult(summary);
+        span.end(summary, result.isAccepted());
+    }
+
+    private void logResult(String summary) {
+        if (log.isDebugEnabled()) {
+            span.run(() -> log.debug("Delivery: {}", summary));
+        }
+    }
+}
