@@ -17,8 +17,6 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,30 +90,24 @@ final class BodyReader {
     }
 
     /**
-     * Reads the body of CloudEvents, verifies it and processes it.
+     * Reads the body of CloudEvents. The caller verifies the body, {@linkplain Body#admit admits} it, processes it, and
+     * closes it.
      *
-     * @param verify throws if the body is not authentic, and otherwise returns the step that processes it
      * @throws ProblemException with 413, 408, 400 if the connection ends early, 500 if the application has read the
      *     body before, or 503 if there is no memory for it
      */
-    <T> T read(HttpServletRequest request, Function<byte[], Supplier<T>> verify) {
+    Body read(HttpServletRequest request) {
         long factor = AvroData.isAvro(request.getContentType()) ? AVRO_FACTOR : JSON_FACTOR;
-        return read(request, limits.maxBytesOfCloudEvents(), body -> factor * body.length, verify);
+        return read(request, limits.maxBytesOfCloudEvents(), bytes -> factor * bytes.length, Long.MAX_VALUE);
     }
 
     /**
-     * Like {@link #read}. The number of JSON tokens in a webhook is not limited, so it gets 413 if it may not fit the
-     * heap.
+     * Like {@link #read}. The number of JSON tokens in a webhook is not limited, so it is admitted only if it is sure
+     * to fit the heap.
      */
-    <T> T readWebhook(HttpServletRequest request, ProviderDefinition provider, Function<byte[], Supplier<T>> verify) {
+    Body readWebhook(HttpServletRequest request, ProviderDefinition provider) {
         long limit = provider.parsesBeforeVerifying() ? limits.maxBytesParsedUnverified() : limits.maxBytesOfWebhooks();
-        return read(request, limit, BodyReader::estimateMemory, body -> {
-            Supplier<T> process = verify.apply(body);
-            if (estimateMemory(body) > heap / 3) {
-                throw rejection(ProblemType.EVENT_TOO_LARGE, "The body has more values than fit the receiver's heap.");
-            }
-            return process;
-        });
+        return read(request, limit, BodyReader::estimateMemory, heap / 3);
     }
 
     /**
@@ -134,28 +126,14 @@ final class BodyReader {
         return bytes;
     }
 
-    private <T> T read(
-            HttpServletRequest request,
-            long limit,
-            ToLongFunction<byte[]> estimate,
-            Function<byte[], Supplier<T>> verify) {
-        Supplier<T> process;
-        int reserved;
-        try (Upload upload = uploads.begin()) {
-            byte[] body = receive(request, limit, upload);
-            long memory = estimate.applyAsLong(body);
-            int unverified = body.length < CHUNK_SIZE ? 0 : verifying.reserve(memory);
-            try {
-                process = verify.apply(body);
-            } finally {
-                verifying.release(unverified);
-            }
-            reserved = processing.reserve(memory);
-        }
+    private Body read(HttpServletRequest request, long limit, ToLongFunction<byte[]> estimate, long maxMemory) {
+        Upload upload = uploads.begin();
         try {
-            return process.get();
-        } finally {
-            processing.release(reserved);
+            byte[] bytes = receive(request, limit, upload);
+            return new Body(bytes, upload, estimate.applyAsLong(bytes), maxMemory);
+        } catch (RuntimeException | Error e) {
+            upload.close();
+            throw e;
         }
     }
 
@@ -175,7 +153,8 @@ final class BodyReader {
                 checkSize(size, limit);
                 if (chunk.length < CHUNK_SIZE) {
                     // A filter has read the missing bytes: a sender that stops early causes an IOException instead.
-                    if (size < length || (wasFinished && size == 0)) {
+                    boolean lacksBytes = size < length || (wasFinished && size == 0);
+                    if (lacksBytes) {
                         throw alreadyRead(request);
                     }
                     return upload.complete(chunk);
@@ -252,6 +231,65 @@ final class BodyReader {
         rejection.getBody().setProperty("state", DeliveryState.REJECTED);
         rejection.getBody().setProperty("effect", false);
         return rejection;
+    }
+
+    /** A body that has arrived completely. It holds its share of the heap until it is closed. */
+    final class Body implements AutoCloseable {
+
+        private final byte[] bytes;
+        private final Upload upload;
+        private final long memory;
+        private final long maxMemory;
+        private int reservedForVerifying;
+        private int reservedForProcessing;
+        private boolean isAdmitted;
+
+        /**
+         * @param memory the heap bytes that the body is estimated to need
+         * @param maxMemory the estimate above which the body is not admitted
+         */
+        private Body(byte[] bytes, Upload upload, long memory, long maxMemory) {
+            this.bytes = bytes;
+            this.upload = upload;
+            this.memory = memory;
+            this.maxMemory = maxMemory;
+            this.reservedForVerifying = bytes.length < CHUNK_SIZE ? 0 : verifying.reserve(memory);
+        }
+
+        byte[] bytes() {
+            return bytes;
+        }
+
+        /**
+         * Moves the body into the share of the heap in which bodies are processed. Call it once, after the body is
+         * verified.
+         *
+         * @throws ProblemException with 413 if the body can never fit the heap, or 503 if there is no memory for it now
+         */
+        void admit() {
+            endVerification();
+            if (memory > maxMemory) {
+                throw rejection(ProblemType.EVENT_TOO_LARGE, "The body has more values than fit the receiver's heap.");
+            }
+            reservedForProcessing = processing.reserve(memory);
+            isAdmitted = true;
+            upload.close();
+        }
+
+        @Override
+        public void close() {
+            if (isAdmitted) {
+                processing.release(reservedForProcessing);
+            } else {
+                endVerification();
+                upload.close();
+            }
+        }
+
+        private void endVerification() {
+            verifying.release(reservedForVerifying);
+            reservedForVerifying = 0;
+        }
     }
 
     /** A share of the heap, in kilobytes. */

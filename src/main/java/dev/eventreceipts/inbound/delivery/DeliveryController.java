@@ -5,6 +5,7 @@ import dev.eventreceipts.core.cloudevent.Header;
 import dev.eventreceipts.core.cloudevent.TraceContext;
 import dev.eventreceipts.core.producer.Producer;
 import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.inbound.delivery.BodyReader.Body;
 import dev.eventreceipts.inbound.delivery.ProducerAuthentication.PendingSender;
 import dev.eventreceipts.support.web.Links;
 import dev.eventreceipts.support.web.ProblemException;
@@ -70,13 +71,52 @@ class DeliveryController {
     ResponseEntity<byte[]> receive(HttpServletRequest request) {
         PendingSender sender = authentication.checkHeaders(request);
         try {
-            return respond(process(request, sender), Preferences.from(request));
+            DeliveryResponses.Response response = readAndProcess(request, sender);
+            return toEntity(response, Preferences.from(request));
         } catch (ProblemException e) {
             if (e.getBody().getStatus() == ProblemType.EVENT_TOO_LARGE.status()) {
                 monitor.noteNotStored(sender.tokenOwner(), "413. " + e.getBody().getDetail());
             }
             throw e;
         }
+    }
+
+    private DeliveryResponses.Response readAndProcess(HttpServletRequest request, PendingSender sender) {
+        try (Body body = bodies.read(request)) {
+            String producer = sender.verify(body.bytes());
+            DeliveryMetrics.setProducer(request, producer);
+            body.admit();
+            return process(toDelivery(producer, request, body.bytes()));
+        }
+    }
+
+    private DeliveryResponses.Response process(Delivery delivery) {
+        String producer = delivery.producer();
+        DeliveryService.Result result = deliveries.process(delivery, events -> rateLimits.consume(producer, events));
+        if (producers.acknowledgesRejected(producer) && result.isRejectedAndStored()) {
+            return DeliveryResponses.acknowledge(result);
+        }
+        return DeliveryResponses.respond(result);
+    }
+
+    private ResponseEntity<byte[]> toEntity(DeliveryResponses.Response response, Preferences preferences) {
+        HttpHeaders headers = new HttpHeaders();
+        if (response.location() != null) {
+            headers.set(HttpHeaders.LOCATION, response.location());
+        }
+        boolean mayOmitBody = response.status() == 200 || response.status() == 201;
+        if (mayOmitBody && preferences.wantsNoBody()) {
+            if (preferences.wantsMinimalResponse()) {
+                headers.set("Preference-Applied", "return=minimal");
+            }
+            // A response without a body must be 201 or 204, not 200 (CloudEvents webhooks 1.0.2 section 2.2).
+            int status = response.status() == 200 ? 204 : 201;
+            return ResponseEntity.status(status).headers(headers).build();
+        }
+        headers.set(HttpHeaders.CONTENT_TYPE, response.contentType());
+        // A byte array has a known length, so the response is not chunked.
+        byte[] body = mapper.writeValueAsBytes(response.body());
+        return ResponseEntity.status(response.status()).headers(headers).body(body);
     }
 
     /**
@@ -94,43 +134,6 @@ class DeliveryController {
                             .contentType(MediaType.APPLICATION_PROBLEM_JSON)
                             .body(ProblemDetail.forStatusAndDetail(HttpStatus.METHOD_NOT_ALLOWED, detail));
                 });
-    }
-
-    private DeliveryResponses.Response process(HttpServletRequest request, PendingSender sender) {
-        return bodies.read(request, body -> {
-            String producer = sender.verify(body);
-            DeliveryMetrics.setProducer(request, producer);
-            var delivery = new Delivery(producer, eventHeaders(request), body)
-                    .withTrace(TraceContext.read(request::getHeader));
-            return () -> process(delivery);
-        });
-    }
-
-    private DeliveryResponses.Response process(Delivery delivery) {
-        String producer = delivery.producer();
-        DeliveryService.Result result = deliveries.process(delivery, events -> rateLimits.consume(producer, events));
-        return producers.acknowledgesRejected(producer) && !result.isAccepted() && result.isStored()
-                ? DeliveryResponses.acknowledge(result)
-                : DeliveryResponses.respond(result);
-    }
-
-    private ResponseEntity<byte[]> respond(DeliveryResponses.Response result, Preferences preferences) {
-        HttpHeaders headers = new HttpHeaders();
-        if (result.location() != null) {
-            headers.set(HttpHeaders.LOCATION, result.location());
-        }
-        if (preferences.wantsNoBody() && (result.status() == 200 || result.status() == 201)) {
-            if (preferences.wantsMinimalResponse()) {
-                headers.set("Preference-Applied", "return=minimal");
-            }
-            // A response without a body must be 201 or 204, not 200 (CloudEvents webhooks 1.0.2 section 2.2).
-            return ResponseEntity.status(result.status() == 200 ? 204 : 201)
-                    .headers(headers)
-                    .build();
-        }
-        headers.set(HttpHeaders.CONTENT_TYPE, result.contentType());
-        // A byte array has a known length, so the response is not chunked.
-        return ResponseEntity.status(result.status()).headers(headers).body(mapper.writeValueAsBytes(result.body()));
     }
 
     /** {@code WebHook-Request-Callback} is neither called nor logged, because anybody can send this request. */
@@ -151,6 +154,10 @@ class DeliveryController {
                     "WebHook-Allowed-Rate", Objects.toString(producer.access().eventsPerMinute(), "*"));
         }
         return response.build();
+    }
+
+    private static Delivery toDelivery(@Nullable String producer, HttpServletRequest request, byte[] body) {
+        return new Delivery(producer, eventHeaders(request), body).withTrace(TraceContext.read(request::getHeader));
     }
 
     private static List<Header> eventHeaders(HttpServletRequest request) {

@@ -9,6 +9,7 @@ import dev.eventreceipts.core.producer.Provider;
 import dev.eventreceipts.core.provider.EndpointVerification;
 import dev.eventreceipts.core.provider.IncomingWebhook;
 import dev.eventreceipts.core.provider.ProviderDefinition;
+import dev.eventreceipts.inbound.delivery.BodyReader.Body;
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
@@ -21,8 +22,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
@@ -39,6 +38,29 @@ import org.springframework.web.bind.annotation.RestController;
  */
 @RestController
 class WebhookController {
+
+    /**
+     * The URL that a request was sent to, with the secrets that are valid there.
+     *
+     * @param tenant null for the provider's own URL
+     */
+    private record Endpoint(Provider provider, @Nullable String tenant, List<String> secrets) {
+
+        ProviderDefinition definition() {
+            return provider.definition();
+        }
+
+        @Nullable
+        String url() {
+            return provider.urlOf(tenant);
+        }
+
+        /** Omits the secrets. */
+        @Override
+        public String toString() {
+            return provider.sourceOf(tenant);
+        }
+    }
 
     private final Producers producers;
     private final ProducerAuthentication authentication;
@@ -74,6 +96,25 @@ class WebhookController {
             @PathVariable("producer") String name,
             @PathVariable(name = "tenant", required = false) @Nullable String tenant,
             HttpServletRequest request) {
+        Provider provider = findProvider(name, tenant, request);
+        if (request.getMethod().equals("HEAD")) { // Some providers check that the URL exists.
+            return ResponseEntity.ok().build();
+        }
+        var endpoint = new Endpoint(provider, tenant, authentication.findSecrets(provider, tenant));
+        try {
+            return readAndProcess(endpoint, request);
+        } catch (DatabaseUnavailableException e) {
+            webhooks.noteNotStored(provider, HttpStatus.SERVICE_UNAVAILABLE.value());
+            throw e;
+        } catch (ProblemException e) {
+            if (e.getBody().getStatus() == ProblemType.EVENT_TOO_LARGE.status()) {
+                oversized.store(provider, request.getContentLengthLong());
+            }
+            throw e;
+        }
+    }
+
+    private Provider findProvider(String name, @Nullable String tenant, HttpServletRequest request) {
         Provider provider = producers
                 .findProvider(name)
                 .orElseThrow(() -> new ProblemException(
@@ -83,80 +124,74 @@ class WebhookController {
         ProblemType.NOT_FOUND.throwIf(
                 tenant != null && !provider.hasTenants(),
                 "The path must end in the name of this producer, which has no tenants.");
-        if (request.getMethod().equals("HEAD")) { // some providers check that the address exists
+        return provider;
+    }
+
+    private ResponseEntity<Object> readAndProcess(Endpoint endpoint, HttpServletRequest request) {
+        try (Body body = bodies.readWebhook(request, endpoint.definition())) {
+            var webhook = new IncomingWebhook(request::getHeader, request.getQueryString(), endpoint.url(), body.bytes());
+            ResponseEntity<Object> handshake = answerHandshake(endpoint, request, webhook);
+            if (handshake != null) {
+                body.admit(); // A handshake has the same limits as a webhook.
+                return handshake;
+            }
+            authentication.verifyWebhook(endpoint.provider(), endpoint.secrets(), request, webhook);
+            ProblemType.NOT_FOUND.throwIf(!request.getMethod().equals("POST"), "Send webhooks with POST.");
+            try {
+                body.admit();
+                return process(endpoint, request, webhook);
+            } catch (ProblemException e) {
+                // Only now is the webhook known to be authentic, so that its loss may open an incident.
+                if (asksForRetry(e)) {
+                    webhooks.noteNotStored(endpoint.provider(), e.getBody().getStatus());
+                }
+                throw e;
+            }
+        }
+    }
+
+    /** The response to a ping, or to a provider's request to verify the endpoint; null for any other request. */
+    private @Nullable ResponseEntity<Object> answerHandshake(
+            Endpoint endpoint, HttpServletRequest request, IncomingWebhook webhook) {
+        ProviderDefinition definition = endpoint.definition();
+        if (definition.isPing(webhook)) {
             return ResponseEntity.ok().build();
         }
-        List<String> secrets = authentication.findSecrets(provider, tenant);
-        var isVerified = new AtomicBoolean();
-        try {
-            return bodies.readWebhook(
-                    request,
-                    provider.definition(),
-                    body -> verify(provider, tenant, secrets, request, body, isVerified));
-        } catch (DatabaseUnavailableException e) {
-            webhooks.noteNotStored(provider, HttpStatus.SERVICE_UNAVAILABLE.value());
-            throw e;
-        } catch (ProblemException e) {
-            int status = e.getBody().getStatus();
-            boolean asksForRetry =
-                    status == HttpStatus.SERVICE_UNAVAILABLE.value() || status == HttpStatus.TOO_MANY_REQUESTS.value();
-            if (asksForRetry && isVerified.get()) {
-                webhooks.noteNotStored(provider, status);
-            } else if (status == ProblemType.EVENT_TOO_LARGE.status()) {
-                oversized.store(provider, request.getContentLengthLong());
-            }
-            throw e;
+        byte[] answer = definition.answerVerification(
+                request.getMethod(), webhook, endpoint.secrets(), endpoint.provider().verifyToken(), clock.instant());
+        if (answer == null) {
+            return null;
         }
+        EndpointVerification verification = Objects.requireNonNull(definition.verification());
+        return ResponseEntity.status(verification.status())
+                .contentType(verification.isJson() ? MediaType.APPLICATION_JSON : MediaType.TEXT_PLAIN)
+                .header("X-Content-Type-Options", "nosniff") // The body may echo unauthenticated input.
+                .body(answer);
     }
 
-    /** Returns the step that answers the request, and sets {@code isVerified} if it is an authentic webhook. */
-    private Supplier<ResponseEntity<Object>> verify(
-            Provider provider,
-            @Nullable String tenant,
-            List<String> secrets,
-            HttpServletRequest request,
-            byte[] body,
-            AtomicBoolean isVerified) {
-        ProviderDefinition webhook = provider.definition();
-        var received = new IncomingWebhook(request::getHeader, request.getQueryString(), provider.urlOf(tenant), body);
-        if (webhook.isPing(received)) {
-            return () -> ResponseEntity.ok().build();
-        }
-        byte[] answer = webhook.answerVerification(
-                request.getMethod(), received, secrets, provider.verifyToken(), clock.instant());
-        if (answer != null) {
-            EndpointVerification verification = Objects.requireNonNull(webhook.verification());
-            return () -> ResponseEntity.status(verification.status())
-                    .contentType(verification.isJson() ? MediaType.APPLICATION_JSON : MediaType.TEXT_PLAIN)
-                    .header("X-Content-Type-Options", "nosniff") // The body may echo unauthenticated input.
-                    .body(answer);
-        }
-        authentication.verifyWebhook(provider, secrets, request, received);
-        ProblemType.NOT_FOUND.throwIf(!request.getMethod().equals("POST"), "Send webhooks with POST.");
-        isVerified.set(true);
-        return () -> receive(provider, tenant, secrets, request, received);
-    }
-
-    private ResponseEntity<Object> receive(
-            Provider provider,
-            @Nullable String tenant,
-            List<String> secrets,
-            HttpServletRequest request,
-            IncomingWebhook received) {
-        ProviderDefinition webhook = provider.definition();
+    private ResponseEntity<Object> process(Endpoint endpoint, HttpServletRequest request, IncomingWebhook webhook) {
+        ProviderDefinition definition = endpoint.definition();
         ProblemType.MALFORMED_EVENT.throwIf(
-                webhook.isVerification("POST", received),
+                definition.isVerification("POST", webhook),
                 "This verification request has a wrong token, or lacks a value that its answer needs.");
-        bodies.checkNumberOfEvents(webhook.splitter().countEvents(received));
+        bodies.checkNumberOfEvents(definition.splitter().countEvents(webhook));
+
+        TraceContext trace = TraceContext.read(request::getHeader);
         List<Outcome> outcomes = webhooks.receive(
-                provider, tenant, secrets, received, readHeaders(request), TraceContext.read(request::getHeader));
-        ProviderDefinition.Answer expected = webhook.findAnswer(received);
+                endpoint.provider(), endpoint.tenant(), endpoint.secrets(), webhook, readHeaders(request), trace);
+
+        ProviderDefinition.Answer expected = definition.findAnswer(webhook);
         if (expected == null || Preferences.from(request).wantsFullResponse()) {
             return DeliveryResponses.respondToWebhook(outcomes);
         }
         return ResponseEntity.ok()
                 .contentType(MediaType.valueOf(expected.contentType()))
                 .body(expected.body().getBytes(UTF_8));
+    }
+
+    private static boolean asksForRetry(ProblemException problem) {
+        int status = problem.getBody().getStatus();
+        return status == HttpStatus.SERVICE_UNAVAILABLE.value() || status == HttpStatus.TOO_MANY_REQUESTS.value();
     }
 
     private static Map<String, List<String>> readHeaders(HttpServletRequest request) {

@@ -3,6 +3,7 @@ package dev.eventreceipts.inbound.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.core.provider.ProviderDefinition;
+import dev.eventreceipts.inbound.delivery.BodyReader.Body;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -18,9 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import java.util.function.IntConsumer;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,9 +48,11 @@ class BodyReaderTests {
         byte[] body = new byte[size];
         new Random(size).nextBytes(body);
         for (boolean isChunked : List.of(false, true)) {
-            byte[] read = bodies.read(request(body, isChunked, remaining -> {}), bytes -> () -> bytes);
+            try (Body read = bodies.read(request(body, isChunked, remaining -> {}))) {
+                read.admit();
 
-            assertThat(read).isEqualTo(body);
+                assertThat(read.bytes()).isEqualTo(body);
+            }
         }
     }
 
@@ -94,7 +95,7 @@ class BodyReaderTests {
         Arrays.fill(braces, (byte) '{');
         byte[] manyValues = Arrays.copyOf(braces, 16_000);
 
-        int status = send(request(braces, false, remaining -> {}), body -> {
+        int status = send(request(braces, false, remaining -> {}), () -> {
             assertThat(send(request(manyValues, false, remaining -> {}))).isEqualTo(200);
             throw new ProblemException(ProblemType.UNAUTHORIZED, "Forged.");
         });
@@ -125,12 +126,14 @@ class BodyReaderTests {
     }
 
     private int send(MockHttpServletRequest request) {
-        return send(request, body -> () -> 200);
+        return send(request, () -> {});
     }
 
-    private int send(MockHttpServletRequest request, Function<byte[], Supplier<Integer>> verify) {
-        try {
-            return bodies.readWebhook(request, GITHUB, verify);
+    private int send(MockHttpServletRequest request, Runnable verify) {
+        try (Body body = bodies.readWebhook(request, GITHUB)) {
+            verify.run();
+            body.admit();
+            return 200;
         } catch (ProblemException e) {
             return e.getBody().getStatus();
         }
