@@ -2,6 +2,7 @@ package dev.eventreceipts.core.contract;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.eventreceipts.core.contract.AcceptedVersion.Adapter;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -90,7 +91,12 @@ public record Field(
     }
 
     private static void checkValue(String place, Type type, JsonNode value) {
-        String hint = type == Type.STRING ? "; put it in quotes" : value.isString() ? "; write it without quotes" : "";
+        String hint = "";
+        if (type == Type.STRING) {
+            hint = "; put it in quotes";
+        } else if (value.isString()) {
+            hint = "; write it without quotes";
+        }
         Checks.require(type.includes(value), place, "must be %s, not %s%s".formatted(withArticle(type), value, hint));
     }
 
@@ -98,10 +104,16 @@ public record Field(
         return JsonPointer.empty().appendProperty(member);
     }
 
-    /** The field's location in these data. */
+    /** The field's location in this data. */
     public JsonPointer placeIn(JsonNode data) {
         return choosePlace(
                 Stream.concat(Stream.of(pointer), otherPointers.stream()).toList(), data);
+    }
+
+    /** The field's location in the data of a version whose adapter may have moved it. */
+    JsonPointer placeIn(JsonNode data, @Nullable Adapter adapter) {
+        JsonPointer moved = adapter == null ? null : adapter.pointer();
+        return moved == null ? placeIn(data) : moved;
     }
 
     /** The first of these places that has a value; otherwise the first that has null; otherwise the first of all. */
@@ -135,9 +147,10 @@ public record Field(
 
     /** What {@link #allows} asks for: {@code a string, one of ["EUR", "USD"], or null}. */
     String expectation(long version) {
-        return withArticle(type)
-                + (values.isEmpty() ? "" : ", one of " + values + (allowsNull(version) ? "," : ""))
-                + (allowsNull(version) ? " or null" : "");
+        if (values.isEmpty()) {
+            return withArticle(type) + (allowsNull(version) ? " or null" : "");
+        }
+        return withArticle(type) + ", one of " + values + (allowsNull(version) ? ", or null" : "");
     }
 
     private static String withArticle(Type type) {

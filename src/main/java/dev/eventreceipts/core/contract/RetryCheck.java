@@ -10,14 +10,24 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
-import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
 /**
- * Decides whether a delivery is a retry of a recorded event although its data differ. The receipt's projection is not
- * enough for that if the contract has changed since, or has filtered the event. In these cases, the active contract
- * reads both events, and the results are compared.
+ * Decides whether a delivery is a retry of a recorded event although its data differs. Values that the consumer does
+ * not read may change between deliveries; values that it reads, or has read, must not.
+ *
+ * <p>Usually the receipt's projection answers that question. It cannot if the contract has changed since, or has
+ * filtered the event. The active contract then reads both events, and the delivery is a retry if:
+ *
+ * <ol>
+ *   <li>the values that the contract's {@code when} tests are equal, and
+ *   <li>the contract accepts both events, and their projections are equal; or it rejects both for the same reasons,
+ *       they have the same schema version, the fields that it declares are equal, and the delivery
+ *       {@linkplain #preservesProjectedValues still has the values of the receipt's projection}.
+ * </ol>
+ *
+ * Any other delivery is an identity conflict or a rejection, and is stored as such.
  */
 public final class RetryCheck {
 
@@ -26,7 +36,7 @@ public final class RetryCheck {
     private final String recordedProjection;
 
     /**
-     * @param data the event's data as JSON; a missing node if the contract cannot decode them
+     * @param data the event's data as JSON; a missing node if the contract cannot decode it
      * @param verdict what the contract would say without its {@code when}
      */
     private record Reading(ValidEvent event, JsonNode data, Verdict verdict) {}
@@ -56,15 +66,11 @@ public final class RetryCheck {
                     ? JsonValues.sameContent(first.projection(), second.projection())
                     : JsonValues.sameContentInAvroAndJson(first.projection(), second.projection());
         }
-        // Without projections, the values are compared directly in the data.
-        return recorded.verdict.equals(retry.verdict)
-                && Objects.toString(recorded.event.schemaVersion()).equals(Objects.toString(event.schemaVersion()))
-                && !recorded.data.isMissingNode()
-                && contract.reads().stream().allMatch(field -> hasSameValue(field, retry))
-                && preservesRecordedValues(retry);
+        // A rejected event has no projection, so the values are compared directly in the data.
+        return isRejectedAlike(retry) && hasSameValuesInFields(retry) && preservesProjectedValues(retry);
     }
 
-    /** Whether the whole data are equal: by value if the contract can decode them, and otherwise byte for byte. */
+    /** Whether the whole data is equal: by value if the contract can decode it, and otherwise byte for byte. */
     public boolean hasSameData(ValidEvent event) {
         JsonNode data = read(contract, event).data;
         if (recorded.data.isMissingNode() || data.isMissingNode()) {
@@ -86,44 +92,64 @@ public final class RetryCheck {
                 .allMatch(place -> JsonValues.same(recorded.data.at(place), retry.data.at(place)));
     }
 
-    private boolean hasSameValue(Field field, Reading retry) {
-        return JsonValues.same(findValue(field, recorded), findValue(field, retry));
+    private boolean isRejectedAlike(Reading retry) {
+        String recordedVersion = Objects.toString(recorded.event.schemaVersion());
+        return recorded.verdict.equals(retry.verdict)
+                && recordedVersion.equals(Objects.toString(retry.event.schemaVersion()));
+    }
+
+    private boolean hasSameValuesInFields(Reading retry) {
+        if (recorded.data.isMissingNode()) { // The contract cannot decode the data, so nothing can be compared.
+            return false;
+        }
+        return contract.reads().stream()
+                .allMatch(field -> JsonValues.same(findValue(field, recorded), findValue(field, retry)));
     }
 
     private JsonNode findValue(Field field, Reading reading) {
         AcceptedVersion version = contract.findVersion(reading.event);
-        JsonPointer adapted = version == null
-                ? null
-                : version.adapter(field.name()).map(Adapter::pointer).orElse(null);
-        return reading.data.at(adapted != null ? adapted : field.placeIn(reading.data));
+        Adapter adapter = version == null ? null : version.adapter(field.name()).orElse(null);
+        return reading.data.at(field.placeIn(reading.data, adapter));
     }
 
     /**
-     * The earlier contract may have read locations that the active one does not know, for example before a field moved.
-     * Each value of the recorded projection must therefore be unchanged in at least one location.
+     * Compares what the earlier contract has read, which the active one may not read at all, for example after a field
+     * has moved. A receipt stores the values of its projection, but not their locations, so each value is searched in
+     * the recorded data. The delivery must have the same value in at least one of the locations where it is found. A
+     * value that is not found, such as a default, is ignored.
+     *
+     * <p>For example, the projection {@code {"items":1}} was read from {@code {"items":1,"attempt":1}}. A delivery with
+     * {@code {"items":1,"attempt":2}} preserves it, and one with {@code {"items":2,"attempt":2}} does not. The known
+     * limit is that {@code {"items":2,"attempt":1}} also passes, unless the active contract still reads {@code items}.
      */
-    private boolean preservesRecordedValues(Reading retry) {
-        Set<String> read = new HashSet<>();
+    private boolean preservesProjectedValues(Reading retry) {
         JsonNode projection = JsonValues.parse(recordedProjection);
         if (projection.isEmpty()) {
             return true;
         }
-        forEachValue(projection, projection, (value, same) -> read.add(value.toString()));
-        Set<String> unchanged = new HashSet<>();
-        Set<String> changed = new HashSet<>();
-        forEachValue(
-                recorded.data,
-                retry.data,
-                (before, now) -> (JsonValues.same(before, now) ? unchanged : changed).add(before.toString()));
-        return changed.stream().filter(read::contains).allMatch(unchanged::contains);
+        Set<String> projected = new HashSet<>();
+        forEachScalar(projection, MissingNode.getInstance(), (value, none) -> projected.add(value.toString()));
+
+        Set<String> found = new HashSet<>();
+        Set<String> preserved = new HashSet<>();
+        forEachScalar(recorded.data, retry.data, (recordedValue, retryValue) -> {
+            String value = recordedValue.toString();
+            if (projected.contains(value)) {
+                found.add(value);
+                if (JsonValues.same(recordedValue, retryValue)) {
+                    preserved.add(value);
+                }
+            }
+        });
+        return preserved.containsAll(found);
     }
 
-    /** Passes each text, number and boolean of one tree to the action, with what the other tree has in its place. */
-    private static void forEachValue(JsonNode one, JsonNode other, BiConsumer<JsonNode, JsonNode> action) {
+    /** Passes each string, number and boolean of one tree to the action, with the other tree's node at its location. */
+    private static void forEachScalar(JsonNode one, JsonNode other, BiConsumer<JsonNode, JsonNode> action) {
         if (one.isObject()) {
-            one.forEachEntry((name, value) -> forEachValue(value, other.path(name), action));
+            one.forEachEntry((name, value) -> forEachScalar(value, other.path(name), action));
         } else if (one.isArray()) {
-            IntStream.range(0, one.size()).forEach(i -> forEachValue(one.get(i), other.path(i), action));
+            IntStream.range(0, one.size()).forEach(i -> forEachScalar(one.get(i), other.path(i), action));
         } else if (!one.isNull()) {
             action.accept(one, other);
         }

@@ -90,38 +90,61 @@ final class KnownReceipts {
      * Finds the events that are duplicates of a receipt's event: those with the same content, or with the same type,
      * subject and projection. If only the projections differ, the contract may have changed, so the recorded event is
      * loaded and the current contract reads both. If a consumer declares no fields or takes the body, the whole data
-     * take the place of the projection. For providers' webhooks, {@link WebhookRetries} has a stricter rule.
+     * is compared instead of the projection. For providers' webhooks, {@link WebhookRetries} has a stricter rule.
      */
     private Set<Candidate.Valid> findDuplicates(KnownReceipt receipt, Supplier<Optional<ValidEvent>> recorded) {
         Set<Candidate.Valid> matching = Collections.newSetFromMap(new IdentityHashMap<>(1));
-        var toCompare = new IdentityHashMap<ConsumerContract, List<Candidate.Valid>>(1);
+        var toReadAgain = new IdentityHashMap<ConsumerContract, List<Candidate.Valid>>(1);
         for (Candidate.Valid event : events.getOrDefault(Ids.lowest(receipt.id()), List.of())) {
-            if (!isErased(event)
-                    && webhookRetries.findDefinition(event.delivery().producer()) != null) {
+            if (isErased(event)) {
+                matching.add(event);
+            } else if (isWebhook(event)) {
                 if (webhookRetries.isRetry(event, receipt, recorded)) {
                     matching.add(event);
                 }
-            } else if (isErased(event)
-                    || receipt.hasContentOf(event)
-                    || (receipt.hasTypeAndSubjectOf(event) && receipt.hasProjectionOf(event))) {
+            } else if (receipt.hasContentOf(event)) {
                 matching.add(event);
             } else if (receipt.hasTypeAndSubjectOf(event)) {
-                event.contracts()
-                        .find(receipt.view().consumer())
-                        .ifPresent(contract -> toCompare
-                                .computeIfAbsent(contract, key -> new ArrayList<>())
-                                .add(event));
+                if (receipt.hasProjectionOf(event)) {
+                    matching.add(event);
+                } else {
+                    addByContract(event, receipt, toReadAgain);
+                }
             }
         }
-        toCompare.forEach((contract, candidates) -> recorded.get().ifPresent(first -> {
-            RetryCheck check = new RetryCheck(contract, first, receipt.view().projection());
-            candidates.stream()
-                    .filter(event -> event.contracts().comparesWholeData(contract.id())
-                            ? check.hasSameData(event.event())
-                            : check.isRetry(event.event()))
-                    .forEach(matching::add);
-        }));
+        toReadAgain.forEach((contract, others) -> matching.addAll(findRetries(others, contract, receipt, recorded)));
         return matching;
+    }
+
+    private boolean isWebhook(Candidate.Valid event) {
+        return webhookRetries.findDefinition(event.delivery().producer()) != null;
+    }
+
+    /** The events of a group may have different snapshots, and therefore different contracts for one consumer. */
+    private static void addByContract(
+            Candidate.Valid event, KnownReceipt receipt, Map<ConsumerContract, List<Candidate.Valid>> byContract) {
+        Optional<ConsumerContract> contract = event.contracts().find(receipt.view().consumer());
+        if (contract.isPresent()) {
+            byContract.computeIfAbsent(contract.get(), any -> new ArrayList<>()).add(event);
+        }
+    }
+
+    /** Those of the events that the contract cannot tell from the recorded one; none if its data is gone. */
+    private static List<Candidate.Valid> findRetries(
+            List<Candidate.Valid> events,
+            ConsumerContract contract,
+            KnownReceipt receipt,
+            Supplier<Optional<ValidEvent>> recorded) {
+        Optional<ValidEvent> first = recorded.get();
+        if (first.isEmpty()) {
+            return List.of();
+        }
+        RetryCheck check = new RetryCheck(contract, first.get(), receipt.view().projection());
+        return events.stream()
+                .filter(event -> event.contracts().comparesWholeData(contract.id())
+                        ? check.hasSameData(event.event())
+                        : check.isRetry(event.event()))
+                .toList();
     }
 
     /** Whether the event is a duplicate of the one that has this receipt. */
