@@ -1,5 +1,6 @@
 package dev.eventreceipts.core.cloudevent;
 
+import dev.eventreceipts.core.cloudevent.EventValidator.Origin;
 import dev.eventreceipts.core.cloudevent.ReadResult.Invalid;
 import dev.eventreceipts.core.cloudevent.ReadResult.Item;
 import dev.eventreceipts.core.cloudevent.ReadResult.Valid;
@@ -71,13 +72,16 @@ public final class CloudEventReader {
     public List<Delivery> splitBatch(Delivery delivery) {
         boolean isBinary = !delivery.headers("ce-specversion").isEmpty()
                 && delivery.headers("Content-Type").stream().noneMatch(CloudEventReader::isEventFormat);
-        List<BatchItem> batch =
-                isBinary ? null : StrictJson.parseCloudEvent(delivery.body(), CloudEventReader::readArray);
-        return batch == null
-                ? List.of()
-                : batch.stream()
-                        .map(item -> Delivery.structured(delivery.producer(), item.json()))
-                        .toList();
+        if (isBinary) {
+            return List.of();
+        }
+        List<BatchItem> batch = StrictJson.parseCloudEvent(delivery.body(), CloudEventReader::readArray);
+        if (batch == null) {
+            return List.of();
+        }
+        return batch.stream()
+                .map(item -> Delivery.structured(delivery.producer(), item.json()))
+                .toList();
     }
 
     /**
@@ -91,48 +95,74 @@ public final class CloudEventReader {
         List<String> contentTypes = delivery.headers("Content-Type");
         // In a header, a tab is white space (RFC 9110 section 5.6.3). An attribute must not contain one.
         String contentType = contentTypes.isEmpty() ? null : contentTypes.get(0).replace('\t', ' ');
-        boolean binary = contentType == null || !isEventFormat(contentType);
-        for (String encoding : delivery.headers("Content-Encoding")) {
-            if (!NO_ENCODING.matcher(encoding).matches()) {
-                EventSummary event = binary ? readHeaders(delivery, contentType).summary() : UNREADABLE;
-                return new Invalid(
-                        Reason.UNSUPPORTED_CONTENT_ENCODING,
-                        "The body must be sent without a content encoding.",
-                        event);
-            }
+        if (hasContentEncoding(delivery)) {
+            return rejectContentEncoding(delivery, contentType);
         }
         if (contentTypes.size() > 1) {
             return new Invalid(Reason.UNSUPPORTED_CONTENT_TYPE, "The Content-Type must be given once.", UNREADABLE);
         }
-        if (contentType == null || binary) {
-            RawEvent event = readHeaders(delivery, contentType);
-            Invalid undeclared =
-                    event.isMissing("specversion") && event.isMissing("id") ? findUndeclaredFormat(delivery) : null;
-            return undeclared == null ? readSingle(event, delivery, versions) : undeclared;
+        if (contentType == null || !isEventFormat(contentType)) {
+            return readBinaryMode(delivery, contentType, versions);
         }
         String format = AttributeSyntax.parseMediaType(contentType);
         if ("application/cloudevents+json".equals(format)) {
-            RawEvent event = StrictJson.parseCloudEvent(delivery.body(), CloudEventReader::readObject);
-            return event == null
-                    ? new Invalid(
-                            Reason.MALFORMED_EVENT,
-                            "The body must be one JSON object" + StrictJson.RULES_OF_CLOUD_EVENTS,
-                            UNREADABLE)
-                    : readSingle(event, delivery, versions);
+            return readStructuredMode(delivery, versions);
         }
         if ("application/cloudevents-batch+json".equals(format)) {
-            List<BatchItem> events = StrictJson.parseCloudEvent(delivery.body(), CloudEventReader::readArray);
-            return events == null
-                    ? new Invalid(
-                            Reason.MALFORMED_EVENT,
-                            "The body must be one JSON array of objects" + StrictJson.RULES_OF_CLOUD_EVENTS,
-                            UNREADABLE)
-                    : readBatch(events, delivery, versions);
+            return readBatchedMode(delivery, versions);
         }
         return new Invalid(
                 Reason.UNSUPPORTED_CONTENT_TYPE,
                 "The event format must be application/cloudevents+json or application/cloudevents-batch+json.",
                 UNREADABLE);
+    }
+
+    private static boolean hasContentEncoding(Delivery delivery) {
+        for (String encoding : delivery.headers("Content-Encoding")) {
+            if (!NO_ENCODING.matcher(encoding).matches()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Invalid rejectContentEncoding(Delivery delivery, @Nullable String contentType) {
+        boolean isBinary = contentType == null || !isEventFormat(contentType);
+        EventSummary event = isBinary ? readHeaders(delivery, contentType).summary() : UNREADABLE;
+        return new Invalid(
+                Reason.UNSUPPORTED_CONTENT_ENCODING, "The body must be sent without a content encoding.", event);
+    }
+
+    private ReadResult readBinaryMode(Delivery delivery, @Nullable String contentType, KnownVersions versions) {
+        RawEvent event = readHeaders(delivery, contentType);
+        if (event.isMissing("specversion") && event.isMissing("id")) {
+            Invalid undeclared = findUndeclaredFormat(delivery);
+            if (undeclared != null) {
+                return undeclared;
+            }
+        }
+        return readSingle(event, delivery, versions);
+    }
+
+    private ReadResult readStructuredMode(Delivery delivery, KnownVersions versions) {
+        RawEvent event = StrictJson.parseCloudEvent(delivery.body(), CloudEventReader::readObject);
+        if (event == null) {
+            return malformedBody("one JSON object");
+        }
+        return readSingle(event, delivery, versions);
+    }
+
+    private ReadResult readBatchedMode(Delivery delivery, KnownVersions versions) {
+        List<BatchItem> events = StrictJson.parseCloudEvent(delivery.body(), CloudEventReader::readArray);
+        if (events == null) {
+            return malformedBody("one JSON array of objects");
+        }
+        return readBatch(events, delivery, versions);
+    }
+
+    private static Invalid malformedBody(String expected) {
+        return new Invalid(
+                Reason.MALFORMED_EVENT, "The body must be " + expected + StrictJson.RULES_OF_CLOUD_EVENTS, UNREADABLE);
     }
 
     /**
@@ -146,8 +176,7 @@ public final class CloudEventReader {
         var webhook = delivery.producer() == null ? null : webhooks.get(delivery.producer());
         return webhook == null
                 ? RawEvent.fromHeaders(delivery, contentType)
-                : new RawEvent(
-                        webhook.apply(delivery), null, true, contentType, delivery.body(), delivery.json(), null);
+                : RawEvent.fromWebhook(webhook.apply(delivery), delivery, contentType);
     }
 
     /** Null unless the body is a whole event or a batch. Dapr sends such events to Kafka without a content type. */
@@ -169,12 +198,14 @@ public final class CloudEventReader {
     }
 
     private ReadResult readSingle(RawEvent raw, Delivery delivery, KnownVersions versions) {
-        boolean isWebhook = delivery.producer() != null && webhooks.containsKey(delivery.producer());
-        // Like a provider, the receiver does not follow the rules that are configured for producers of CloudEvents.
-        boolean isOwn = OwnEvents.PRODUCER.equals(delivery.producer());
-        return new EventValidator(
-                        rules, versions.forProducer(delivery.producer()), raw, isWebhook || isOwn, storedVersion)
-                .validate(delivery);
+        String producer = delivery.producer();
+        var validator = new EventValidator(rules, versions.forProducer(producer), raw, originOf(producer), storedVersion);
+        return validator.validate(delivery);
+    }
+
+    private Origin originOf(@Nullable String producer) {
+        boolean isProvider = producer != null && webhooks.containsKey(producer);
+        return isProvider || OwnEvents.PRODUCER.equals(producer) ? Origin.WEBHOOK : Origin.PRODUCER;
     }
 
     /** One invalid event rejects the whole batch; the location of each violation is its event's index. */
@@ -190,14 +221,16 @@ public final class CloudEventReader {
             ReadResult read = readSingle(item.event(), single, versions);
             items.addAll(read.events());
             if (read instanceof Invalid invalid) {
-                firstInvalid = violations.isEmpty() ? invalid.event() : firstInvalid;
-                String place = "/" + i;
+                if (violations.isEmpty()) {
+                    firstInvalid = invalid.event();
+                }
+                String pointer = "/" + i;
                 invalid.violations().stream()
                         .limit(EventValidator.MAX_VIOLATIONS - violations.size())
-                        .forEach(each -> violations.add(each.at(place)));
+                        .forEach(each -> violations.add(each.at(pointer)));
             }
         }
-        return violations.isEmpty() ? new Valid(items, true) : new Invalid(violations, firstInvalid);
+        return violations.isEmpty() ? Valid.ofBatch(items) : new Invalid(violations, firstInvalid);
     }
 
     /** @param json the event's part of the body */

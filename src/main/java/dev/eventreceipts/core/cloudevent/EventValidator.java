@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 import tools.jackson.databind.JsonNode;
@@ -33,10 +32,17 @@ final class EventValidator {
     /** A longer attribute name is left out of the reason, because reasons are stored and indexed. */
     private static final int MAX_NAME_IN_REASON = 64;
 
-    private static final Pattern INTEGER = Pattern.compile("0|[1-9]\\d{0,17}");
-
     private static final String TEXT =
             "must be a non-empty string without control characters, noncharacters and lone surrogates";
+
+    /** Where an event comes from, which decides the rules that apply to it. */
+    enum Origin {
+        /** A producer of CloudEvents, which must follow the configured {@link EventRules}. */
+        PRODUCER,
+
+        /** A provider or the receiver itself. Neither knows the configured rules. */
+        WEBHOOK
+    }
 
     private final EventRules rules;
     private final KnownVersions versions;
@@ -45,36 +51,20 @@ final class EventValidator {
     private final @Nullable Long storedVersion;
     private final List<Violation> violations = new ArrayList<>(0);
 
-    /**
-     * @param isWebhook whether the event comes from a provider, which does not follow the configured {@link EventRules}
-     * @param storedVersion in a replay, the version that the event got when it arrived
-     */
-    EventValidator(
-            EventRules rules, KnownVersions versions, RawEvent raw, boolean isWebhook, @Nullable Long storedVersion) {
-        this.storedVersion = storedVersion;
+    /** @param storedVersion in a replay, the version that the event got when it arrived */
+    EventValidator(EventRules rules, KnownVersions versions, RawEvent raw, Origin origin, @Nullable Long storedVersion) {
+        this.isWebhook = origin == Origin.WEBHOOK;
         this.rules = isWebhook ? rules.forWebhooks() : rules;
-        this.isWebhook = isWebhook;
+        this.storedVersion = storedVersion;
         this.versions = versions;
         this.raw = raw;
     }
 
     /** The event with the delivery that carries it, or its violations in the validation order, each reason once. */
     ReadResult validate(Delivery delivery) {
-        for (String name : REQUIRED) {
-            if (isMissing(name)) {
-                String setting =
-                        name.equals("subject") ? " To make it optional, set event-receipts.require-subject=false." : "";
-                add(new Violation(
-                        Reason.MISSING_ATTRIBUTE,
-                        name,
-                        "The attribute " + name + " must be given as a non-empty string." + setting));
-            }
-        }
-        if (raw.attributes().get("specversion") instanceof String version
-                && !version.isEmpty()
-                && !version.equals("1.0")) {
-            add(Reason.UNSUPPORTED_CONTEXT_VERSION, "The attribute specversion must be exactly 1.0.");
-        }
+        checkRequiredAttributes();
+        checkSpecVersion();
+
         String id = read("id", AttributeSyntax::isNonEmptyText, TEXT);
         String source = read("source", AttributeSyntax::isUriReference, "must be a URI-reference (RFC 3986)");
         String type = read("type", AttributeSyntax::isNonEmptyText, TEXT);
@@ -84,33 +74,21 @@ final class EventValidator {
         String dataschema = read("dataschema", AttributeSyntax::isAbsoluteUri, "must be a URI with a scheme");
         String datacontenttype = readMediaType();
         Map<String, Object> extensions = readExtensions();
-        if (raw.illegalName() != null) {
-            JsonNode quoted =
-                    JsonNodeFactory.instance.stringNode(StringUtils.truncate(raw.illegalName(), MAX_NAME_IN_REASON));
-            add(
-                    Reason.INVALID_ATTRIBUTE_NAME,
-                    "Rename or remove the attribute " + quoted
-                            + ". Attribute names must consist of lower-case ASCII letters and digits, and must not be data.");
-        }
-        if (source != null && !EventRules.contains(rules.boundary().sources(), source)) {
-            String boundary = rules.boundary().name();
-            add(new Violation(
-                    Reason.SOURCE_OUTSIDE_BOUNDARY,
-                    boundary,
-                    "The source must belong to the boundary " + boundary
-                            + ". To accept it, add it to event-receipts.boundary.sources."));
-        }
+        checkAttributeNames();
+        checkBoundary(source);
+
         Data data = readData(datacontenttype, type);
-        if (isWebhook && data == null && !violations.isEmpty()) {
-            // A webhook's attributes come from its body, so the unreadable body is the cause of all other violations.
-            violations.add(0, violations.remove(violations.size() - 1));
+        if (data == null) {
+            if (isWebhook) {
+                putUnreadableBodyFirst();
+            }
+            return new ReadResult.Invalid(violations, raw.summary());
         }
-        JsonNode schemaVersion = data == null
-                ? null
-                : isAvro(datacontenttype, type)
-                        ? readAvroVersion(data, type, dataschema)
-                        : readSchemaVersion(data.json(), type, dataschema);
-        if (!violations.isEmpty() || id == null || source == null || type == null || data == null) {
+        JsonNode schemaVersion = isAvro(datacontenttype, type)
+                ? readAvroVersion(data, type, dataschema)
+                : readSchemaVersion(data.json(), type, dataschema);
+
+        if (!violations.isEmpty() || id == null || source == null || type == null) {
             return new ReadResult.Invalid(violations, raw.summary());
         }
         ValidEvent event = new ValidEvent(
@@ -126,11 +104,63 @@ final class EventValidator {
                 data.json(),
                 schemaVersion,
                 findDefaultVersion(type));
-        return new ReadResult.Valid(List.of(new ReadResult.Item(event, delivery)), false);
+        return ReadResult.Valid.ofSingleEvent(new ReadResult.Item(event, delivery));
+    }
+
+    private void checkRequiredAttributes() {
+        for (String name : REQUIRED) {
+            if (isMissing(name)) {
+                String setting =
+                        name.equals("subject") ? " To make it optional, set event-receipts.require-subject=false." : "";
+                add(new Violation(
+                        Reason.MISSING_ATTRIBUTE,
+                        name,
+                        "The attribute " + name + " must be given as a non-empty string." + setting));
+            }
+        }
+    }
+
+    private void checkSpecVersion() {
+        if (raw.attributes().get("specversion") instanceof String version
+                && !version.isEmpty()
+                && !version.equals("1.0")) {
+            add(Reason.UNSUPPORTED_CONTEXT_VERSION, "The attribute specversion must be exactly 1.0.");
+        }
+    }
+
+    private void checkAttributeNames() {
+        if (raw.illegalName() != null) {
+            JsonNode quoted =
+                    JsonNodeFactory.instance.stringNode(StringUtils.truncate(raw.illegalName(), MAX_NAME_IN_REASON));
+            add(
+                    Reason.INVALID_ATTRIBUTE_NAME,
+                    "Rename or remove the attribute " + quoted
+                            + ". Attribute names must consist of lower-case ASCII letters and digits, and must not be data.");
+        }
+    }
+
+    private void checkBoundary(@Nullable String source) {
+        if (source != null && !EventRules.contains(rules.boundary().sources(), source)) {
+            String boundary = rules.boundary().name();
+            add(new Violation(
+                    Reason.SOURCE_OUTSIDE_BOUNDARY,
+                    boundary,
+                    "The source must belong to the boundary " + boundary
+                            + ". To accept it, add it to event-receipts.boundary.sources."));
+        }
+    }
+
+    /** A webhook's attributes come from its body, so an unreadable body is the cause of all other violations. */
+    private void putUnreadableBodyFirst() {
+        Collections.rotate(violations, 1);
     }
 
     private boolean isMissing(String name) {
-        return raw.isMissing(name) && REQUIRED.contains(name) && (rules.requireSubject() || !name.equals("subject"));
+        return raw.isMissing(name) && isRequired(name);
+    }
+
+    private boolean isRequired(String name) {
+        return name.equals("subject") ? rules.requireSubject() : REQUIRED.contains(name);
     }
 
     /** The attribute, or null if it is absent or invalid. */
@@ -142,7 +172,11 @@ final class EventValidator {
         if (value instanceof String text && syntax.test(text)) {
             return text;
         }
-        addInvalid(name, value instanceof Problem problem && problem != Problem.OTHER_TYPE ? problem.detail : expected);
+        if (value instanceof Problem problem && problem != Problem.OTHER_TYPE) {
+            addInvalid(name, problem.detail);
+        } else {
+            addInvalid(name, expected);
+        }
         return null;
     }
 
@@ -176,7 +210,17 @@ final class EventValidator {
     }
 
     /** @param json a missing node where the data is not JSON or absent */
-    private record Data(byte @Nullable [] bytes, JsonNode json) {}
+    private record Data(byte @Nullable [] bytes, JsonNode json) {
+
+        /** An empty body counts as no data. */
+        static Data of(byte @Nullable [] bytes, @Nullable JsonNode json) {
+            return new Data(isEmpty(bytes) ? null : bytes, json == null ? MissingNode.getInstance() : json);
+        }
+
+        private static boolean isEmpty(byte @Nullable [] bytes) {
+            return bytes == null || bytes.length == 0;
+        }
+    }
 
     /** The data, or null if it cannot be read. */
     private @Nullable Data readData(@Nullable String datacontenttype, @Nullable String type) {
@@ -184,40 +228,54 @@ final class EventValidator {
             add(Reason.MALFORMED_EVENT, raw.dataProblem());
             return null;
         }
-        boolean declared =
-                raw.binary() ? raw.contentType() != null : raw.attributes().containsKey("datacontenttype");
         String mediaType = datacontenttype == null ? null : AttributeSyntax.parseMediaType(datacontenttype);
-        if (declared && mediaType == null) {
+        if (mediaType == null) {
+            // If a media type is declared, it is invalid, and readMediaType has added the violation.
+            return raw.declaresMediaType() ? null : readJsonData(type);
+        }
+        boolean isJson = mediaType.endsWith("/json") || mediaType.endsWith("+json");
+        return isJson ? readJsonData(type) : readOtherData(datacontenttype, type);
+    }
+
+    /** Reads data that is declared as JSON, or that has no media type and may be JSON. */
+    private @Nullable Data readJsonData(@Nullable String type) {
+        byte[] bytes = raw.data();
+        boolean isParsed = raw.json() != null;
+        if (isParsed || bytes == null || bytes.length == 0) {
+            return Data.of(bytes, raw.json());
+        }
+        JsonNode json = isWebhook ? StrictJson.parse(bytes) : StrictJson.parseCloudEvent(bytes);
+        if (json == null && mustBeJson(type)) {
+            String limits = isWebhook ? StrictJson.RULES : StrictJson.RULES_OF_CLOUD_EVENTS;
+            add(Reason.MALFORMED_EVENT, "The data must be one JSON value" + limits);
             return null;
         }
-        byte[] bytes = raw.data();
-        JsonNode json = raw.json();
-        boolean anyMediaType = allowsAnyMediaType(type);
-        if (mediaType == null || mediaType.endsWith("/json") || mediaType.endsWith("+json")) {
-            if (json == null && bytes != null && bytes.length > 0) {
-                json = isWebhook ? StrictJson.parse(bytes) : StrictJson.parseCloudEvent(bytes);
-                if (json == null && (declared || !anyMediaType)) {
-                    String limits = isWebhook ? StrictJson.RULES : StrictJson.RULES_OF_CLOUD_EVENTS;
-                    add(Reason.MALFORMED_EVENT, "The data must be one JSON value" + limits);
-                    return null;
-                }
-            }
-        } else if (!anyMediaType && bytes != null && !isAvro(datacontenttype, type)) {
+        return Data.of(bytes, json);
+    }
+
+    private boolean mustBeJson(@Nullable String type) {
+        return raw.declaresMediaType() || !allowsAnyMediaType(type);
+    }
+
+    /** Reads data whose declared media type is not JSON. */
+    private @Nullable Data readOtherData(@Nullable String datacontenttype, @Nullable String type) {
+        boolean isSupported = allowsAnyMediaType(type) || isAvro(datacontenttype, type);
+        if (raw.data() != null && !isSupported) {
             add(
                     Reason.UNSUPPORTED_CONTENT_TYPE,
                     "The media type of the data must be JSON, because a consumer reads its fields or its schema version.");
             return null;
-        } else if (json != null) {
-            // JSON format 1.0.2 section 3.1.1
-            if (!json.isString() || !StandardCharsets.UTF_8.newEncoder().canEncode(json.stringValue())) {
-                add(Reason.MALFORMED_EVENT, "The member data must be a string where the media type is not JSON.");
-                return null;
-            }
-            bytes = json.stringValue().getBytes(StandardCharsets.UTF_8);
-            json = null;
         }
-        return new Data(
-                bytes == null || bytes.length == 0 ? null : bytes, json == null ? MissingNode.getInstance() : json);
+        JsonNode member = raw.json();
+        if (member == null) {
+            return Data.of(raw.data(), null);
+        }
+        // In structured mode, such data is the content of a JSON string (JSON format 1.0.2 section 3.1.1).
+        if (!member.isString() || !StandardCharsets.UTF_8.newEncoder().canEncode(member.stringValue())) {
+            add(Reason.MALFORMED_EVENT, "The member data must be a string where the media type is not JSON.");
+            return null;
+        }
+        return Data.of(member.stringValue().getBytes(StandardCharsets.UTF_8), null);
     }
 
     /** An event without a valid type is rejected anyway, and no contract says that it needs a version. */
@@ -245,11 +303,14 @@ final class EventValidator {
         return AvroData.isAvro(datacontenttype) && type != null && versions.readsAvro(type);
     }
 
+    private boolean isKnownDataschema(@Nullable String type, @Nullable String dataschema) {
+        return type != null && dataschema != null && versions.knowsDataschema(type, dataschema);
+    }
+
     /** Only identifies the schema. The contracts decide whether they accept it, and decode the data. */
     private @Nullable JsonNode readAvroVersion(Data data, @Nullable String type, @Nullable String dataschema) {
         Integer id = AvroData.schemaId(data.bytes());
-        boolean isKnown = type != null && dataschema != null && versions.knowsDataschema(type, dataschema);
-        if (id != null && !isKnown) {
+        if (id != null && !isKnownDataschema(type, dataschema)) {
             return JsonNodeFactory.instance.stringNode(AvroData.label(id));
         }
         if (dataschema == null) {
@@ -265,7 +326,7 @@ final class EventValidator {
             String version = raw.attributes()
                     .getOrDefault(ValidEvent.SCHEMA_VERSION, "1")
                     .toString();
-            return INTEGER.matcher(version).matches()
+            return ValidEvent.isVersionNumber(version)
                     ? JsonNodeFactory.instance.numberNode(Long.parseLong(version))
                     : JsonNodeFactory.instance.stringNode(version);
         }
@@ -276,7 +337,7 @@ final class EventValidator {
 
     /** Null if the {@code dataschema} identifies the version, or if the event is invalid without one. */
     private @Nullable JsonNode assumeVersion(@Nullable String type, @Nullable String dataschema) {
-        if (type != null && dataschema != null && versions.knowsDataschema(type, dataschema)) {
+        if (isKnownDataschema(type, dataschema)) {
             return null;
         }
         Long version = findDefaultVersion(type);

@@ -30,6 +30,8 @@ record RawEvent(
         @Nullable JsonNode json,
         @Nullable String dataProblem) {
 
+    private static final String DATA_TWICE = "An event has either data or data_base64, not both.";
+
     /** Why an attribute has no value. The text ends a sentence that begins with the attribute's name. */
     enum Problem {
         OTHER_TYPE("must be a string; extensions may also be a boolean or an integer of 32 bits"),
@@ -67,6 +69,11 @@ record RawEvent(
         return new RawEvent(attributes, illegalName, true, contentType, delivery.body(), null, null);
     }
 
+    /** A webhook is like binary mode, except that its provider's definition has found the attributes. */
+    static RawEvent fromWebhook(Map<String, Object> attributes, Delivery delivery, @Nullable String contentType) {
+        return new RawEvent(attributes, null, true, contentType, delivery.body(), delivery.json(), null);
+    }
+
     /**
      * Reads the JSON event format (CloudEvents JSON format 1.0.2 section 3).
      *
@@ -83,14 +90,18 @@ record RawEvent(
             String name = parser.currentName();
             JsonToken token = parser.nextToken();
             if (name.equals("data")) {
-                dataProblem = data == null ? dataProblem : "An event has either data or data_base64, not both.";
+                if (data != null) {
+                    dataProblem = DATA_TWICE;
+                }
                 int start = (int) parser.currentTokenLocation().getCharOffset();
                 json = StrictJson.readTree(parser);
                 int end = (int) parser.currentLocation().getCharOffset();
                 data = text.substring(start, end).getBytes(StandardCharsets.UTF_8);
             } else if (name.equals("data_base64")) {
                 if (token != JsonToken.VALUE_NULL) {
-                    dataProblem = data == null ? dataProblem : "An event has either data or data_base64, not both.";
+                    if (data != null) {
+                        dataProblem = DATA_TWICE;
+                    }
                     data = token == JsonToken.VALUE_STRING ? decodeBase64(parser.getString()) : null;
                     if (data == null) {
                         dataProblem = "The member data_base64 must be a string in padded Base64.";
@@ -135,9 +146,16 @@ record RawEvent(
      */
     boolean isMissing(String name) {
         Object value = attributes.get(name);
-        return value instanceof String text
-                ? text.isEmpty()
-                : !(value instanceof Problem) || value == Problem.OTHER_TYPE;
+        if (value instanceof String text) {
+            return text.isEmpty();
+        }
+        boolean isUnreadable = value instanceof Problem && value != Problem.OTHER_TYPE;
+        return !isUnreadable;
+    }
+
+    /** Whether the producer has stated a media type for the data, valid or not. */
+    boolean declaresMediaType() {
+        return binary ? contentType != null : attributes.containsKey("datacontenttype");
     }
 
     /** The attributes that can be read, stored and searched, whether or not they are valid. */

@@ -21,7 +21,16 @@ public sealed interface ReadResult {
      * @param events one, or those of a batch in their order
      * @param batch whether they came in batched mode
      */
-    record Valid(List<Item> events, boolean batch) implements ReadResult {}
+    record Valid(List<Item> events, boolean batch) implements ReadResult {
+
+        static Valid ofSingleEvent(Item event) {
+            return new Valid(List.of(event), false);
+        }
+
+        static Valid ofBatch(List<Item> events) {
+            return new Valid(events, true);
+        }
+    }
 
     /**
      * A valid event.

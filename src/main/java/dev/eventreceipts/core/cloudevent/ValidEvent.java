@@ -41,10 +41,18 @@ public record ValidEvent(
     /** The extension that holds the tenant in a webhook's event. The source also ends with the tenant. */
     public static final String TENANT = "tenant";
 
+    /** An integer without a sign or leading zeros that fits a {@code long}. */
+    private static final Pattern VERSION_NUMBER = Pattern.compile("0|[1-9]\\d{0,17}");
+
     private static final Pattern OFFSET_TOO_LARGE = Pattern.compile(".*[+-](18:(?!00)|19:|2.:)..");
     private static final Pattern BEYOND_NANOSECONDS = Pattern.compile("(?<=\\.\\d{9})\\d+");
 
-    /** An attribute or extension as text; null if the event has none of this name. */
+    /** Whether a schema version that is written as a string is a number, and not a name. */
+    public static boolean isVersionNumber(String version) {
+        return VERSION_NUMBER.matcher(version).matches();
+    }
+
+    /** An attribute or extension as a string; null if the event has none of this name. */
     public @Nullable String attribute(String name) {
         return switch (name) {
             case "id" -> id;
@@ -63,10 +71,11 @@ public record ValidEvent(
      * second 59, and an offset above 18 hours yields null.
      */
     public @Nullable OffsetDateTime parseTime() {
-        return time == null || OFFSET_TOO_LARGE.matcher(time).matches()
-                ? null
-                : OffsetDateTime.parse(
-                        BEYOND_NANOSECONDS.matcher(time.replace(":60", ":59")).replaceFirst(""));
+        if (time == null || OFFSET_TOO_LARGE.matcher(time).matches()) {
+            return null;
+        }
+        String withoutLeapSecond = time.replace(":60", ":59");
+        return OffsetDateTime.parse(BEYOND_NANOSECONDS.matcher(withoutLeapSecond).replaceFirst(""));
     }
 
     /** The schema version if the producer sent it as a string; otherwise null. */

@@ -19,14 +19,14 @@ import tools.jackson.databind.ser.std.ToStringSerializer;
 /**
  * A schema version that a consumer accepts.
  *
- * @param version the integer that receipts store. The data contain it too, unless the version has a name;
+ * @param version the integer that receipts store. The data contains it too, unless the version has a name;
  *     {@link #NO_NUMBER} if it has only a name
- * @param name the text by which producers name this version, such as {@code 2026-05-01}; null if they do not. With a
+ * @param name the string by which producers name this version, such as {@code 2026-05-01}; null if they do not. With a
  *     {@code *}, it is a pattern for names and numbers, such as {@code 2026-*}
  * @param dataschema the only {@code dataschema} that an event of this version may have; null for any
  * @param schema the JSON Schema that the data must satisfy
  * @param avro the schema that Avro data are written with; null if the data must be JSON
- * @param avroId the id of that schema in a registry; such data begin with it
+ * @param avroId the id of that schema in a registry; such data begins with it
  * @param adapt the fields that are read differently from this version
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -110,7 +110,7 @@ public record AcceptedVersion(
     /** The versions for a list of numbers, names and patterns. Their order does not change what receipts store. */
     public static List<AcceptedVersion> fromNames(List<String> names) {
         return names.stream()
-                .map(name -> name.matches("0|[1-9]\\d{0,17}")
+                .map(name -> ValidEvent.isVersionNumber(name)
                         ? new AcceptedVersion(Long.parseLong(name), null, null, null, null, null, List.of())
                         : new AcceptedVersion(NO_NUMBER, name, null, null, null, null, List.of()))
                 .toList();
@@ -145,22 +145,39 @@ public record AcceptedVersion(
         if (isPattern()) {
             return false;
         }
-        return schemaVersion.isString()
-                ? schemaVersion.stringValue().equals(name)
-                        || schemaVersion.stringValue().equals(AvroData.label(avroId))
-                : hasNumber()
-                        && schemaVersion.isNumber()
-                        && schemaVersion.decimalValue().compareTo(BigDecimal.valueOf(version)) == 0;
+        if (schemaVersion.isString()) {
+            String given = schemaVersion.stringValue();
+            return given.equals(name) || given.equals(AvroData.label(avroId));
+        }
+        return hasNumber()
+                && schemaVersion.isNumber()
+                && schemaVersion.decimalValue().compareTo(BigDecimal.valueOf(version)) == 0;
     }
 
-    /** The data of an event of this version as JSON; null if they are Avro data that do not match the schema. */
+    /**
+     * The data of an event of this version as JSON.
+     *
+     * @return a missing node if the data is absent or {@linkplain #hasOtherMediaType has another media type}; null if
+     *     it is Avro data that does not match the schema
+     */
     @Nullable
     JsonNode read(ValidEvent event) {
         if (avro == null || event.data() == null || !AvroData.isAvro(event.datacontenttype())) {
             return event.json();
         }
-        boolean hasOtherId = avroId != null && !avroId.equals(AvroData.schemaId(event.data()));
-        return hasOtherId ? null : avro.read(event.data(), avroId == null ? 0 : AvroData.PREFIX_LENGTH);
+        if (avroId == null) {
+            return avro.read(event.data(), 0);
+        }
+        return avroId.equals(AvroData.schemaId(event.data())) ? avro.read(event.data(), AvroData.PREFIX_LENGTH) : null;
+    }
+
+    /**
+     * Whether the event has data, but in a media type from which no values can be read.
+     *
+     * @param data the result of {@link #read}
+     */
+    static boolean hasOtherMediaType(ValidEvent event, JsonNode data) {
+        return data.isMissingNode() && event.data() != null;
     }
 
     /** How a field is read from this version; empty if as declared. */
@@ -174,6 +191,9 @@ public record AcceptedVersion(
 
     /** For messages: {@code 2 (2026-05-01)}. */
     String label() {
-        return name == null ? Long.toString(version) : isPattern() || !hasNumber() ? name : version + " (" + name + ")";
+        if (name == null) {
+            return Long.toString(version);
+        }
+        return isPattern() || !hasNumber() ? name : version + " (" + name + ")";
     }
 }

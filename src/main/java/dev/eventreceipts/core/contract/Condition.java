@@ -13,12 +13,14 @@ import tools.jackson.databind.JsonNode;
  * One line of a contract's {@code when}, such as {@code /livemode=true} or {@code subject!=test-*}.
  *
  * @param place a JSON Pointer into the data, or the name of an attribute
- * @param isNegated whether the value must differ. An absent value differs from every text
- * @param pattern the value as text; {@code *} stands for any characters
+ * @param isNegated whether the value must differ. An absent value differs from every string
+ * @param pattern the value as a string; {@code *} stands for any characters
  */
 public record Condition(String place, boolean isNegated, String pattern) {
 
-    private static final Pattern SYNTAX = Pattern.compile("(/[^=]*?|[a-z0-9]+)\\s*(!?)=(?!=)\\s*(.*)");
+    /** A JSON Pointer or an attribute, then {@code =} or {@code !=} but not {@code ==}, then the pattern. */
+    private static final Pattern SYNTAX =
+            Pattern.compile("(?<place>/[^=]*?|[a-z0-9]+)\\s*(?<not>!?)=(?!=)\\s*(?<pattern>.*)");
 
     /** @throws InvalidContractException if the text is not a condition */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
@@ -28,7 +30,7 @@ public record Condition(String place, boolean isNegated, String pattern) {
                 parts.matches(),
                 "",
                 "must compare a JSON Pointer or an attribute with a value, as in /livemode=true or subject!=test");
-        return new Condition(parts.group(1), !parts.group(2).isEmpty(), parts.group(3));
+        return new Condition(parts.group("place"), !parts.group("not").isEmpty(), parts.group("pattern"));
     }
 
     boolean readsData() {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 import tools.jackson.databind.JsonNode;
@@ -51,6 +52,8 @@ public record ConsumerContract(
 
     private static final List<AcceptedVersion> ONLY_VERSION_1 = AcceptedVersion.fromNames(List.of("1"));
 
+    private static final Pattern TYPE_OR_PREFIX = Pattern.compile("[^*]*+\\*?");
+
     /** @throws InvalidContractException if the contract contradicts itself */
     public ConsumerContract {
         Checks.name("/id", id);
@@ -63,7 +66,7 @@ public record ConsumerContract(
         for (int i = 0; i < types.size(); i++) {
             Checks.name("/types/" + i, types.get(i));
             Checks.require(
-                    types.get(i).matches("[^*]*+\\*?"),
+                    TYPE_OR_PREFIX.matcher(types.get(i)).matches(),
                     "/types/" + i,
                     "may have a * only at the end, as in com.github.*");
         }
@@ -209,45 +212,49 @@ public record ConsumerContract(
     /** The verdict with these conditions in place of the contract's own. */
     Verdict verdict(ValidEvent event, List<Condition> conditions) {
         AcceptedVersion accepted = findVersion(event);
-        boolean isAvro = AvroData.isAvro(event.datacontenttype());
-        Violation obstacle = findObstacle(event);
-        boolean isUnreadableVersion = obstacle != null && obstacle.kind() == Reason.SCHEMA_VERSION_NOT_ACCEPTED;
-        if (accepted == null || isUnreadableVersion || (isAvro && accepted.avro() == null && readsData())) {
-            // In an unknown version, an absent value may have moved. Only a value that is present can filter the event.
-            Optional<Condition> unmet = conditions.stream()
-                    .filter(condition -> condition.findValue(event, event.json()) != null)
-                    .filter(condition -> !condition.holds(event, event.json()))
-                    .findFirst();
-            if (unmet.isPresent()) {
-                return filtered(numberOf(event, AcceptedVersion.NO_NUMBER), unmet.get());
-            }
-            if (obstacle != null && isUnreadableVersion) {
-                return new Verdict.Rejected(id, List.of(obstacle));
-            }
-            String detail = explainVersions(event);
-            return new Verdict.Rejected(id, List.of(new Violation(Reason.SCHEMA_VERSION_NOT_ACCEPTED, detail)));
+        Violation incompatibility = findObstacle(event);
+        if (incompatibility != null && incompatibility.kind() == Reason.SCHEMA_VERSION_NOT_ACCEPTED) {
+            return filterUnknownVersion(event, conditions).orElseGet(() -> rejected(incompatibility));
+        }
+        if (accepted == null || lacksAvroSchema(accepted, event)) {
+            return filterUnknownVersion(event, conditions)
+                    .orElseGet(() -> rejected(Reason.SCHEMA_VERSION_NOT_ACCEPTED, explainVersions(event)));
         }
         JsonNode data = accepted.read(event);
         if (data == null) {
             String detail = "The data do not match the Avro schema of version " + accepted.label() + ".";
-            return new Verdict.Rejected(id, List.of(new Violation(Reason.MALFORMED_EVENT, detail)));
+            return rejected(Reason.MALFORMED_EVENT, detail);
         }
         long version = accepted.isPattern() ? numberOf(event, accepted.version()) : accepted.version();
-        boolean hasOtherMediaType = data.isMissingNode() && event.data() != null;
         for (Condition condition : conditions) {
-            if (hasOtherMediaType && condition.readsData()) {
+            if (condition.readsData() && AcceptedVersion.hasOtherMediaType(event, data)) {
                 String detail =
                         "%s has the condition %s, which needs JSON data with a media type such as application/json."
                                 .formatted(id, condition);
-                return new Verdict.Rejected(id, List.of(new Violation(Reason.MALFORMED_EVENT, detail)));
+                return rejected(Reason.MALFORMED_EVENT, detail);
             }
             if (!condition.holds(event, data)) {
                 return filtered(version, condition);
             }
         }
-        return obstacle != null
-                ? new Verdict.Rejected(id, List.of(obstacle))
-                : new ProjectionBuilder(this, accepted, version, data).build(event);
+        if (incompatibility != null) {
+            return rejected(incompatibility);
+        }
+        return new ProjectionBuilder(this, accepted, version, data).build(event);
+    }
+
+    /** Whether the contract needs values from Avro data, but has no schema to decode this version. */
+    private boolean lacksAvroSchema(AcceptedVersion accepted, ValidEvent event) {
+        return AvroData.isAvro(event.datacontenttype()) && accepted.avro() == null && readsData();
+    }
+
+    /** In an unknown version, an absent value may have moved. So only a value that is present can filter the event. */
+    private Optional<Verdict> filterUnknownVersion(ValidEvent event, List<Condition> conditions) {
+        return conditions.stream()
+                .filter(condition -> condition.findValue(event, event.json()) != null)
+                .filter(condition -> !condition.holds(event, event.json()))
+                .findFirst()
+                .map(unmet -> filtered(numberOf(event, AcceptedVersion.NO_NUMBER), unmet));
     }
 
     private String explainVersions(ValidEvent event) {
@@ -275,9 +282,18 @@ public record ConsumerContract(
 
     /** The value by which this contract orders an event; empty if it has no order, or does not read the event. */
     public Optional<String> findKey(ValidEvent event) {
-        return order != null && verdict(event) instanceof Verdict.Accepted accepted
-                ? Optional.ofNullable(accepted.key()).map(Ordering.Key::value)
-                : Optional.empty();
+        if (order != null && verdict(event) instanceof Verdict.Accepted accepted) {
+            return Optional.ofNullable(accepted.key()).map(Ordering.Key::value);
+        }
+        return Optional.empty();
+    }
+
+    private Verdict rejected(Reason reason, String detail) {
+        return rejected(new Violation(reason, detail));
+    }
+
+    private Verdict rejected(Violation violation) {
+        return new Verdict.Rejected(id, List.of(violation));
     }
 
     private Verdict filtered(long version, Condition unmet) {
@@ -298,25 +314,31 @@ public record ConsumerContract(
      */
     public @Nullable AcceptedVersion findVersion(ValidEvent event) {
         JsonNode named = event.schemaVersion();
-        if (named == null) {
-            AcceptedVersion declared = event.dataschema() == null ? null : findByDataschema(event.dataschema());
-            if (declared != null) {
-                return declared;
-            }
-            // If the event has a dataschema, only other consumers declare it.
-            String avroId =
-                    AvroData.isAvro(event.datacontenttype()) ? AvroData.label(AvroData.schemaId(event.data())) : null;
-            Long assumed = listsVersions() ? event.defaultVersion() : Long.valueOf(1);
-            named = avroId != null
-                    ? JsonNodeFactory.instance.stringNode(avroId)
-                    : JsonNodeFactory.instance.numberNode(assumed);
+        if (named != null) {
+            return findVersionNamed(named);
         }
-        JsonNode version = named;
+        AcceptedVersion declared = event.dataschema() == null ? null : findByDataschema(event.dataschema());
+        return declared != null ? declared : findVersionNamed(assumeVersion(event));
+    }
+
+    private @Nullable AcceptedVersion findVersionNamed(JsonNode version) {
         return acceptedVersions().stream()
                 .filter(each -> each.isNamed(version))
                 .findFirst()
                 .or(() -> accepts.stream().filter(each -> each.matches(version)).findFirst())
                 .orElse(null);
+    }
+
+    /** The version of an event that names none, and whose dataschema, if any, only other consumers declare. */
+    private JsonNode assumeVersion(ValidEvent event) {
+        if (AvroData.isAvro(event.datacontenttype())) {
+            String avroId = AvroData.label(AvroData.schemaId(event.data()));
+            if (avroId != null) {
+                return JsonNodeFactory.instance.stringNode(avroId);
+            }
+        }
+        Long assumed = listsVersions() ? event.defaultVersion() : Long.valueOf(1);
+        return JsonNodeFactory.instance.numberNode(assumed);
     }
 
     /** The only version that declares this dataschema; null if none does, or several do. */

@@ -9,6 +9,7 @@ import dev.eventreceipts.core.contract.Binding.Found;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -21,6 +22,8 @@ import tools.jackson.databind.JsonNode;
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Ordering(
         String key, EventOrder mode, @Nullable String by) {
+
+    private static final Pattern ATTRIBUTE_NAME = Pattern.compile("[a-z0-9]+");
 
     /**
      * What one event is ordered by.
@@ -44,7 +47,7 @@ public record Ordering(
     void check(List<Field> reads) {
         List<String> names = reads.stream().map(Field::name).toList();
         Checks.require(
-                names.contains(key) || key.matches("[a-z0-9]+"),
+                names.contains(key) || ATTRIBUTE_NAME.matcher(key).matches(),
                 "/order/key",
                 "must be subject, the name of an extension, or one of the fields that the consumer reads: " + names);
         Checks.require(
@@ -64,14 +67,7 @@ public record Ordering(
         Found field = fields.get(key);
         String value = field == null ? event.attribute(key) : asText(field.value());
         if (value == null || value.isEmpty()) {
-            violations.add(
-                    field == null
-                            ? new Violation(
-                                    Reason.MISSING_KEY,
-                                    key,
-                                    "%s orders by %s, which is neither an attribute of the event nor a field that it reads."
-                                            .formatted(consumer, key))
-                            : reject(consumer, key, field, "text that is not empty, or an integer"));
+            violations.add(field == null ? missingKey(consumer) : invalidKey(consumer, field));
             return null;
         }
         if (by == null) {
@@ -90,6 +86,15 @@ public record Ordering(
         return value.isNumber() && value.canConvertToLong()
                 ? Long.toString(value.longValue())
                 : value.stringValue(null);
+    }
+
+    private Violation missingKey(String consumer) {
+        String detail = "%s orders by %s, which is neither an attribute of the event nor a field that it reads.";
+        return new Violation(Reason.MISSING_KEY, key, detail.formatted(consumer, key));
+    }
+
+    private Violation invalidKey(String consumer, Found field) {
+        return reject(consumer, key, field, "text that is not empty, or an integer");
     }
 
     private static Violation reject(String consumer, String name, Found field, String expectation) {

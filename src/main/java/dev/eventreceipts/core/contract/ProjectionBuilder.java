@@ -40,20 +40,16 @@ final class ProjectionBuilder {
 
     Verdict build(ValidEvent event) {
         String consumer = contract.id();
-        String dataschema = event.dataschema();
-        if (dataschema != null && accepted.dataschema() != null && !dataschema.equals(accepted.dataschema())) {
-            String detail = "For schema version %s, %s accepts only the dataschema %s."
-                    .formatted(accepted.label(), consumer, accepted.dataschema());
-            violations.add(new Violation(Reason.DATASCHEMA_MISMATCH, detail));
+        checkDataschema(event.dataschema());
+        if (AcceptedVersion.hasOtherMediaType(event, data)) {
+            contract.reads().forEach(this::rejectAsNotJson);
+        } else {
+            contract.reads().forEach(this::read);
         }
-        boolean hasOtherMediaType = data.isMissingNode() && event.data() != null;
-        contract.reads().forEach(hasOtherMediaType ? this::rejectAsNotJson : this::read);
         if (accepted.schema() != null) {
             violations.addAll(accepted.schema().violations(data, consumer, accepted.label()));
         }
-        Ordering order = contract.order();
-        Ordering.Key key =
-                order != null && violations.isEmpty() ? order.read(consumer, event, fields, violations) : null;
+        Ordering.Key key = readKey(event);
         if (!violations.isEmpty()) {
             return new Verdict.Rejected(consumer, violations);
         }
@@ -74,6 +70,24 @@ final class ProjectionBuilder {
                 result.value());
     }
 
+    private void checkDataschema(@Nullable String given) {
+        String expected = accepted.dataschema();
+        if (given != null && expected != null && !given.equals(expected)) {
+            String detail = "For schema version %s, %s accepts only the dataschema %s."
+                    .formatted(accepted.label(), contract.id(), expected);
+            violations.add(new Violation(Reason.DATASCHEMA_MISMATCH, detail));
+        }
+    }
+
+    /** Null if the contract has no order, or if there are violations, because a key may need any of the fields. */
+    private Ordering.@Nullable Key readKey(ValidEvent event) {
+        Ordering order = contract.order();
+        if (order == null || !violations.isEmpty()) {
+            return null;
+        }
+        return order.read(contract.id(), event, fields, violations);
+    }
+
     private Binding.Result project() {
         ObjectNode projection = JsonNodeFactory.instance.objectNode();
         fields.forEach((name, found) -> projection.set(name, found.value()));
@@ -82,31 +96,45 @@ final class ProjectionBuilder {
 
     private void read(Field field) {
         Adapter adapter = accepted.adapter(field.name()).orElse(null);
-        JsonPointer pointer = adapter == null || adapter.pointer() == null ? field.placeIn(data) : adapter.pointer();
+        JsonPointer pointer = field.placeIn(data, adapter);
         JsonNode given = data.at(pointer);
         if (given.isMissingNode()) {
             readDefault(field, pointer);
-            return;
-        }
-        Adapter mapping = adapter == null || adapter.values().isEmpty() ? null : adapter;
-        // A binding stores only the parts that its record reads, and checks these itself.
-        boolean isStorable = contract.binding() != null || JsonValues.isStorable(given);
-        JsonNode value =
-                mapping != null ? mapping.map(given) : isStorable && field.allows(given, version) ? given : null;
-        if (value == null) {
-            String expectation = mapping != null ? mapping.expectation() : field.expectation(version);
-            String hint = isStorable ? "" : ", without NUL and lone surrogates";
-            reject(Reason.INVALID_DATA_FIELD, field, pointer, "must be " + expectation + hint);
-            return;
-        }
-        fields.put(field.name(), new Found(value, pointer));
-        if (adapter != null) {
-            ObjectNode entry = adapters.addObject();
-            entry.put("field", field.name()).put("pointer", pointer.toString());
-            if (mapping != null) {
-                entry.set("from", given);
+        } else if (adapter != null && !adapter.values().isEmpty()) {
+            readMappedValue(field, pointer, given, adapter);
+        } else if (isStorable(given) && field.allows(given, version)) {
+            fields.put(field.name(), new Found(given, pointer));
+            if (adapter != null) {
+                noteAdapter(field, pointer);
             }
+        } else {
+            rejectValue(field, pointer, given, field.expectation(version));
         }
+    }
+
+    private void readMappedValue(Field field, JsonPointer pointer, JsonNode given, Adapter adapter) {
+        JsonNode mapped = adapter.map(given);
+        if (mapped == null) {
+            rejectValue(field, pointer, given, adapter.expectation());
+            return;
+        }
+        fields.put(field.name(), new Found(mapped, pointer));
+        noteAdapter(field, pointer).set("from", given);
+    }
+
+    /** A binding stores only the parts that its record reads, and checks these itself. */
+    private boolean isStorable(JsonNode value) {
+        return contract.binding() != null || JsonValues.isStorable(value);
+    }
+
+    /** Returns the new entry of the receipt's adaptations. */
+    private ObjectNode noteAdapter(Field field, JsonPointer pointer) {
+        return adapters.addObject().put("field", field.name()).put("pointer", pointer.toString());
+    }
+
+    private void rejectValue(Field field, JsonPointer pointer, JsonNode given, String expectation) {
+        String hint = isStorable(given) ? "" : ", without NUL and lone surrogates";
+        reject(Reason.INVALID_DATA_FIELD, field, pointer, "must be " + expectation + hint);
     }
 
     /** A default must not replace a value that the producer may have sent with the wrong media type. */
