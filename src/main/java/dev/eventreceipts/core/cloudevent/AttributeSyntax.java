@@ -32,7 +32,6 @@ public final class AttributeSyntax {
                     + "(?:[Zz]|([+-])([01]\\d|2[0-3]):([0-5]\\d))");
 
     private static final Pattern QUOTED = Pattern.compile("\"((?:[^\"\\\\]|\\\\.)*+)\"");
-    private static final Pattern LONE_PERCENT_SIGN = Pattern.compile("%(?!\\p{XDigit}{2})");
     private static final Pattern ESCAPED = Pattern.compile("\\\\(.)");
 
     private AttributeSyntax() {}
@@ -138,7 +137,7 @@ public final class AttributeSyntax {
         }
         Matcher quoted = QUOTED.matcher(value);
         String content = quoted.matches() ? ESCAPED.matcher(quoted.group(1)).replaceAll("$1") : value;
-        boolean isEncoded = !LONE_PERCENT_SIGN.matcher(content).find();
+        boolean isEncoded = !PercentEncoding.hasLonePercentSign(content);
         String bytes = isEncoded ? StringUtils.uriDecode(content, StandardCharsets.ISO_8859_1) : content;
         // Tomcat reads each byte of a header as one character
         return StrictJson.decodeUtf8(bytes.getBytes(StandardCharsets.ISO_8859_1));

@@ -2,6 +2,7 @@ package dev.eventreceipts.core.provider;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.eventreceipts.core.cloudevent.PercentEncoding;
 import dev.eventreceipts.core.cloudevent.StrictJson;
 import java.net.URLDecoder;
 import java.util.List;
@@ -21,8 +22,6 @@ final class Forms {
     /** A body is a form if it begins with a name and an equals sign, which JSON never does. */
     private static final Pattern FORM = Pattern.compile("[\\w.%+*~&\\[\\]-]++=");
 
-    private static final Pattern LONE_PERCENT_SIGN = Pattern.compile("%(?!\\p{XDigit}{2})");
-
     private Forms() {}
 
     static boolean isForm(byte[] body) {
@@ -35,7 +34,7 @@ final class Forms {
      */
     static MultiValueMap<String, String> fields(String encoded) {
         MultiValueMap<String, String> fields = MultiValueMap.fromMultiValue(new TreeMap<>());
-        String escaped = LONE_PERCENT_SIGN.matcher(encoded).replaceAll("%25");
+        String escaped = PercentEncoding.escapeLonePercentSigns(encoded);
         for (String field : StringUtils.tokenizeToStringArray(escaped, "&", false, true)) {
             String[] parts = field.split("=", 2);
             String value = parts.length == 1 ? "" : parts[1];

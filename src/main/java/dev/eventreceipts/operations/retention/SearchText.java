@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.eventreceipts.core.cloudevent.Fingerprint;
+import dev.eventreceipts.core.cloudevent.PercentEncoding;
 import dev.eventreceipts.core.cloudevent.StrictJson;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -38,7 +39,6 @@ record SearchText(int length, short checksum, String salt, String hash) {
 
     private static final int MAX_INFLATED_BYTES = 8 << 20;
     private static final Pattern JSON_ESCAPE = Pattern.compile("\\\\(u\\p{XDigit}{4}|[\"\\\\/nrt])");
-    private static final Pattern LONE_PERCENT = Pattern.compile("%(?!\\p{XDigit}{2})");
     private static final Pattern BASE64 = Pattern.compile("[\\w+/-]{6,}+");
 
     static SearchText from(String text) {
@@ -99,7 +99,7 @@ record SearchText(int length, short checksum, String salt, String hash) {
         if (text.indexOf('%') < 0 && text.indexOf('+') < 0) {
             return false;
         }
-        String encoded = LONE_PERCENT.matcher(text).replaceAll("%25");
+        String encoded = PercentEncoding.escapeLonePercentSigns(text);
         return indexIn(URLDecoder.decode(encoded, UTF_8), 0) >= 0
                 || indexIn(URLDecoder.decode(encoded.replace("+", "%2B"), UTF_8), 0) >= 0;
     }
