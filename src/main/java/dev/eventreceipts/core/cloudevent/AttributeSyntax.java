@@ -18,18 +18,30 @@ import org.springframework.util.StringUtils;
  */
 public final class AttributeSyntax {
 
-    private static final Pattern MEDIA_TYPE = Pattern.compile(
-            "(N/N)(?:[ \\t]*+;[ \\t]*+(?:T=(?:T|\"(?:[\\t !#-\\[\\]-~]++|\\\\[\\t -~])*+\")?+)?+)*+[ \\t]*+"
-                    .replace("T", "[\\w!#$%&'*+.^`|~-]++")
-                    .replace("N", "[\\w!#$%&'+.^`|~-]++"));
+    /** RFC 9110 section 5.6.2. */
+    private static final String TOKEN = "[\\w!#$%&'*+.^`|~-]++";
+
+    /** A token without {@code *}, which would make the media type a range. */
+    private static final String TYPE_NAME = "[\\w!#$%&'+.^`|~-]++";
+
+    /** RFC 9110 section 5.6.4. */
+    private static final String QUOTED_STRING = "\"(?:[\\t !#-\\[\\]-~]++|\\\\[\\t -~])*+\"";
+
+    private static final String SPACE = "[ \\t]*+";
+    private static final String PARAMETER = TOKEN + "=(?:" + TOKEN + "|" + QUOTED_STRING + ")?+";
+
+    /** Group 1 is the type with its subtype. A parameter, or its value, may be empty. */
+    private static final Pattern MEDIA_TYPE = Pattern.compile("(" + TYPE_NAME + "/" + TYPE_NAME + ")"
+            + "(?:" + SPACE + ";" + SPACE + "(?:" + PARAMETER + ")?+)*+" + SPACE);
 
     /** What {@link URI} does not check: all characters are ASCII, and brackets enclose only an IPv6 address. */
     private static final Pattern URI_REFERENCE =
             Pattern.compile("(?:(?:[\\w+.-]++:)?+//\\[[\\p{XDigit}:.]++])?+[!-~&&[^\\[\\]]]*+");
 
-    private static final Pattern TIMESTAMP = Pattern.compile(
-            "(\\d{4})-(0[1-9]|1[0-2])-(\\d\\d)[Tt](?:[01]\\d|2[0-3]):[0-5]\\d:(?:[0-5]\\d|(60))(?:\\.\\d++)?+"
-                    + "(?:[Zz]|([+-])([01]\\d|2[0-3]):([0-5]\\d))");
+    private static final String DATE = "(?<year>\\d{4})-(?<month>0[1-9]|1[0-2])-(?<day>\\d\\d)";
+    private static final String TIME = "(?:[01]\\d|2[0-3]):[0-5]\\d:(?:[0-5]\\d|(?<leapSecond>60))(?:\\.\\d++)?+";
+    private static final String OFFSET = "(?:[Zz]|(?<sign>[+-])(?<hours>[01]\\d|2[0-3]):(?<minutes>[0-5]\\d))";
+    private static final Pattern TIMESTAMP = Pattern.compile(DATE + "[Tt]" + TIME + OFFSET);
 
     private static final Pattern QUOTED = Pattern.compile("\"((?:[^\"\\\\]|\\\\.)*+)\"");
     private static final Pattern ESCAPED = Pattern.compile("\\\\(.)");
@@ -50,12 +62,16 @@ public final class AttributeSyntax {
 
     /** Whether a text has no control characters, noncharacters and lone surrogates. */
     public static boolean isText(String text) {
-        return all(
-                text,
-                c -> !Character.isISOControl(c)
-                        && (c < Character.MIN_SURROGATE || c > Character.MAX_SURROGATE)
-                        && (c < 0xFDD0 || c > 0xFDEF)
-                        && (c & 0xFFFE) != 0xFFFE);
+        return all(text, c -> !Character.isISOControl(c) && !isSurrogate(c) && !isNoncharacter(c));
+    }
+
+    private static boolean isSurrogate(int codePoint) {
+        return codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE;
+    }
+
+    /** U+FDD0 to U+FDEF, and the last two code points of each plane (Unicode section 23.7). */
+    private static boolean isNoncharacter(int codePoint) {
+        return (codePoint >= 0xFDD0 && codePoint <= 0xFDEF) || (codePoint & 0xFFFE) == 0xFFFE;
     }
 
     public static boolean isNonEmptyText(String text) {
@@ -99,14 +115,18 @@ public final class AttributeSyntax {
     /** Whether a text is a time with seconds and offset (RFC 3339 section 5.6). */
     public static boolean isTimestamp(String text) {
         Matcher matcher = TIMESTAMP.matcher(text);
-        return matcher.matches()
-                && YearMonth.of(Integer.parseInt(matcher.group(1)), Integer.parseInt(matcher.group(2)))
-                        .isValidDay(Integer.parseInt(matcher.group(3)))
-                && (matcher.group(4) == null
-                        || isLeapSecond(text, matcher.group(5), matcher.group(6), matcher.group(7)));
+        if (!matcher.matches()) {
+            return false;
+        }
+        YearMonth month = YearMonth.of(Integer.parseInt(matcher.group("year")), Integer.parseInt(matcher.group("month")));
+        if (!month.isValidDay(Integer.parseInt(matcher.group("day")))) {
+            return false;
+        }
+        return matcher.group("leapSecond") == null
+                || isLeapSecond(text, matcher.group("sign"), matcher.group("hours"), matcher.group("minutes"));
     }
 
-    /** The only place for a leap second is the end of a month in UTC (RFC 3339 section 5.7). */
+    /** A leap second occurs only at the end of a month in UTC (RFC 3339 section 5.7). */
     private static boolean isLeapSecond(
             String text, @Nullable String sign, @Nullable String hours, @Nullable String minutes) {
         LocalDateTime next = LocalDateTime.parse(text.substring(0, 16).toUpperCase(Locale.ROOT))

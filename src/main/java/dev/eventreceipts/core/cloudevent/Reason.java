@@ -28,6 +28,8 @@ public enum Reason {
     MISSING_KEY("missing-key-<name>"),
     IDENTITY_CONFLICT("identity-conflict");
 
+    private static final Pattern PLACEHOLDER = Pattern.compile("<\\w+>");
+
     private final String code;
     private final Pattern pattern;
 
@@ -65,6 +67,6 @@ public enum Reason {
 
     /** The code of a reason that names an attribute, a field or the boundary. */
     public String code(String name) {
-        return code.replaceFirst("<\\w+>", Matcher.quoteReplacement(name));
+        return PLACEHOLDER.matcher(code).replaceFirst(Matcher.quoteReplacement(name));
     }
 }

@@ -12,6 +12,7 @@ public record TraceContext(String traceparent, @Nullable String tracestate) {
     private static final String TRACEPARENT = "traceparent";
     private static final String TRACESTATE = "tracestate";
 
+    /** The version, trace id, parent id and flags. Version ff and ids of only zeros are invalid. */
     private static final Pattern VALID_PARENT =
             Pattern.compile("(?!ff)[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}");
 

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.avro.Conversions;
 import org.apache.avro.LogicalType;
@@ -54,6 +55,11 @@ import tools.jackson.databind.node.ObjectNode;
 public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Object schema) {
 
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
+
+    /** Matches how Java prints infinity and NaN. The {@code E} of an exponent is a capital. */
+    private static final Pattern NOT_FINITE = Pattern.compile(".*[a-z].*");
+
+    private static final Pattern SMALL_INTEGER = Pattern.compile("-?\\d{1,9}");
 
     private static final int MAX_DEPTH = 64;
 
@@ -197,7 +203,7 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
 
         /** JSON has no number for infinity and NaN. */
         private static JsonNode toJson(String number) {
-            return number.matches(".*[a-z].*") ? JSON.stringNode(number) : JSON.numberNode(new BigDecimal(number));
+            return NOT_FINITE.matcher(number).matches() ? JSON.stringNode(number) : JSON.numberNode(new BigDecimal(number));
         }
 
         /**
@@ -206,7 +212,7 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
          */
         private static @Nullable Integer decimalScale(Schema schema) {
             String scale = Objects.toString(schema.getObjectProp("scale"), "0");
-            return "decimal".equals(schema.getProp("logicalType")) && scale.matches("-?\\d{1,9}")
+            return "decimal".equals(schema.getProp("logicalType")) && SMALL_INTEGER.matcher(scale).matches()
                     ? Integer.valueOf(scale)
                     : null;
         }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,9 @@ public record Provider(
     /** A provider's default source is this prefix, followed by its name. */
     static final String SOURCE_PREFIX = "urn:webhook:";
 
+    /** Matches the end of a URL's path, with its trailing slash if it has one. */
+    private static final Pattern END_OF_PATH = Pattern.compile("/?(?=\\?|$)");
+
     @Override
     public boolean maySend(String source) {
         return Producer.super.maySend(source) || findTenant(source) != null;
@@ -51,7 +55,7 @@ public record Provider(
     public @Nullable String urlOf(@Nullable String tenant) {
         return url == null || tenant == null
                 ? url
-                : url.replaceFirst("/?(?=\\?|$)", Matcher.quoteReplacement("/" + tenant));
+                : END_OF_PATH.matcher(url).replaceFirst(Matcher.quoteReplacement("/" + tenant));
     }
 
     /** The URL to which a tenant's webhooks are forwarded; null without {@code forward-to}. */

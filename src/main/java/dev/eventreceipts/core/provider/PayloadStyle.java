@@ -1,6 +1,7 @@
 package dev.eventreceipts.core.provider;
 
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.Assert;
@@ -41,6 +42,8 @@ public record PayloadStyle(
         /** {@code AmountPaid} */
         PASCAL_CASE;
 
+        private static final Pattern WORD_BOUNDARY = Pattern.compile("(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z]{2})");
+
         /** The provider's name for a Java name. */
         public String translate(String javaName) {
             return switch (this) {
@@ -53,7 +56,7 @@ public record PayloadStyle(
 
         /** The last of several capitals may begin a word, as in {@code threeDSecure}, but not in {@code userIDs}. */
         private static String separate(String javaName, String separator) {
-            return javaName.replaceAll("(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z]{2})", separator)
+            return WORD_BOUNDARY.matcher(javaName).replaceAll(separator)
                     .toLowerCase(Locale.ROOT);
         }
     }

@@ -3,6 +3,7 @@ package dev.eventreceipts.core.provider;
 import java.security.Key;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,8 @@ import org.springframework.util.Assert;
 
 /** Turns a producer's secrets into keys for the signature schemes of its provider, to verify and to sign. */
 public final class ProviderKeys {
+
+    private static final Pattern COMMA_SEPARATED_SECRETS = Pattern.compile("whsec_.*,\\s*whsec_.*");
 
     private final List<SignatureScheme> schemes;
 
@@ -23,7 +26,7 @@ public final class ProviderKeys {
     void requireUsable(List<String> secrets) {
         secrets.forEach(secret -> Secrets.requireReal("secrets", secret));
         Assert.isTrue(
-                secrets.stream().noneMatch(secret -> secret.matches("whsec_.*,\\s*whsec_.*")),
+                secrets.stream().noneMatch(COMMA_SEPARATED_SECRETS.asMatchPredicate()),
                 "secrets has several in one value: write a list, or secrets[0] and secrets[1]");
         String formats = schemes.stream()
                 .map(each -> each.usesBasicAuthentication() ? "user:password" : each.key() + " for " + each.algorithm())

@@ -15,11 +15,15 @@ final class Queries {
     /** With their default limits, nginx and Tomcat accept no longer query. */
     private static final int MAX_STORED_LENGTH = 8192;
 
+    /** Matches names that suggest a credential, but not {@code author} or {@code credit}. */
     private static final Pattern CREDENTIAL = Pattern.compile(
             "auth(?!or(?!iz))|token|secret|passw|cred(?!it)|(api|access).?key|signature|^(key|code|sig|hmac|jwt|pass|pwd)$",
             Pattern.CASE_INSENSITIVE);
 
     private static final Pattern METHOD_OVERRIDE = Pattern.compile("\\W*[_.]method\\b", Pattern.CASE_INSENSITIVE);
+
+    /** Matches leading punctuation, everything from a NUL or a bracket on, and any other punctuation. */
+    private static final Pattern IGNORED_IN_NAME = Pattern.compile("(?s)^\\W+|[\\x00\\[].*|[\\W_]");
 
     private Queries() {}
 
@@ -55,7 +59,7 @@ final class Queries {
 
     /** ASP.NET ignores case, PHP changes punctuation and stops at NUL, and Rails reads brackets as nesting. */
     private static String normalize(String name) {
-        return name.toLowerCase(Locale.ROOT).replaceAll("(?s)^\\W+|[\\x00\\[].*|[\\W_]", "");
+        return IGNORED_IN_NAME.matcher(name.toLowerCase(Locale.ROOT)).replaceAll("");
     }
 
     /** The query of a URL; empty if it has none. */

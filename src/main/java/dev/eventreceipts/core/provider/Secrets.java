@@ -21,6 +21,12 @@ public final class Secrets {
     /** Matches a secret such as 12e34 after YAML has read it as a number and a placeholder has made it a text again. */
     private static final Pattern NUMBER = Pattern.compile("-?(Infinity|\\d\\.\\d+E-?\\d+)");
 
+    private static final Pattern IN_QUOTES = Pattern.compile("\".*\"|'.*'");
+
+    private static final Pattern WELL_KNOWN_PREFIX = Pattern.compile("^wh(sec|pk)_");
+
+    private static final Pattern BASE64_PADDING = Pattern.compile("={1,2}$");
+
     private Secrets() {}
 
     /**
@@ -35,7 +41,7 @@ public final class Secrets {
                 key + " has a placeholder or a variable that is not set: write the real secret");
         Assert.isTrue(!NUMBER.matcher(secret).matches(), key + " was read as a number: put the secret in quotes");
         Assert.isTrue(
-                !secret.matches("\".*\"|'.*'"),
+                !IN_QUOTES.matcher(secret).matches(),
                 key + " begins and ends with a quotation mark: only YAML removes the quotes around a value");
     }
 
@@ -46,7 +52,8 @@ public final class Secrets {
      * @throws IllegalArgumentException if it is too short, or one repeated character
      */
     static void requireHardToGuess(String key, String secret) {
-        String chosen = secret.replaceFirst("^wh(sec|pk)_", "").replaceFirst("={1,2}$", "");
+        String withoutPrefix = WELL_KNOWN_PREFIX.matcher(secret).replaceFirst("");
+        String chosen = BASE64_PADDING.matcher(withoutPrefix).replaceFirst("");
         Assert.isTrue(
                 chosen.length() >= MIN_LENGTH && chosen.chars().distinct().count() > 1,
                 key + " is easy to guess: a secret or password needs at least " + MIN_LENGTH

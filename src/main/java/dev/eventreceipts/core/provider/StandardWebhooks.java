@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.security.Key;
 import java.util.Base64;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.springframework.util.Assert;
 
 /** The signatures of CloudEvents, from producers and to targets (Standard Webhooks 1.0.0, "Signature scheme"). */
@@ -12,6 +13,9 @@ public final class StandardWebhooks {
 
     /** The definition that verifies these signatures. */
     public static final ProviderDefinition DEFINITION = ProviderDefinition.valueOf("standard");
+
+    /** A prefix, and at least 24 bytes in Base64. */
+    private static final Pattern KEY = Pattern.compile("wh(sec|pk)_[^=]{32,}=*");
 
     private StandardWebhooks() {}
 
@@ -23,7 +27,7 @@ public final class StandardWebhooks {
      */
     public static void requireKey(String key, String text) {
         Assert.isTrue(
-                text.matches("wh(sec|pk)_[^=]{32,}=*") && DEFINITION.keys().isKey(text),
+                KEY.matcher(text).matches() && DEFINITION.keys().isKey(text),
                 key + " must be whsec_ and at least 24 bytes in Base64, or whpk_ and an"
                         + " Ed25519 public key. To make one: echo whsec_$(openssl rand -base64 32)");
         Secrets.requireHardToGuess(key, text);

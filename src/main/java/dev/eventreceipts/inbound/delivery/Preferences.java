@@ -22,6 +22,10 @@ record Preferences(Map<String, String> values) {
     private static final Pattern PREFERENCE = Pattern.compile(
             "([^\\s,;=\"]++)\\s*+(?:=\\s*+(QUOTED|[^\\s,;\"]*+))?+(?:QUOTED|[^,\"]++)*+".replace("QUOTED", QUOTED));
 
+    private static final Pattern OUTER_QUOTES = Pattern.compile("^\"|\"$");
+
+    private static final Pattern ESCAPED_CHARACTER = Pattern.compile("\\\\(.)");
+
     static Preferences from(HttpServletRequest request) {
         return parse(Collections.list(request.getHeaders("Prefer")));
     }
@@ -40,7 +44,8 @@ record Preferences(Map<String, String> values) {
     }
 
     private static String unquote(String value) {
-        return value.replaceAll("^\"|\"$", "").replaceAll("\\\\(.)", "$1");
+        String content = OUTER_QUOTES.matcher(value).replaceAll("");
+        return ESCAPED_CHARACTER.matcher(content).replaceAll("$1");
     }
 
     /** Whether the sender has asked for {@code return=minimal} (RFC 7240 section 4.2). */

@@ -28,6 +28,8 @@ final class GitHubHook {
     private static final int MAX_BODY_BYTES = 1024 * 1024;
     private static final Pattern NEXT_PAGE = Pattern.compile("<([^>]+)>\\s*;\\s*rel=\"next\"");
 
+    private static final Pattern SECONDS = Pattern.compile("\\d{1,12}");
+
     /** One attempt of GitHub to deliver an event. All attempts for an event have the same guid. */
     record Item(
             long id,
@@ -135,9 +137,9 @@ final class GitHubHook {
         String retryAfter = Objects.toString(headers.getFirst(HttpHeaders.RETRY_AFTER), "");
         String reset = Objects.toString(headers.getFirst("X-RateLimit-Reset"), "");
         long seconds;
-        if (retryAfter.matches("\\d{1,12}")) {
+        if (SECONDS.matcher(retryAfter).matches()) {
             seconds = Long.parseLong(retryAfter);
-        } else if ("0".equals(headers.getFirst("X-RateLimit-Remaining")) && reset.matches("\\d{1,12}")) {
+        } else if ("0".equals(headers.getFirst("X-RateLimit-Remaining")) && SECONDS.matcher(reset).matches()) {
             seconds = Long.parseLong(reset) - headers.getDate() / 1000;
         } else {
             return Duration.ZERO;
