@@ -74,7 +74,7 @@ final class Decisions {
         }
         Candidate.Valid event = (Candidate.Valid) candidate;
         if (known.isErased(event)) {
-            return new Outcome(event.event().summary(), duplicateForAllConsumers(event), List.of(), true);
+            return Outcome.ofErasedEvent(event.event().summary(), duplicateForAllConsumers(event));
         }
         return event.verdicts().isEmpty() ? decideWithoutConsumers(event) : decideForEachConsumer(event);
     }
@@ -90,15 +90,11 @@ final class Decisions {
         for (Verdict verdict : event.verdicts()) {
             KnownReceipt receipt = known.find(event.receiptId(verdict));
             if (receipt != null && hasWon(event, receipt)) {
-                entries.add(new Entry(receipt.view(), false));
-            } else if (receipt != null
-                    && known.isDuplicate(event, receipt)
-                    && !isNowRejected(event, receipt, verdict)) {
+                entries.add(Entry.ofFirstDelivery(receipt.view()));
+            } else if (receipt != null && countsAsDuplicate(event, receipt, verdict)) {
                 entries.add(duplicate(event, receipt));
             } else if (verdict instanceof Verdict.Rejected rejected) {
-                boolean isMalformed = rejected.violations().get(0).kind() == Reason.MALFORMED_EVENT;
-                DeliveryState state = isMalformed ? DeliveryState.REJECTED : DeliveryState.CONTRACT_UPDATE_REQUIRED;
-                rejections.add(new RejectionDetails(state, rejected.consumer(), rejected.violations()));
+                rejections.add(toRejection(rejected));
             } else {
                 rejections.add(new RejectionDetails(DeliveryState.REJECTED, verdict.consumer(), List.of(CONFLICT)));
             }
@@ -107,20 +103,30 @@ final class Decisions {
         return new Outcome(event.event().summary(), entries, rejections);
     }
 
+    private boolean countsAsDuplicate(Candidate.Valid event, KnownReceipt receipt, Verdict verdict) {
+        return known.isDuplicate(event, receipt) && !isNowRejected(event, receipt, verdict);
+    }
+
     /** If a replay finds that a contract rejects what it has filtered before, the event needs a rejection. */
     private boolean isNowRejected(Candidate.Valid event, KnownReceipt receipt, Verdict verdict) {
         boolean isReplay = deliveredAt == null;
         return isReplay && receipt.hasFiltered(event) && verdict instanceof Verdict.Rejected;
     }
 
+    private static RejectionDetails toRejection(Verdict.Rejected verdict) {
+        boolean isMalformed = verdict.violations().get(0).kind() == Reason.MALFORMED_EVENT;
+        DeliveryState state = isMalformed ? DeliveryState.REJECTED : DeliveryState.CONTRACT_UPDATE_REQUIRED;
+        return new RejectionDetails(state, verdict.consumer(), verdict.violations());
+    }
+
     /** A recorded event stays a duplicate, even if no consumer subscribes to its type any more. */
     private Outcome decideWithoutConsumers(Candidate.Valid event) {
         List<Entry> entries = duplicateForAllConsumers(event);
-        List<RejectionDetails> rejections = entries.isEmpty()
-                ? List.of(
-                        new RejectionDetails(DeliveryState.CONTRACT_UPDATE_REQUIRED, null, List.of(noConsumer(event))))
-                : List.of();
-        return new Outcome(event.event().summary(), entries, rejections);
+        if (!entries.isEmpty()) {
+            return new Outcome(event.event().summary(), entries, List.of());
+        }
+        var rejection = new RejectionDetails(DeliveryState.CONTRACT_UPDATE_REQUIRED, null, List.of(noConsumer(event)));
+        return new Outcome(event.event().summary(), List.of(), List.of(rejection));
     }
 
     private static Violation noConsumer(Candidate.Valid event) {
@@ -145,10 +151,10 @@ final class Decisions {
 
     private Entry duplicate(Candidate.Valid event, KnownReceipt receipt) {
         if (deliveredAt == null) {
-            return new Entry(receipt.view(), true);
+            return Entry.ofDuplicate(receipt.view());
         }
         DuplicateCount one = new DuplicateCount(receipt.id(), 1, !receipt.hasContentOf(event));
         DuplicateCount all = duplicates.merge(receipt.id(), one, DuplicateCount::plus);
-        return new Entry(receipt.view().plusDuplicates(all.times(), all.differed(), deliveredAt), true);
+        return Entry.ofDuplicate(receipt.view().plusDuplicates(all.times(), all.differed(), deliveredAt));
     }
 }

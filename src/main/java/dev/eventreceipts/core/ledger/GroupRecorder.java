@@ -146,7 +146,8 @@ final class GroupRecorder {
                 .map(Candidate.Valid.class::cast)
                 .toList();
         KnownReceipts known = newKnownReceipts(events);
-        if (events.size() == group.size() && events.stream().allMatch(Candidate.Valid::isAcceptedByOnlyConsumer)) {
+        boolean areAllValid = events.size() == group.size();
+        if (areAllValid && events.stream().allMatch(Candidate.Valid::isAcceptedByOnlyConsumer)) {
             claimWithoutSearch(events, known);
         } else {
             findForDeliveries(group, events, known);
@@ -334,7 +335,11 @@ final class GroupRecorder {
         for (Candidate.Valid event : events) {
             for (Verdict.Accepted verdict : event.acceptances()) {
                 KnownReceipt old = known.find(event.receiptId(verdict));
-                if (old != null && old.hasFiltered(event) && !verdict.isFiltered() && !known.isErased(event)) {
+                if (old == null || known.isErased(event)) {
+                    continue;
+                }
+                boolean isNoLongerFiltered = old.hasFiltered(event) && !verdict.isFiltered();
+                if (isNoLongerFiltered) {
                     proposed.putIfAbsent(
                             old.id(),
                             new NewReceipt(
@@ -354,9 +359,9 @@ final class GroupRecorder {
             boolean isAvailable =
                     !other.dataRemoved() && Ids.timeOf(other.eventKey()).isAfter(shareAfter);
             boolean wouldLoseRequest = event.delivery().request() != null && !other.hasRequest();
-            if (isAvailable
-                    && !wouldLoseRequest
-                    && Objects.equals(event.delivery().producer(), other.view().producer())) {
+            boolean hasSameProducer =
+                    Objects.equals(event.delivery().producer(), other.view().producer());
+            if (isAvailable && hasSameProducer && !wouldLoseRequest) {
                 return other.eventKey();
             }
         }

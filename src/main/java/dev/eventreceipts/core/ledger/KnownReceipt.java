@@ -56,10 +56,13 @@ record KnownReceipt(
 
     /** Whether the event is for this receipt's consumer, and has the type and the subject of the recorded one. */
     boolean hasTypeAndSubjectOf(Candidate.Valid event) {
-        return event.receiptIds().contains(id())
-                && event.event().type().equals(view.event().type())
-                && (isSubjectInHash()
-                        || Objects.equals(view.event().subject(), event.event().subject()));
+        boolean isForThisConsumer = event.receiptIds().contains(id());
+        if (!isForThisConsumer || !event.event().type().equals(view.event().type())) {
+            return false;
+        }
+        // A removed subject is compared later, as part of the projection's hash.
+        return isSubjectInHash()
+                || Objects.equals(view.event().subject(), event.event().subject());
     }
 
     /**
@@ -67,11 +70,12 @@ record KnownReceipt(
      * events, and for consumers whose whole data are compared.
      */
     boolean hasProjectionOf(Candidate.Valid event) {
-        return !isFiltered()
-                && !event.contracts().comparesWholeData(view.consumer())
-                && event.acceptances().stream()
-                        .filter(verdict -> verdict.consumer().equals(view.consumer()) && !verdict.isFiltered())
-                        .anyMatch(verdict -> readsSame(event.event(), verdict));
+        if (isFiltered() || event.contracts().comparesWholeData(view.consumer())) {
+            return false;
+        }
+        return event.acceptances().stream()
+                .filter(verdict -> verdict.consumer().equals(view.consumer()) && !verdict.isFiltered())
+                .anyMatch(verdict -> readsSame(event.event(), verdict));
     }
 
     /**

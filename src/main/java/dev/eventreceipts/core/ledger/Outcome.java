@@ -29,7 +29,16 @@ public record Outcome(EventSummary event, List<Entry> receipts, List<RejectionDe
      *
      * @param duplicate false if this delivery was the first
      */
-    public record Entry(ReceiptView receipt, boolean duplicate) {}
+    public record Entry(ReceiptView receipt, boolean duplicate) {
+
+        static Entry ofFirstDelivery(ReceiptView receipt) {
+            return new Entry(receipt, false);
+        }
+
+        static Entry ofDuplicate(ReceiptView receipt) {
+            return new Entry(receipt, true);
+        }
+    }
 
     public Outcome(EventSummary event, List<Entry> receipts, List<RejectionDetails> rejections) {
         this(event, receipts, rejections, false);
@@ -41,6 +50,11 @@ public record Outcome(EventSummary event, List<Entry> receipts, List<RejectionDe
                 invalid.event(),
                 List.of(),
                 List.of(new RejectionDetails(DeliveryState.REJECTED, null, invalid.violations())));
+    }
+
+    /** The outcome of a valid event that was erased before: a duplicate of the receipts that remain. */
+    static Outcome ofErasedEvent(EventSummary event, List<Entry> receipts) {
+        return new Outcome(event, receipts, List.of(), true);
     }
 
     /** The state in the response. If any consumer rejects the event, the whole delivery counts as rejected. */

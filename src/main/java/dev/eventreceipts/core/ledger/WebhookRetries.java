@@ -35,7 +35,7 @@ public class WebhookRetries {
         return producers.findProvider(producer).map(Provider::definition).orElse(null);
     }
 
-    /** @param recorded loads the receipt's event, which is needed only if the data differ */
+    /** @param recorded loads the receipt's event, which is needed only if the data differs */
     boolean isRetry(Candidate.Valid webhook, KnownReceipt receipt, Supplier<Optional<ValidEvent>> recorded) {
         ProviderDefinition definition = definitionOf(webhook);
         ValidEvent event = webhook.event();
@@ -63,20 +63,26 @@ public class WebhookRetries {
 
     /** The data of two versions cannot be compared. Even the subject may differ, because it comes from the data. */
     private static boolean isCopyInOtherVersion(ValidEvent event, ReceiptView receipt) {
-        return event.id().equals(receipt.event().id())
-                && event.type().equals(receipt.event().type())
-                && event.versionName() != null
-                && receipt.inputSchemaVersionName() != null
-                && !receipt.inputSchemaVersionName().equals(event.versionName());
+        boolean isSameEvent = event.id().equals(receipt.event().id())
+                && event.type().equals(receipt.event().type());
+        String version = event.versionName();
+        String recordedVersion = receipt.inputSchemaVersionName();
+        boolean isOtherVersion = version != null && recordedVersion != null && !version.equals(recordedVersion);
+        return isSameEvent && isOtherVersion;
     }
 
-    /** A contract checks the version first, then its conditions, and then everything else. */
     private static boolean meetsConditions(Candidate.Valid webhook, String consumer) {
         return webhook.verdicts().stream()
                 .filter(verdict -> verdict.consumer().equals(consumer))
-                .anyMatch(verdict -> verdict instanceof Verdict.Rejected rejected
-                        ? rejected.violations().get(0).kind() != Reason.SCHEMA_VERSION_NOT_ACCEPTED
-                        : !((Verdict.Accepted) verdict).isFiltered());
+                .anyMatch(WebhookRetries::hasPassedConditions);
+    }
+
+    /** A contract checks the version first, then its conditions, and then everything else. */
+    private static boolean hasPassedConditions(Verdict verdict) {
+        if (verdict instanceof Verdict.Rejected rejected) {
+            return rejected.violations().get(0).kind() != Reason.SCHEMA_VERSION_NOT_ACCEPTED;
+        }
+        return !((Verdict.Accepted) verdict).isFiltered();
     }
 
     /** Ignores an extension that either event lacks, because the definition may have changed between the two. */

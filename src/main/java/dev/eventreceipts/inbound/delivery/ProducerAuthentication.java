@@ -109,8 +109,10 @@ public class ProducerAuthentication {
      */
     public static boolean isDelivery(HttpServletRequest request) {
         String path = AccessRules.path(request);
-        boolean isEvents = path.equals("/events") || path.equals("/events/");
-        return isEvents ? !AccessRules.isRead(request) : path.startsWith("/webhooks/") || isPostToRoot(request);
+        if (path.equals("/events") || path.equals("/events/")) {
+            return !AccessRules.isRead(request);
+        }
+        return path.startsWith("/webhooks/") || isPostToRoot(request);
     }
 
     /** Whether a sender was given the receiver's URL without {@code /events}. */
@@ -140,18 +142,20 @@ public class ProducerAuthentication {
         List<CloudEventsProducer> candidates = producers.cloudEventsProducers();
         CloudEventsProducer tokenOwner = findTokenOwner(request, candidates);
         if (tokenOwner == null) {
-            return expectSignature(
-                    request,
-                    null,
-                    candidates.stream()
-                            .filter(producer -> !producer.access().needsToken()
-                                    && !producer.signingKeys().isEmpty())
-                            .toList());
+            List<CloudEventsProducer> signers = candidates.stream()
+                    .filter(ProducerAuthentication::needsOnlySignature)
+                    .toList();
+            return expectSignature(request, null, signers);
         }
         DeliveryMetrics.setProducer(request, tokenOwner.name());
-        return tokenOwner.signingKeys().isEmpty()
-                ? new PendingSender(tokenOwner.name(), body -> tokenOwner.name())
-                : expectSignature(request, tokenOwner.name(), List.of(tokenOwner));
+        if (tokenOwner.signingKeys().isEmpty()) {
+            return new PendingSender(tokenOwner.name(), body -> tokenOwner.name());
+        }
+        return expectSignature(request, tokenOwner.name(), List.of(tokenOwner));
+    }
+
+    private static boolean needsOnlySignature(CloudEventsProducer producer) {
+        return !producer.access().needsToken() && !producer.signingKeys().isEmpty();
     }
 
     /**
@@ -170,8 +174,7 @@ public class ProducerAuthentication {
 
     private PendingSender expectSignature(
             HttpServletRequest request, @Nullable String tokenOwner, List<CloudEventsProducer> signers) {
-        if (signers.isEmpty()
-                || (request.getHeader("webhook-signature") == null && request.getHeader("svix-signature") == null)) {
+        if (signers.isEmpty() || !hasSignatureHeader(request)) {
             throw unauthorized(
                     request,
                     "no-credentials",
@@ -185,6 +188,10 @@ public class ProducerAuthentication {
                     "A signature covers only the body: send signed events in structured or batched mode.");
         }
         return new PendingSender(tokenOwner, body -> findSigner(signers, request, body));
+    }
+
+    private static boolean hasSignatureHeader(HttpServletRequest request) {
+        return request.getHeader("webhook-signature") != null || request.getHeader("svix-signature") != null;
     }
 
     private String findSigner(List<CloudEventsProducer> signers, HttpServletRequest request, byte[] body) {
@@ -224,17 +231,28 @@ public class ProducerAuthentication {
      */
     void verifyWebhook(Provider provider, List<String> secrets, HttpServletRequest request, IncomingWebhook webhook) {
         boolean isSigned = provider.definition().signature() != null;
-        if ((provider.access().needsToken() || !isSigned) && findTokenOwner(request, List.of(provider)) == null) {
+        boolean needsToken = provider.access().needsToken() || !isSigned;
+        if (needsToken && findTokenOwner(request, List.of(provider)) == null) {
             throw unauthorized(request, "no-credentials", "Send the token of " + provider.name() + ".");
         }
-        Failure failure = isSigned ? provider.definition().verifier().verify(webhook, secrets, clock.instant()) : null;
-        if (failure != null) {
-            // A request without any signature, or for an unknown tenant, does not come from the provider.
-            if (!failure.reason().equals("no-credentials") && !(provider.hasTenants() && secrets.isEmpty())) {
-                activity.noteWrongCredentials(provider.name());
-            }
-            throw unauthorized(request, failure.reason(), "Webhook of " + provider.name() + ": " + failure.detail());
+        if (isSigned) {
+            verifySignature(provider, secrets, request, webhook);
         }
+    }
+
+    private void verifySignature(
+            Provider provider, List<String> secrets, HttpServletRequest request, IncomingWebhook webhook) {
+        Failure failure = provider.definition().verifier().verify(webhook, secrets, clock.instant());
+        if (failure == null) {
+            return;
+        }
+        // A request without any signature, or for an unknown tenant, does not come from the provider.
+        boolean hasSignature = !failure.reason().equals("no-credentials");
+        boolean isUnknownTenant = provider.hasTenants() && secrets.isEmpty();
+        if (hasSignature && !isUnknownTenant) {
+            activity.noteWrongCredentials(provider.name());
+        }
+        throw unauthorized(request, failure.reason(), "Webhook of " + provider.name() + ": " + failure.detail());
     }
 
     /**

@@ -56,12 +56,15 @@ public class ValidationService {
         }
         boolean isBatch = delivery.headers("Content-Type").stream()
                 .anyMatch(type -> StringUtils.startsWithIgnoreCase(type, "application/cloudevents-batch+json"));
-        List<Delivery> events = isBatch ? reader.splitBatch(delivery) : List.of();
-        return events.size() > delivery.body().length / MIN_EVENT_BYTES
-                ? List.of()
-                : events.stream()
-                        .map(event -> event.withTrace(delivery.trace()))
-                        .toList();
+        if (!isBatch) {
+            return List.of();
+        }
+        List<Delivery> events = reader.splitBatch(delivery);
+        boolean hasTinyObjects = events.size() > delivery.body().length / MIN_EVENT_BYTES;
+        if (hasTinyObjects) {
+            return List.of();
+        }
+        return events.stream().map(event -> event.withTrace(delivery.trace())).toList();
     }
 
     /** Gives each valid event the verdicts of the consumers that subscribe to its type. */
