@@ -60,7 +60,7 @@ public final class AttributeSyntax {
         return !EventValidator.CORE.contains(name) && isName(name);
     }
 
-    /** Whether a text has no control characters, noncharacters and lone surrogates. */
+    /** Whether a string has no control characters, noncharacters and lone surrogates. */
     public static boolean isText(String text) {
         return all(text, c -> !Character.isISOControl(c) && !isSurrogate(c) && !isNoncharacter(c));
     }
@@ -91,14 +91,14 @@ public final class AttributeSyntax {
     }
 
     /**
-     * Whether a text is a URI-reference (RFC 3986 section 4.1) that {@link URI} can hold. The CloudEvents SDK needs it
+     * Whether a string is a URI-reference (RFC 3986 section 4.1) that {@link URI} can hold. The CloudEvents SDK needs it
      * as a {@link URI}.
      */
     public static boolean isUriReference(String text) {
         return parseUri(text) != null;
     }
 
-    /** Whether a text is a URI-reference with a scheme. */
+    /** Whether a string is a URI-reference with a scheme. */
     public static boolean isAbsoluteUri(String text) {
         URI uri = parseUri(text);
         return uri != null && uri.isAbsolute();
@@ -112,7 +112,7 @@ public final class AttributeSyntax {
         }
     }
 
-    /** Whether a text is a time with seconds and offset (RFC 3339 section 5.6). */
+    /** Whether a string is a time with seconds and offset (RFC 3339 section 5.6). */
     public static boolean isTimestamp(String text) {
         Matcher matcher = TIMESTAMP.matcher(text);
         if (!matcher.matches()) {

@@ -29,7 +29,7 @@ public interface KnownVersions {
         return false;
     }
 
-    /** Whether a consumer of this type declares names for its schema versions, so that a text may stand for one. */
+    /** Whether a consumer of this type declares names for its schema versions, so that a string may stand for one. */
     default boolean namesVersions(String type) {
         return true;
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * An event that has passed validation. No contract has been applied yet. All texts are as the producer wrote them.
+ * An event that has passed validation. No contract has been applied yet. All strings are as the producer wrote them.
  *
  * @param subject null if the event has none
  * @param time RFC 3339
@@ -16,7 +16,7 @@ import tools.jackson.databind.JsonNode;
  * @param extensions String, Integer or Boolean by name, in the producer's order
  * @param data the bytes of the data as received; null where the event has none
  * @param json the data as JSON; a missing node where it is not JSON or absent
- * @param schemaVersion what the data names as its schema version: an integer, or a text where a consumer of the type
+ * @param schemaVersion what the data names as its schema version: an integer, or a string where a consumer of the type
  *     declares names or none lists versions; {@code avro-id 17} where Avro data begins with that schema id; null where
  *     {@code dataschema} alone identifies the version
  * @param defaultVersion the version for consumers that do not declare this {@code dataschema}; null if there is none

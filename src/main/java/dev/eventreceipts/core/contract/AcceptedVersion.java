@@ -25,7 +25,7 @@ import tools.jackson.databind.ser.std.ToStringSerializer;
  *     {@code *}, it is a pattern for names and numbers, such as {@code 2026-*}
  * @param dataschema the only {@code dataschema} that an event of this version may have; null for any
  * @param schema the JSON Schema that the data must satisfy
- * @param avro the schema that Avro data are written with; null if the data must be JSON
+ * @param avro the schema that Avro data is written with; null if the data must be JSON
  * @param avroId the id of that schema in a registry; such data begins with it
  * @param adapt the fields that are read differently from this version
  */

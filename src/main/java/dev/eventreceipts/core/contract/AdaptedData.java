@@ -27,7 +27,7 @@ public final class AdaptedData {
 
     /**
      * Adapts an event for code that knows only the contract's {@code reads}. Returns the same event if all values are
-     * already in place, or if the data are not JSON.
+     * already in place, or if the data is not JSON.
      *
      * @param contract the active contract. If it no longer accepts the event, the values of the receipt are used
      * @param projection of the receipt

@@ -43,8 +43,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The schema that producers write the Avro data of a version with. The data are read as the JSON that a person would
- * write: decimals are exact numbers, dates and times are texts as in ISO 8601, bytes are Base64, and a field that is
+ * The schema that producers write the Avro data of a version with. The data is read as the JSON that a person would
+ * write: decimals are exact numbers, dates and times are strings as in ISO 8601, bytes are Base64, and a field that is
  * null is left out.
  *
  * @param location as the contract names it: a path relative to the contracts, or a list of paths. Each file may use the
@@ -94,7 +94,7 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
     }
 
     /**
-     * Reads data in Avro's binary encoding; null if they do not match the schema, or are far larger than their bytes.
+     * Reads data in Avro's binary encoding; null if it does not match the schema, or is far larger than its bytes.
      */
     @Nullable
     JsonNode read(byte[] data, int from) {

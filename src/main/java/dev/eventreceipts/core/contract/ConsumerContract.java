@@ -350,7 +350,7 @@ public record ConsumerContract(
         return found.size() == 1 ? found.get(0) : null;
     }
 
-    /** The texts of the JSON and Avro schemas that it names, by these names. */
+    /** The documents of the JSON and Avro schemas that it names, by these names. */
     public Map<String, String> schemas() {
         Map<String, String> texts = new TreeMap<>();
         for (AcceptedVersion version : accepts) {

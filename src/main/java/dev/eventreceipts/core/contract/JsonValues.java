@@ -153,7 +153,7 @@ public final class JsonValues {
     }
 
     /**
-     * Whether every text in the value, names of members included, can be stored: PostgreSQL accepts neither NUL nor a
+     * Whether every string in the value, names of members included, can be stored: PostgreSQL accepts neither NUL nor a
      * lone surrogate.
      */
     public static boolean isStorable(JsonNode value) {

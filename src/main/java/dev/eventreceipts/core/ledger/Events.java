@@ -9,12 +9,12 @@ import org.springframework.data.jpa.repository.JpaSpecificationExecutor;
 import org.springframework.data.jpa.repository.Query;
 import org.springframework.data.repository.Repository;
 
-/** Reads recorded events. Their data are loaded only if a query asks for the attribute {@code content}. */
+/** Reads recorded events. Their data is loaded only if a query asks for the attribute {@code content}. */
 public interface Events extends Repository<RecordedEvent, UUID>, JpaSpecificationExecutor<RecordedEvent> {
 
-    /** The event key that is {@code places} rows after the given one; empty if fewer rows follow. */
+    /** The event key that is {@code offset} rows after the given one; empty if fewer rows follow. */
     @Query("select e.id from RecordedEvent e where e.id > ?1 order by e.id limit 1 offset ?2")
-    Optional<UUID> findKeyAfter(UUID key, int places);
+    Optional<UUID> findKeyAfter(UUID key, int offset);
 
     /** Like {@link #findKeyAfter}, for the arrival times of {@link #searchReplayed}. */
     @Query("select e.arrivedAt from RecordedEvent e where e.arrivedAt > ?1 order by e.arrivedAt limit 1 offset ?2")

@@ -67,7 +67,7 @@ record KnownReceipt(
 
     /**
      * Whether the event yields the recorded projection. Always false where a projection proves nothing: for filtered
-     * events, and for consumers whose whole data are compared.
+     * events, and for consumers whose whole data is compared.
      */
     boolean hasProjectionOf(Candidate.Valid event) {
         if (isFiltered() || event.contracts().comparesWholeData(view.consumer())) {

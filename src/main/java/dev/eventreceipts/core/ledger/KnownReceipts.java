@@ -48,7 +48,7 @@ final class KnownReceipts {
     private final Function<UUID, Optional<ValidEvent>> findEvent;
     private final WebhookRetries webhookRetries;
 
-    /** @param findEvent loads a recorded event by its key; empty if its data are gone */
+    /** @param findEvent loads a recorded event by its key; empty if its data is gone */
     KnownReceipts(
             List<Candidate.Valid> events,
             Function<UUID, Optional<ValidEvent>> findEvent,

@@ -183,7 +183,7 @@ public class Ledger implements AutoCloseable {
         return new GroupRecorder(writer, clock.instant(), receipts, rejections, messages, traffic, webhookRetries);
     }
 
-    /** Omits messages whose data have been removed, because they would fail and block their ordering keys. */
+    /** Omits messages whose data has been removed, because they would fail and block their ordering keys. */
     private List<NewMessage> onlySendable(List<NewMessage> wanted) {
         Set<UUID> withoutData =
                 findWithoutData(wanted.stream().map(NewMessage::receipt).toList());

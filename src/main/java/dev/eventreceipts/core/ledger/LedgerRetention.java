@@ -50,7 +50,7 @@ public class LedgerRetention {
         this.webhookRetries = webhookRetries;
     }
 
-    /** Events that were recorded up to this time have lost their data, unless an outbox message still needs them. */
+    /** Events that were recorded up to this time have lost their data, unless an outbox message still needs it. */
     public Instant dataRemovedUntil() {
         return jdbc.sql("select recorded_at from event_receipts_retention")
                 .query(OffsetDateTime.class)
@@ -160,12 +160,12 @@ public class LedgerRetention {
         return all;
     }
 
-    /** The time of the receipt that is {@code places} rows after {@code from}, but at most {@code before}. */
-    public Instant findTimeAfter(Instant from, int places, Instant before) {
+    /** The time of the receipt that is {@code offset} rows after {@code from}, but at most {@code before}. */
+    public Instant findTimeAfter(Instant from, int offset, Instant before) {
         return jdbc.sql("""
                         select recorded_at from event_receipts_receipt where recorded_at > ? and recorded_at < ?
                         order by recorded_at limit 1 offset ?""")
-                .params(SqlValues.timestamp(from), SqlValues.timestamp(before), places)
+                .params(SqlValues.timestamp(from), SqlValues.timestamp(before), offset)
                 .query(OffsetDateTime.class)
                 .optional()
                 .map(OffsetDateTime::toInstant)

@@ -193,7 +193,7 @@ public class RecordedEvent implements Sized {
         return ValidEvent.versionName(parseVersion(schemaVersion), datacontenttype);
     }
 
-    /** The data as received; null where the event has none or they were removed. */
+    /** The data as received; null where the event has none or it was removed. */
     public byte @Nullable [] data() {
         return content.bytes();
     }

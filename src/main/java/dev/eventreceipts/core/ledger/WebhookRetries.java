@@ -18,7 +18,7 @@ import org.springframework.stereotype.Component;
 
 /**
  * Distinguishes a provider's retry from a different event with the same id. A provider's ids are not always unique, so
- * all of the data are compared, not only what a consumer reads. Only the fields that the provider definition lists as
+ * all of the data is compared, not only what a consumer reads. Only the fields that the provider definition lists as
  * changing in retries may differ, unless the provider sends one event in several schema versions.
  */
 @Component

@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
- * Converts between texts and byte strings, which have one character for each byte. Templates are filled with byte
+ * Converts between strings and byte strings, which have one character for each byte. Templates are filled with byte
  * strings, because a signature covers bytes that need not be UTF-8. The server provides header values in this form.
  */
 final class ByteStrings {
@@ -18,7 +18,7 @@ final class ByteStrings {
     /** Stands for bytes that are not UTF-8. No attribute may contain it, so two such ids never become the same id. */
     private static final String INVALID_TEXT = "\uD800";
 
-    /** Stands for a text with a lone surrogate. UTF-8 never contains this byte. */
+    /** Stands for a string with a lone surrogate. UTF-8 never contains this byte. */
     private static final String INVALID_BYTES = "\u00FF";
 
     private ByteStrings() {}
@@ -31,7 +31,7 @@ final class ByteStrings {
         return byteString.getBytes(ISO_8859_1);
     }
 
-    /** The UTF-8 bytes of a text. */
+    /** The UTF-8 bytes of a string. */
     static String encode(String text) {
         if (text.isEmpty()) {
             return text;

@@ -12,7 +12,7 @@ import org.springframework.util.StringUtils;
  *
  * @param object a JSON Pointer to the object that the event is about; by default the whole body
  * @param names how the names of fields are written; without it, the application's naming strategy applies
- * @param times the unit of times that are numbers; without it, times must be RFC 3339 texts
+ * @param times the unit of times that are numbers; without it, times must be RFC 3339 strings
  */
 public record PayloadStyle(
         @DefaultValue("") String object,

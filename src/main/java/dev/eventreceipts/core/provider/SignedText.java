@@ -66,7 +66,7 @@ final class SignedText {
                 && value.text().equals(scheme.timestamp().toString());
     }
 
-    /** An object or a list is signed as an empty text, so anybody could change its content. */
+    /** An object or a list is signed as an empty string, so anybody could change its content. */
     private static boolean isContainer(Placeholder value, IncomingWebhook request) {
         return Reference.pointers(value.alternatives())
                 .anyMatch(pointer -> request.json().at(pointer).isContainer());

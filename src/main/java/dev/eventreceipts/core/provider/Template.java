@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A text with placeholders for values of a webhook, such as {@code {X-Time}.{body}}. It is parsed once, when the
+ * A string with placeholders for values of a webhook, such as {@code {X-Time}.{body}}. It is parsed once, when the
  * settings are bound. A section in brackets is left out if one of its values is missing. {@code src/docs/providers.md}
  * lists the placeholders.
  */

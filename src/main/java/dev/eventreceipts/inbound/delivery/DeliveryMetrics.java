@@ -38,7 +38,7 @@ class DeliveryMetrics {
     }
 
     /**
-     * Names the producer in all metrics of this request, as soon as its address, token or signature identifies one.
+     * Names the producer in all metrics of this request, as soon as its URL, token or signature identifies one.
      *
      * @param producer a configured name, and never text from the request, because each value creates time series
      */

@@ -37,7 +37,7 @@ public class WebhookPaths {
      * The URL to register at a provider.
      *
      * @param receiverUrl ends in {@code event-receipts.path}
-     * @param tenant null for the provider's own address
+     * @param tenant null for the provider's own URL
      */
     public String urlOf(Provider provider, String receiverUrl, @Nullable String tenant) {
         String url = provider.path() == null
