@@ -90,9 +90,9 @@ class IncidentDiagnosis {
             List<Rejection> newest,
             List<ValidEvent> samples,
             Model model) {
-        Violation obstacle = contract.findObstacle(samples.get(0));
-        if (obstacle != null) { // The violation names the fix.
-            model.addAttribute("why", obstacle);
+        Violation incompatibility = contract.findIncompatibility(samples.get(0));
+        if (incompatibility != null) { // The violation names the fix.
+            model.addAttribute("why", incompatibility);
             return;
         }
         List<MissingField> missingFields = proposal.proposeChange(contract, samples, model);

@@ -24,7 +24,7 @@ public interface Binding {
      *
      * @return null if there is no such reason. Otherwise a violation whose detail includes the fix
      */
-    default @Nullable Violation findObstacle(JsonNode data) {
+    default @Nullable Violation findIncompatibility(JsonNode data) {
         return null;
     }
 

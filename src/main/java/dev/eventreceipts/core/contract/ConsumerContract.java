@@ -212,7 +212,7 @@ public record ConsumerContract(
     /** The verdict with these conditions in place of the contract's own. */
     Verdict verdict(ValidEvent event, List<Condition> conditions) {
         AcceptedVersion accepted = findVersion(event);
-        Violation incompatibility = findObstacle(event);
+        Violation incompatibility = findIncompatibility(event);
         if (incompatibility != null && incompatibility.kind() == Reason.SCHEMA_VERSION_NOT_ACCEPTED) {
             return filterUnknownVersion(event, conditions).orElseGet(() -> rejected(incompatibility));
         }
@@ -275,9 +275,9 @@ public record ConsumerContract(
         return accepted + " To accept this event, add %s to its versions.".formatted(version);
     }
 
-    /** See {@link Binding#findObstacle}. No change of this contract can remove an obstacle. */
-    public @Nullable Violation findObstacle(ValidEvent event) {
-        return binding == null ? null : binding.findObstacle(event.json());
+    /** See {@link Binding#findIncompatibility}. No change of this contract can make such an event readable. */
+    public @Nullable Violation findIncompatibility(ValidEvent event) {
+        return binding == null ? null : binding.findIncompatibility(event.json());
     }
 
     /** The value by which this contract orders an event; empty if it has no order, or does not read the event. */

@@ -119,7 +119,7 @@ public class Proposals {
             return consumer == null ? describeNewConsumer(event, producer) : "";
         }
         ConsumerContract contract = declaration.contract();
-        if (contract.findObstacle(event) != null) {
+        if (contract.findIncompatibility(event) != null) {
             return ""; // The violation names the fix.
         }
         List<MissingField> missingFields = draft.findMissingFields(contract, List.of(event));

@@ -99,7 +99,7 @@ final class StripeBinding implements Binding {
     }
 
     @Override
-    public @Nullable Violation findObstacle(JsonNode data) {
+    public @Nullable Violation findIncompatibility(JsonNode data) {
         String version = data.path("api_version").stringValue("");
         if (!READABLE.covers(StringNode.valueOf(version))) {
             return new Violation(

@@ -182,7 +182,7 @@ final class HttpSender implements Sender {
         }
         HttpPost request;
         try {
-            request = new HttpPost(new URI(webhook.address()));
+            request = new HttpPost(new URI(webhook.urlWithQuery()));
         } catch (URISyntaxException e) { // Its message quotes the address, which may hold a secret.
             return AttemptResult.NOT_FORWARDED
                     .toAttempt()

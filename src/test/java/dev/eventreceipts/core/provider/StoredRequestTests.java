@@ -203,7 +203,7 @@ class StoredRequestTests {
         Delivery delivery = receive(twilio, Map.of(), "order=7&access_token=private", "MessageStatus=sent")
                 .get(0);
 
-        assertThat(forward(twilio, delivery).address()).isEqualTo(URL + "?order=7");
+        assertThat(forward(twilio, delivery).urlWithQuery()).isEqualTo(URL + "?order=7");
     }
 
     @ParameterizedTest
@@ -216,7 +216,7 @@ class StoredRequestTests {
         Delivery delivery = receive(webhook, Map.of(), query, "a=1").get(0);
 
         assertThat(delivery.webhook().toJson()).doesNotContain("private");
-        assertThat(forward(webhook, delivery).address()).isEqualTo(URL + "?shop=a%20b&author=ann&project_key=7&flag");
+        assertThat(forward(webhook, delivery).urlWithQuery()).isEqualTo(URL + "?shop=a%20b&author=ann&project_key=7&flag");
     }
 
     @Test
@@ -225,7 +225,7 @@ class StoredRequestTests {
         String query = "s=" + SECRET.replace("-", "%2D") + "&a=1&" + SECRET;
 
         assertThat(forward(github, receive(github, Map.of(), query, "{}").get(0))
-                        .address())
+                        .urlWithQuery())
                 .isEqualTo(URL + "?a=1");
     }
 
@@ -235,7 +235,7 @@ class StoredRequestTests {
         String query = "a=1&b=" + "x".repeat(9_000);
 
         assertThat(forward(github, receive(github, Map.of(), query, "{}").get(0))
-                        .address())
+                        .urlWithQuery())
                 .isEqualTo(URL + "?a=1");
     }
 
@@ -246,7 +246,7 @@ class StoredRequestTests {
 
         OutgoingWebhook request = requestOf(delivery).sign(github, URL + "?shop=ours", List.of(SECRET), NOW);
 
-        assertThat(request.address()).isEqualTo(URL + "?shop=ours&a=1");
+        assertThat(request.urlWithQuery()).isEqualTo(URL + "?shop=ours&a=1");
     }
 
     /** ASP.NET ignores case, PHP drops spaces and cuts at NUL, Rails reads brackets, and older parsers split at ";". */
@@ -260,7 +260,7 @@ class StoredRequestTests {
 
         OutgoingWebhook request = requestOf(delivery).sign(github, URL + "?shop_id=ours", List.of(SECRET), NOW);
 
-        assertThat(request.address()).isEqualTo(URL + "?shop_id=ours&a=1;2&;");
+        assertThat(request.urlWithQuery()).isEqualTo(URL + "?shop_id=ours&a=1;2&;");
     }
 
     @ParameterizedTest
@@ -288,7 +288,7 @@ class StoredRequestTests {
         OutgoingWebhook request = forward(
                 twilio, receive(twilio, Map.of(), "d=50%&e=a|%2F", "a=1").get(0));
 
-        assertThat(request.address()).isEqualTo(URL + "?d=50%25&e=a%7C%2F");
+        assertThat(request.urlWithQuery()).isEqualTo(URL + "?d=50%25&e=a%7C%2F");
         assertThat(twilio.verifier().verify(request.read(), List.of(SECRET), NOW))
                 .isNull();
     }
