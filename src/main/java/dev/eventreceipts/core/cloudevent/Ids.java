@@ -102,16 +102,20 @@ public final class Ids {
             parts.text(delivery.producer())
                     .text(delivery.withRequest(null).webhook().toJson());
             reasons.forEach(parts::text);
-            boolean binary = true;
+            boolean isEventFormat = false;
             for (Header header : delivery.headers()) {
                 String name = header.name().toLowerCase(Locale.ROOT);
-                if (!(name.startsWith("ce-") ? mayChange.test(name.substring(3)) : TraceContext.isHeader(name))) {
+                boolean mayChangeInRetry =
+                        name.startsWith("ce-") ? mayChange.test(name.substring(3)) : TraceContext.isHeader(name);
+                if (!mayChangeInRetry) {
                     parts.text(name).text(header.value());
                 }
-                binary &= !name.equals("content-type") || !CloudEventReader.isEventFormat(header.value());
+                if (name.equals("content-type") && CloudEventReader.isEventFormat(header.value())) {
+                    isEventFormat = true;
+                }
             }
             JsonNode body = StrictJson.parseCloudEvent(delivery.body());
-            if (!binary && body instanceof ObjectNode event) {
+            if (isEventFormat && body instanceof ObjectNode event) {
                 event.remove(event.propertyNames().stream().filter(mayChange).toList());
             }
             addJson(body, delivery.body(), parts);

@@ -77,16 +77,19 @@ public final class SignatureVerifier {
         List<Failure> failures = new ArrayList<>();
         for (SignatureScheme scheme : schemes) {
             List<Key> candidates = keys.parse(scheme, secrets);
-            if (!candidates.isEmpty() || secrets.stream().noneMatch(keys::isKey)) {
-                Failure failure = signedParts(scheme, request)
-                        .flatMap(part -> Stream.ofNullable(verifyPart(scheme, request, part, candidates, now)))
-                        .findFirst()
-                        .orElse(null);
-                if (failure == null) {
-                    return null;
-                }
-                failures.add(failure);
+            boolean areSecretsForOtherScheme =
+                    candidates.isEmpty() && secrets.stream().anyMatch(keys::isKey);
+            if (areSecretsForOtherScheme) {
+                continue;
             }
+            Failure failure = signedParts(scheme, request)
+                    .flatMap(part -> Stream.ofNullable(verifyPart(scheme, request, part, candidates, now)))
+                    .findFirst()
+                    .orElse(null);
+            if (failure == null) {
+                return null;
+            }
+            failures.add(failure);
         }
         return Failure.closest(failures);
     }
@@ -97,9 +100,11 @@ public final class SignatureVerifier {
      * readable signature and are expensive to find.
      */
     private Stream<IncomingWebhook> signedParts(SignatureScheme scheme, IncomingWebhook request) {
-        return scheme.signsEachEvent() && !request.json().isMissingNode() && !splitter.hasEmptyList(request)
-                ? splitter.split(request)
-                : Stream.of(request);
+        if (!scheme.signsEachEvent()) {
+            return Stream.of(request);
+        }
+        boolean hasSignedEvents = !request.json().isMissingNode() && !splitter.hasEmptyList(request);
+        return hasSignedEvents ? splitter.split(request) : Stream.of(request);
     }
 
     /**
@@ -109,7 +114,7 @@ public final class SignatureVerifier {
     private @Nullable Failure verifyPart(
             SignatureScheme scheme, IncomingWebhook request, IncomingWebhook part, List<Key> candidates, Instant now) {
         Failure failure = verify(scheme, part, candidates, now);
-        if (failure != null || schemes.stream().allMatch(each -> each.signsEachEvent() == scheme.signsEachEvent())) {
+        if (failure != null || !hasOtherKindThan(scheme)) {
             return failure;
         }
         boolean signedTextIsJsonObject =
@@ -119,6 +124,10 @@ public final class SignatureVerifier {
         }
         boolean signedFieldsAreInList = !splitter.lacksEvents(request);
         return signedFieldsAreInList && !signedTextIsJsonObject ? null : OTHER_KIND;
+    }
+
+    private boolean hasOtherKindThan(SignatureScheme scheme) {
+        return schemes.stream().anyMatch(other -> other.signsEachEvent() != scheme.signsEachEvent());
     }
 
     /** Verifies one signature: it must be present, match one of the keys, be unambiguous, and be fresh. */
