@@ -31,8 +31,8 @@ public final class AttributeSyntax {
     private static final String PARAMETER = TOKEN + "=(?:" + TOKEN + "|" + QUOTED_STRING + ")?+";
 
     /** Group 1 is the type with its subtype. A parameter, or its value, may be empty. */
-    private static final Pattern MEDIA_TYPE = Pattern.compile("(" + TYPE_NAME + "/" + TYPE_NAME + ")"
-            + "(?:" + SPACE + ";" + SPACE + "(?:" + PARAMETER + ")?+)*+" + SPACE);
+    private static final Pattern MEDIA_TYPE = Pattern.compile("(" + TYPE_NAME + "/" + TYPE_NAME + ")" + "(?:" + SPACE
+            + ";" + SPACE + "(?:" + PARAMETER + ")?+)*+" + SPACE);
 
     /** What {@link URI} does not check: all characters are ASCII, and brackets enclose only an IPv6 address. */
     private static final Pattern URI_REFERENCE =
@@ -91,8 +91,8 @@ public final class AttributeSyntax {
     }
 
     /**
-     * Whether a string is a URI-reference (RFC 3986 section 4.1) that {@link URI} can hold. The CloudEvents SDK needs it
-     * as a {@link URI}.
+     * Whether a string is a URI-reference (RFC 3986 section 4.1) that {@link URI} can hold. The CloudEvents SDK needs
+     * it as a {@link URI}.
      */
     public static boolean isUriReference(String text) {
         return parseUri(text) != null;
@@ -118,7 +118,8 @@ public final class AttributeSyntax {
         if (!matcher.matches()) {
             return false;
         }
-        YearMonth month = YearMonth.of(Integer.parseInt(matcher.group("year")), Integer.parseInt(matcher.group("month")));
+        YearMonth month =
+                YearMonth.of(Integer.parseInt(matcher.group("year")), Integer.parseInt(matcher.group("month")));
         if (!month.isValidDay(Integer.parseInt(matcher.group("day")))) {
             return false;
         }

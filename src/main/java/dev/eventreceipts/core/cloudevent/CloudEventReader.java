@@ -199,7 +199,8 @@ public final class CloudEventReader {
 
     private ReadResult readSingle(RawEvent raw, Delivery delivery, KnownVersions versions) {
         String producer = delivery.producer();
-        var validator = new EventValidator(rules, versions.forProducer(producer), raw, originOf(producer), storedVersion);
+        var validator =
+                new EventValidator(rules, versions.forProducer(producer), raw, originOf(producer), storedVersion);
         return validator.validate(delivery);
     }
 

@@ -52,7 +52,8 @@ final class EventValidator {
     private final List<Violation> violations = new ArrayList<>(0);
 
     /** @param storedVersion in a replay, the version that the event got when it arrived */
-    EventValidator(EventRules rules, KnownVersions versions, RawEvent raw, Origin origin, @Nullable Long storedVersion) {
+    EventValidator(
+            EventRules rules, KnownVersions versions, RawEvent raw, Origin origin, @Nullable Long storedVersion) {
         this.isWebhook = origin == Origin.WEBHOOK;
         this.rules = isWebhook ? rules.forWebhooks() : rules;
         this.storedVersion = storedVersion;

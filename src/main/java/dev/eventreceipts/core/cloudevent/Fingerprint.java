@@ -49,7 +49,8 @@ public final class Fingerprint {
     }
 
     /**
-     * Adds a string; null differs from an empty string. The encoding is not UTF-8, because that would lose lone surrogates.
+     * Adds a string; null differs from an empty string. The encoding is not UTF-8, because that would lose lone
+     * surrogates.
      */
     public Fingerprint text(@Nullable String text) {
         if (text == null) {

@@ -75,7 +75,8 @@ public record ValidEvent(
             return null;
         }
         String withoutLeapSecond = time.replace(":60", ":59");
-        return OffsetDateTime.parse(BEYOND_NANOSECONDS.matcher(withoutLeapSecond).replaceFirst(""));
+        return OffsetDateTime.parse(
+                BEYOND_NANOSECONDS.matcher(withoutLeapSecond).replaceFirst(""));
     }
 
     /** The schema version if the producer sent it as a string; otherwise null. */

@@ -93,9 +93,7 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
         }
     }
 
-    /**
-     * Reads data in Avro's binary encoding; null if it does not match the schema, or is far larger than its bytes.
-     */
+    /** Reads data in Avro's binary encoding; null if it does not match the schema, or is far larger than its bytes. */
     @Nullable
     JsonNode read(byte[] data, int from) {
         try {
@@ -203,7 +201,9 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
 
         /** JSON has no number for infinity and NaN. */
         private static JsonNode toJson(String number) {
-            return NOT_FINITE.matcher(number).matches() ? JSON.stringNode(number) : JSON.numberNode(new BigDecimal(number));
+            return NOT_FINITE.matcher(number).matches()
+                    ? JSON.stringNode(number)
+                    : JSON.numberNode(new BigDecimal(number));
         }
 
         /**
@@ -212,7 +212,8 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
          */
         private static @Nullable Integer decimalScale(Schema schema) {
             String scale = Objects.toString(schema.getObjectProp("scale"), "0");
-            return "decimal".equals(schema.getProp("logicalType")) && SMALL_INTEGER.matcher(scale).matches()
+            return "decimal".equals(schema.getProp("logicalType"))
+                            && SMALL_INTEGER.matcher(scale).matches()
                     ? Integer.valueOf(scale)
                     : null;
         }

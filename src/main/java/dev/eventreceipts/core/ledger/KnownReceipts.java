@@ -89,8 +89,8 @@ final class KnownReceipts {
     /**
      * Finds the events that are duplicates of a receipt's event: those with the same content, or with the same type,
      * subject and projection. If only the projections differ, the contract may have changed, so the recorded event is
-     * loaded and the current contract reads both. If a consumer declares no fields or takes the body, the whole data
-     * is compared instead of the projection. For providers' webhooks, {@link WebhookRetries} has a stricter rule.
+     * loaded and the current contract reads both. If a consumer declares no fields or takes the body, the whole data is
+     * compared instead of the projection. For providers' webhooks, {@link WebhookRetries} has a stricter rule.
      */
     private Set<Candidate.Valid> findDuplicates(KnownReceipt receipt, Supplier<Optional<ValidEvent>> recorded) {
         Set<Candidate.Valid> matching = Collections.newSetFromMap(new IdentityHashMap<>(1));
@@ -123,7 +123,8 @@ final class KnownReceipts {
     /** The events of a group may have different snapshots, and therefore different contracts for one consumer. */
     private static void addByContract(
             Candidate.Valid event, KnownReceipt receipt, Map<ConsumerContract, List<Candidate.Valid>> byContract) {
-        Optional<ConsumerContract> contract = event.contracts().find(receipt.view().consumer());
+        Optional<ConsumerContract> contract =
+                event.contracts().find(receipt.view().consumer());
         if (contract.isPresent()) {
             byContract.computeIfAbsent(contract.get(), any -> new ArrayList<>()).add(event);
         }

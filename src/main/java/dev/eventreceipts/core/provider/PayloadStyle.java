@@ -42,7 +42,8 @@ public record PayloadStyle(
         /** {@code AmountPaid} */
         PASCAL_CASE;
 
-        private static final Pattern WORD_BOUNDARY = Pattern.compile("(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z]{2})");
+        private static final Pattern WORD_BOUNDARY =
+                Pattern.compile("(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z]{2})");
 
         /** The provider's name for a Java name. */
         public String translate(String javaName) {
@@ -56,8 +57,7 @@ public record PayloadStyle(
 
         /** The last of several capitals may begin a word, as in {@code threeDSecure}, but not in {@code userIDs}. */
         private static String separate(String javaName, String separator) {
-            return WORD_BOUNDARY.matcher(javaName).replaceAll(separator)
-                    .toLowerCase(Locale.ROOT);
+            return WORD_BOUNDARY.matcher(javaName).replaceAll(separator).toLowerCase(Locale.ROOT);
         }
     }
 

@@ -18,7 +18,9 @@ public final class Secrets {
                     "(whsec_)?(?i:change.?me|password|undefined|your[-_ ].*)"),
             Pattern.DOTALL);
 
-    /** Matches a secret such as 12e34 after YAML has read it as a number and a placeholder has made it a string again. */
+    /**
+     * Matches a secret such as 12e34 after YAML has read it as a number and a placeholder has made it a string again.
+     */
     private static final Pattern NUMBER = Pattern.compile("-?(Infinity|\\d\\.\\d+E-?\\d+)");
 
     private static final Pattern IN_QUOTES = Pattern.compile("\".*\"|'.*'");

@@ -129,7 +129,8 @@ class WebhookController {
 
     private ResponseEntity<Object> readAndProcess(Endpoint endpoint, HttpServletRequest request) {
         try (Body body = bodies.readWebhook(request, endpoint.definition())) {
-            var webhook = new IncomingWebhook(request::getHeader, request.getQueryString(), endpoint.url(), body.bytes());
+            var webhook =
+                    new IncomingWebhook(request::getHeader, request.getQueryString(), endpoint.url(), body.bytes());
             ResponseEntity<Object> handshake = answerHandshake(endpoint, request, webhook);
             if (handshake != null) {
                 body.admit(); // A handshake has the same limits as a webhook.
@@ -158,7 +159,11 @@ class WebhookController {
             return ResponseEntity.ok().build();
         }
         byte[] answer = definition.answerVerification(
-                request.getMethod(), webhook, endpoint.secrets(), endpoint.provider().verifyToken(), clock.instant());
+                request.getMethod(),
+                webhook,
+                endpoint.secrets(),
+                endpoint.provider().verifyToken(),
+                clock.instant());
         if (answer == null) {
             return null;
         }

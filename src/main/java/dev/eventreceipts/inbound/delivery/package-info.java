@@ -2,7 +2,7 @@
  * Receives deliveries over HTTP: CloudEvents at {@code /events}, and the webhooks of providers at
  * {@code /webhooks/<producer>}. A controller authenticates the producer, reads the body, and calls
  * {@link dev.eventreceipts.inbound.delivery.DeliveryService}, which validates the events and has the ledger record
- * them. The response is sent after the commit.
+ * them. The response is sent after the commit. {@code DeliveryMonitor} counts and traces what happens to each delivery.
  */
 @NullMarked
 package dev.eventreceipts.inbound.delivery;

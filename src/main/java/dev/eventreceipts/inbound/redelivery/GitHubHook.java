@@ -139,7 +139,8 @@ final class GitHubHook {
         long seconds;
         if (SECONDS.matcher(retryAfter).matches()) {
             seconds = Long.parseLong(retryAfter);
-        } else if ("0".equals(headers.getFirst("X-RateLimit-Remaining")) && SECONDS.matcher(reset).matches()) {
+        } else if ("0".equals(headers.getFirst("X-RateLimit-Remaining"))
+                && SECONDS.matcher(reset).matches()) {
             seconds = Long.parseLong(reset) - headers.getDate() / 1000;
         } else {
             return Duration.ZERO;

@@ -216,7 +216,8 @@ class StoredRequestTests {
         Delivery delivery = receive(webhook, Map.of(), query, "a=1").get(0);
 
         assertThat(delivery.webhook().toJson()).doesNotContain("private");
-        assertThat(forward(webhook, delivery).urlWithQuery()).isEqualTo(URL + "?shop=a%20b&author=ann&project_key=7&flag");
+        assertThat(forward(webhook, delivery).urlWithQuery())
+                .isEqualTo(URL + "?shop=a%20b&author=ann&project_key=7&flag");
     }
 
     @Test
