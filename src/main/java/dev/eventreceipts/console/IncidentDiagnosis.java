@@ -90,7 +90,7 @@ class IncidentDiagnosis {
             List<Rejection> newest,
             List<ValidEvent> samples,
             Model model) {
-        Violation violation = contract.findObstacle(samples.get(0));
+        Violation violation = contract.findIncompatibility(samples.get(0));
         if (violation != null) { // The violation names the fix.
             model.addAttribute("why", violation);
             return;

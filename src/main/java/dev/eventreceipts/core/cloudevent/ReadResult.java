@@ -10,13 +10,27 @@ public sealed interface ReadResult {
         return List.of();
     }
 
+    /** Whether the events came in batched mode. False if the delivery is invalid, because it is rejected as a whole. */
+    default boolean batch() {
+        return false;
+    }
+
     /**
      * Valid events.
      *
      * @param events one, or those of a batch in their order
      * @param batch whether they came in batched mode
      */
-    record Valid(List<Item> events, boolean batch) implements ReadResult {}
+    record Valid(List<Item> events, boolean batch) implements ReadResult {
+
+        static Valid ofSingleEvent(Item event) {
+            return new Valid(List.of(event), false);
+        }
+
+        static Valid ofBatch(List<Item> events) {
+            return new Valid(events, true);
+        }
+    }
 
     /**
      * A valid event.
@@ -36,6 +50,11 @@ public sealed interface ReadResult {
 
         public Invalid(Reason reason, String detail, EventSummary event) {
             this(List.of(new Violation(reason, detail)), event);
+        }
+
+        /** Whether the reason is that the producer may not use the event's source. */
+        public boolean hasForeignSource() {
+            return violations.get(0).kind() == Reason.SOURCE_NOT_ALLOWED;
         }
     }
 }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * An event that has passed validation. No contract has been applied yet. All texts are as the producer wrote them.
+ * An event that has passed validation. No contract has been applied yet. All strings are as the producer wrote them.
  *
  * @param subject null if the event has none
  * @param time RFC 3339
@@ -16,7 +16,7 @@ import tools.jackson.databind.JsonNode;
  * @param extensions String, Integer or Boolean by name, in the producer's order
  * @param data the bytes of the data as received; null where the event has none
  * @param json the data as JSON; a missing node where it is not JSON or absent
- * @param schemaVersion what the data names as its schema version: an integer, or a text where a consumer of the type
+ * @param schemaVersion what the data names as its schema version: an integer, or a string where a consumer of the type
  *     declares names or none lists versions; {@code avro-id 17} where Avro data begins with that schema id; null where
  *     {@code dataschema} alone identifies the version
  * @param defaultVersion the version for consumers that do not declare this {@code dataschema}; null if there is none
@@ -41,10 +41,18 @@ public record ValidEvent(
     /** The extension that holds the tenant in a webhook's event. The source also ends with the tenant. */
     public static final String TENANT = "tenant";
 
+    /** An integer without a sign or leading zeros that fits a {@code long}. */
+    private static final Pattern VERSION_NUMBER = Pattern.compile("0|[1-9]\\d{0,17}");
+
     private static final Pattern OFFSET_TOO_LARGE = Pattern.compile(".*[+-](18:(?!00)|19:|2.:)..");
     private static final Pattern BEYOND_NANOSECONDS = Pattern.compile("(?<=\\.\\d{9})\\d+");
 
-    /** An attribute or extension as text; null if the event has none of this name. */
+    /** Whether a schema version that is written as a string is a number, and not a name. */
+    public static boolean isVersionNumber(String version) {
+        return VERSION_NUMBER.matcher(version).matches();
+    }
+
+    /** An attribute or extension as a string; null if the event has none of this name. */
     public @Nullable String attribute(String name) {
         return switch (name) {
             case "id" -> id;
@@ -63,10 +71,12 @@ public record ValidEvent(
      * second 59, and an offset above 18 hours yields null.
      */
     public @Nullable OffsetDateTime parseTime() {
-        return time == null || OFFSET_TOO_LARGE.matcher(time).matches()
-                ? null
-                : OffsetDateTime.parse(
-                        BEYOND_NANOSECONDS.matcher(time.replace(":60", ":59")).replaceFirst(""));
+        if (time == null || OFFSET_TOO_LARGE.matcher(time).matches()) {
+            return null;
+        }
+        String withoutLeapSecond = time.replace(":60", ":59");
+        return OffsetDateTime.parse(
+                BEYOND_NANOSECONDS.matcher(withoutLeapSecond).replaceFirst(""));
     }
 
     /** The schema version if the producer sent it as a string; otherwise null. */

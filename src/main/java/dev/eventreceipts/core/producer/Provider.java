@@ -5,13 +5,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A producer such as Stripe, which sends webhooks in its own format to {@code /webhooks/<name>}. In all methods, the
- * tenant {@code null} stands for the provider's own address.
+ * tenant {@code null} stands for the provider's own URL.
  *
- * @param secrets the secrets for the provider's own address. {@link ProviderSecrets} also finds those of tenants
+ * @param secrets the secrets for the provider's own URL. {@link ProviderSecrets} also finds those of tenants
  * @param path a second path for its webhooks, which need not be below {@code event-receipts.path}
  */
 public record Provider(
@@ -30,6 +31,9 @@ public record Provider(
 
     /** A provider's default source is this prefix, followed by its name. */
     static final String SOURCE_PREFIX = "urn:webhook:";
+
+    /** Matches the end of a URL's path, with its trailing slash if it has one. */
+    private static final Pattern END_OF_PATH = Pattern.compile("/?(?=\\?|$)");
 
     @Override
     public boolean maySend(String source) {
@@ -51,7 +55,7 @@ public record Provider(
     public @Nullable String urlOf(@Nullable String tenant) {
         return url == null || tenant == null
                 ? url
-                : url.replaceFirst("/?(?=\\?|$)", Matcher.quoteReplacement("/" + tenant));
+                : END_OF_PATH.matcher(url).replaceFirst(Matcher.quoteReplacement("/" + tenant));
     }
 
     /** The URL to which a tenant's webhooks are forwarded; null without {@code forward-to}. */

@@ -1,6 +1,7 @@
 package dev.eventreceipts.core.provider;
 
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.Assert;
@@ -11,7 +12,7 @@ import org.springframework.util.StringUtils;
  *
  * @param object a JSON Pointer to the object that the event is about; by default the whole body
  * @param names how the names of fields are written; without it, the application's naming strategy applies
- * @param times the unit of times that are numbers; without it, times must be RFC 3339 texts
+ * @param times the unit of times that are numbers; without it, times must be RFC 3339 strings
  */
 public record PayloadStyle(
         @DefaultValue("") String object,
@@ -41,6 +42,9 @@ public record PayloadStyle(
         /** {@code AmountPaid} */
         PASCAL_CASE;
 
+        private static final Pattern WORD_BOUNDARY =
+                Pattern.compile("(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z]{2})");
+
         /** The provider's name for a Java name. */
         public String translate(String javaName) {
             return switch (this) {
@@ -53,8 +57,7 @@ public record PayloadStyle(
 
         /** The last of several capitals may begin a word, as in {@code threeDSecure}, but not in {@code userIDs}. */
         private static String separate(String javaName, String separator) {
-            return javaName.replaceAll("(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z]{2})", separator)
-                    .toLowerCase(Locale.ROOT);
+            return WORD_BOUNDARY.matcher(javaName).replaceAll(separator).toLowerCase(Locale.ROOT);
         }
     }
 
