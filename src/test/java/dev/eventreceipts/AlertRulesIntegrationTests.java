@@ -47,15 +47,18 @@ class AlertRulesIntegrationTests {
             for (String token : List.of("shop-token", "wrong")) {
                 running.client().as("Bearer " + token).post("/events", headers, Receiver.data(1, "paid"));
             }
+            // A rejection opens an incident at once. The unreachable target would need several attempts for that.
+            headers.put("ce-id", Receiver.newId());
+            running.client().as("Bearer shop-token").post("/events", headers, Receiver.data(9, "paid"));
             Receiver bob = running.client().as("Basic " + HttpHeaders.encodeBasicAuth("bob", "bob-password", null));
 
             await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
                 running.runTasksOf("OutboxMetrics");
                 assertThat(bob.get("/actuator/prometheus").text()).contains(metrics);
             });
-            assertThat(bob.get("/target-failures").text())
+            await().untilAsserted(() -> assertThat(bob.get("/target-failures").text())
                     .contains("not sent: no connection")
-                    .doesNotContain("Exception");
+                    .doesNotContain("Exception"));
         }
     }
 }
