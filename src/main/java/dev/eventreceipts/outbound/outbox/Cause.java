@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import dev.eventreceipts.support.web.CappedCount;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,8 @@ public record Cause(
         CappedCount uncertain,
         Instant since,
         @JsonInclude(Include.NON_NULL) @Nullable MissingTarget missingTarget) {
+
+    static final Comparator<Cause> LARGEST_FIRST = Comparator.comparingLong(cause -> -cause.events.value());
 
     /** The part of a cause whose messages have the same state. */
     static Cause inState(
@@ -60,5 +63,9 @@ public record Cause(
     /** How many of the messages need an operator's decision. */
     public CappedCount needsDecision() {
         return failed.plus(uncertain);
+    }
+
+    boolean isDecisionNeeded() {
+        return needsDecision().value() > 0;
     }
 }

@@ -23,6 +23,15 @@ import org.springframework.stereotype.Component;
 /**
  * Detects the incidents of each target: it is unreachable, its messages need a decision, or they are overdue. It reads
  * the results of attempts instead of asking the {@link CircuitBreaker}, which knows only this instance's attempts.
+ * It remembers nothing between two runs, so every instance finds the same incidents.
+ *
+ * <p>A message is not reported a second time if another incident of the same run already explains it:
+ *
+ * <ul>
+ *   <li>An outage explains why the target's messages are retried or overdue, but not why they need a decision.
+ *   <li>A missing target explains why the messages of its consumer are overdue.
+ *   <li>Reported failures explain why messages are overdue that wait behind a failed message of their key.
+ * </ul>
  */
 @Component
 class OutboxDetector implements IncidentDetector {
@@ -37,6 +46,26 @@ class OutboxDetector implements IncidentDetector {
     private final MessageCounts counts;
     private final MessageRoutes routes;
     private final DatabaseClock clock;
+
+    /**
+     * What is known about the unfinished messages of one target.
+     *
+     * @param missingTargets one for each consumer whose messages have nowhere to go
+     * @param failures the messages whose last attempt has failed, grouped by result; the largest group first
+     * @param lastFailures the attempts that have failed last, the latest first
+     */
+    private record Symptoms(
+            String target, List<Cause> missingTargets, List<Cause> failures, List<Failure> lastFailures, Instant now) {
+
+        boolean lacksTarget(String consumer) {
+            return missingTargets.stream()
+                    .anyMatch(cause -> missingTargetOf(cause).consumer().equals(consumer));
+        }
+
+        boolean hasRetryPeriodPassed(Instant start) {
+            return start.plus(RETRY_PERIOD).isBefore(now);
+        }
+    }
 
     OutboxDetector(MessageCounts counts, MessageRoutes routes, DatabaseClock clock) {
         this.counts = counts;
@@ -54,34 +83,113 @@ class OutboxDetector implements IncidentDetector {
         if (targets.isEmpty()) {
             return List.of();
         }
-        List<Cause> withoutTarget = routes.findCausesWithoutTarget();
+        List<Cause> missingTargets = routes.findCausesWithoutTarget();
         List<Cause> failures = counts.countFailures();
         List<Finding> findings = new ArrayList<>();
         for (String target : targets) {
-            List<Cause> causes = failures.stream()
-                    .filter(cause -> cause.target().equals(target))
-                    .sorted(Comparator.comparingLong(cause -> -cause.events().value()))
-                    .toList();
-            List<Failure> lastFailures =
-                    causes.isEmpty() ? List.of() : counts.findLastFailures(target, CircuitBreaker.FAILURES_UNTIL_OPEN);
-            Optional<Finding> outage = findOutage(target, lastFailures, now);
-            boolean areRetriesFailing =
-                    outage.isEmpty() && lastFailures.stream().anyMatch(each -> hasFailedByItself(target, each));
-            Optional<Finding> undecided = findUndecided(target, causes, areRetriesFailing, now);
-            List<Finding> stranded = withoutTarget.stream()
-                    .filter(cause -> cause.target().equals(target))
-                    .map(OutboxDetector::describeMissingTarget)
-                    .toList();
-            findings.addAll(stranded);
-            undecided.ifPresent(findings::add);
-            outage.or(() -> findStall(target, stranded, undecided.isPresent(), now))
-                    .ifPresent(findings::add);
+            findings.addAll(findIncidents(findSymptoms(target, missingTargets, failures, now)));
         }
         return findings;
     }
 
+    private Symptoms findSymptoms(String target, List<Cause> allMissingTargets, List<Cause> allFailures, Instant now) {
+        List<Cause> missingTargets = allMissingTargets.stream()
+                .filter(cause -> cause.target().equals(target))
+                .toList();
+        List<Cause> failures = allFailures.stream()
+                .filter(cause -> cause.target().equals(target))
+                .sorted(Cause.LARGEST_FIRST)
+                .toList();
+        List<Failure> lastFailures =
+                failures.isEmpty() ? List.of() : counts.findLastFailures(target, CircuitBreaker.FAILURES_UNTIL_OPEN);
+        return new Symptoms(target, missingTargets, failures, lastFailures, now);
+    }
+
+    private List<Finding> findIncidents(Symptoms symptoms) {
+        List<Finding> findings = new ArrayList<>();
+        symptoms.missingTargets().forEach(cause -> findings.add(describeMissingTarget(cause)));
+
+        Optional<Instant> outageStart = findOutageStart(symptoms);
+        if (outageStart.isPresent()) {
+            describeFailures(symptoms, findFailuresToDecide(symptoms)).ifPresent(findings::add);
+            findings.add(describeOutage(symptoms, outageStart.get()));
+        } else {
+            List<Cause> reportedFailures = findLastingFailures(symptoms);
+            describeFailures(symptoms, reportedFailures).ifPresent(findings::add);
+            findOldestUnexplainedOverdue(symptoms, reportedFailures)
+                    .ifPresent(oldest -> findings.add(describeStall(symptoms, oldest)));
+        }
+        return findings;
+    }
+
+    // The rules
+
+    /**
+     * Applies the circuit breaker's rule. A quiet target may have too few messages for that, so it is also unreachable
+     * if it has confirmed nothing while a message was retried several times.
+     */
+    private Optional<Instant> findOutageStart(Symptoms symptoms) {
+        List<Failure> unavailableInARow = symptoms.lastFailures().stream()
+                .takeWhile(Failure::isUnavailable)
+                .toList();
+        Stream<Instant> startByBreakerRule = unavailableInARow.stream()
+                .skip(CircuitBreaker.FAILURES_UNTIL_OPEN - 1)
+                .map(Failure::failedAt);
+        Stream<Instant> startsOfLongRetries = unavailableInARow.stream()
+                .filter(failure -> MessageState.ON_THE_WAY.contains(failure.state()))
+                .map(Failure::changedAt)
+                .filter(symptoms::hasRetryPeriodPassed);
+        return Stream.concat(startByBreakerRule, startsOfLongRetries)
+                .max(Comparator.naturalOrder())
+                .filter(start -> !counts.hasSucceededSince(symptoms.target(), start));
+    }
+
+    private static List<Cause> findFailuresToDecide(Symptoms symptoms) {
+        return symptoms.failures().stream().filter(Cause::isDecisionNeeded).toList();
+    }
+
+    /**
+     * The failures that need a decision, and those that have outlasted the retry period. Retries do not count if they
+     * are only the backlog of a past outage.
+     */
+    private List<Cause> findLastingFailures(Symptoms symptoms) {
+        boolean areRetriesFailing =
+                symptoms.lastFailures().stream().anyMatch(failure -> hasFailedByItself(symptoms.target(), failure));
+        if (!areRetriesFailing) {
+            return findFailuresToDecide(symptoms);
+        }
+        return symptoms.failures().stream()
+                .filter(cause -> cause.isDecisionNeeded() || symptoms.hasRetryPeriodPassed(cause.since()))
+                .toList();
+    }
+
+    /** Whether no outage explains a failure: the target has answered this message, or others between its attempts. */
+    private boolean hasFailedByItself(String target, Failure failure) {
+        if (!failure.isUnavailable()) {
+            return true;
+        }
+        return counts.findFirstSuccess(target, failure.firstFailedAt())
+                .filter(success -> success.isBefore(failure.failedAt()))
+                .isPresent();
+    }
+
+    private Optional<Overdue> findOldestUnexplainedOverdue(Symptoms symptoms, List<Cause> reportedFailures) {
+        String target = symptoms.target();
+        Instant dueBefore = symptoms.now().minus(OVERDUE);
+        return counts.findOverdue(target, routes.findConsumersWithPending(target), dueBefore).stream()
+                .filter(message -> !isExplained(message, symptoms, reportedFailures))
+                .min(Comparator.comparing(Overdue::since));
+    }
+
+    private static boolean isExplained(Overdue message, Symptoms symptoms, List<Cause> reportedFailures) {
+        boolean waitsBehindReportedFailure = message.hasFailedHead() && !reportedFailures.isEmpty();
+        return waitsBehindReportedFailure || symptoms.lacksTarget(message.consumer());
+    }
+
+    // The wording
+
     private static Finding describeMissingTarget(Cause cause) {
-        MissingTarget missing = Objects.requireNonNull(cause.missingTarget());
+        MissingTarget missing = missingTargetOf(cause);
         return new Finding(
                 IncidentKind.TARGET_UNREACHABLE,
                 cause.target(),
@@ -92,82 +200,75 @@ class OutboxDetector implements IncidentDetector {
                 cause.since());
     }
 
-    /**
-     * Applies the circuit breaker's rule. A quiet target may have too few messages for that, so it is also unreachable
-     * if it has confirmed nothing while a message was retried several times.
-     */
-    private Optional<Finding> findOutage(String target, List<Failure> lastFailures, Instant now) {
-        List<Failure> inARow =
-                lastFailures.stream().takeWhile(Failure::isUnavailable).toList();
-        Stream<Instant> starts = Stream.concat(
-                inARow.stream().skip(CircuitBreaker.FAILURES_UNTIL_OPEN - 1).map(Failure::failedAt),
-                inARow.stream()
-                        .filter(each -> MessageState.ON_THE_WAY.contains(each.state()))
-                        .map(Failure::changedAt)
-                        .filter(time -> time.plus(RETRY_PERIOD).isBefore(now)));
-        return starts.max(Comparator.naturalOrder())
-                .filter(start -> !counts.hasSucceededSince(target, start))
-                .map(start -> new Finding(
-                        IncidentKind.TARGET_UNREACHABLE,
-                        target,
-                        "Events do not reach " + target,
-                        "The cause: %s. The events are stored."
-                                .formatted(inARow.get(0).result()),
-                        counts.count(target, MessageState.UNFINISHED).value(),
-                        start));
+    private static MissingTarget missingTargetOf(Cause cause) {
+        return Objects.requireNonNull(cause.missingTarget());
     }
 
-    /** Whether no outage explains a failure: the target has answered this message, or others between its attempts. */
-    private boolean hasFailedByItself(String target, Failure failure) {
-        return !failure.isUnavailable()
-                || counts.findFirstSuccess(target, failure.firstFailedAt())
-                        .filter(failure.failedAt()::isAfter)
-                        .isPresent();
+    private Finding describeOutage(Symptoms symptoms, Instant start) {
+        String target = symptoms.target();
+        Failure latest = symptoms.lastFailures().get(0);
+        return new Finding(
+                IncidentKind.TARGET_UNREACHABLE,
+                target,
+                "Events do not reach " + target,
+                "The cause: %s. The events are stored.".formatted(latest.result()),
+                counts.count(target, MessageState.UNFINISHED).value(),
+                start);
     }
 
-    /** Messages that are retried count too, unless they have only failed because the target was unreachable. */
-    private Optional<Finding> findUndecided(String target, List<Cause> causes, boolean areRetriesFailing, Instant now) {
-        boolean isDecisionNeeded =
-                causes.stream().anyMatch(cause -> cause.needsDecision().value() > 0);
-        List<Cause> relevant = causes.stream()
-                .filter(cause -> cause.needsDecision().value() > 0
-                        || (areRetriesFailing
-                                && cause.since().plus(RETRY_PERIOD).isBefore(now)))
-                .toList();
-        if (relevant.isEmpty()) {
+    /** One incident covers all causes. As soon as a message needs a decision, it counts only such messages. */
+    private static Optional<Finding> describeFailures(Symptoms symptoms, List<Cause> causes) {
+        if (causes.isEmpty()) {
             return Optional.empty();
         }
-        CappedCount count = relevant.stream()
-                .map(cause -> isDecisionNeeded ? cause.needsDecision() : cause.events())
-                .reduce(CappedCount.ZERO, CappedCount::plus);
-        String verb = isDecisionNeeded
-                ? (count.value() == 1 ? "needs" : "need") + " a decision"
-                : (count.value() == 1 ? "is" : "are") + " being retried";
-        String results = relevant.stream().limit(MAX_RESULTS).map(Cause::result).collect(Collectors.joining("; "));
+        FailureWording wording =
+                causes.stream().anyMatch(Cause::isDecisionNeeded) ? FailureWording.DECISION : FailureWording.RETRIES;
+        CappedCount count = causes.stream().map(wording::countMessages).reduce(CappedCount.ZERO, CappedCount::plus);
+        String results = causes.stream().limit(MAX_RESULTS).map(Cause::result).collect(Collectors.joining("; "));
+        Instant since = causes.stream()
+                .map(Cause::since)
+                .reduce(symptoms.now(), BinaryOperator.minBy(Comparator.naturalOrder()));
         return Optional.of(new Finding(
                 IncidentKind.MESSAGES_NEED_DECISION,
-                target,
-                "Messages for %s %s".formatted(target, isDecisionNeeded ? "need a decision" : "keep failing"),
-                "%s %s (%s).".formatted(count.withNoun("message"), verb, results),
+                symptoms.target(),
+                wording.title.formatted(symptoms.target()),
+                "%s (%s).".formatted(wording.describe(count), results),
                 count.value(),
-                relevant.stream().map(Cause::since).reduce(now, BinaryOperator.minBy(Comparator.naturalOrder()))));
+                since));
     }
 
-    /** @param areFailuresReported whether an incident explains why messages wait behind a failed one */
-    private Optional<Finding> findStall(
-            String target, List<Finding> stranded, boolean areFailuresReported, Instant now) {
-        List<String> withoutTarget = stranded.stream().map(Finding::cause).toList();
-        return counts.findOverdue(target, routes.findConsumersWithPending(target), now.minus(OVERDUE)).stream()
-                .filter(each -> !withoutTarget.contains(each.consumer()))
-                .filter(each -> !(areFailuresReported && each.hasFailedHead()))
-                .min(Comparator.comparing(Overdue::since))
-                .map(oldest -> new Finding(
-                        IncidentKind.CONSUMER_STALLED,
-                        target,
-                        "Messages for %s are overdue".formatted(target),
-                        "A message of the consumer %s is still %s, although it was due at %s. Check that the instances work, and that %s keeps up."
-                                .formatted(oldest.consumer(), oldest.state(), Finding.format(oldest.since()), target),
-                        counts.count(target, MessageState.ON_THE_WAY).value(),
-                        now));
+    private Finding describeStall(Symptoms symptoms, Overdue oldest) {
+        String target = symptoms.target();
+        return new Finding(
+                IncidentKind.CONSUMER_STALLED,
+                target,
+                "Messages for %s are overdue".formatted(target),
+                "A message of the consumer %s is still %s, although it was due at %s. Check that the instances work, and that %s keeps up."
+                        .formatted(oldest.consumer(), oldest.state(), Finding.format(oldest.since()), target),
+                counts.count(target, MessageState.ON_THE_WAY).value(),
+                symptoms.now());
+    }
+
+    private enum FailureWording {
+        DECISION("Messages for %s need a decision", "needs a decision", "need a decision"),
+        RETRIES("Messages for %s keep failing", "is being retried", "are being retried");
+
+        private final String title;
+        private final String singular;
+        private final String plural;
+
+        FailureWording(String title, String singular, String plural) {
+            this.title = title;
+            this.singular = singular;
+            this.plural = plural;
+        }
+
+        CappedCount countMessages(Cause cause) {
+            return this == DECISION ? cause.needsDecision() : cause.events();
+        }
+
+        String describe(CappedCount count) {
+            return count.withNoun("message") + " " + (count.value() == 1 ? singular : plural);
+        }
     }
 }

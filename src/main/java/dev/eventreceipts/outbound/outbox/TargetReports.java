@@ -1,6 +1,7 @@
 package dev.eventreceipts.outbound.outbox;
 
 import dev.eventreceipts.EventOrder;
+import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.outbound.outbox.MessageCounts.Group;
 import java.time.Clock;
@@ -78,7 +79,7 @@ public class TargetReports {
     /** The causes of all targets, in the order of {@link TargetFailures#causes}. */
     private List<Cause> findCauses() {
         Stream<Cause> retriedFirst = counts.countFailures().stream()
-                .sorted(Comparator.comparingLong(cause -> -cause.events().value()))
+                .sorted(Cause.LARGEST_FIRST)
                 .sorted(Comparator.comparing(cause -> cause.events().equals(cause.needsDecision())));
         return Stream.concat(routes.findCausesWithoutTarget().stream(), retriedFirst)
                 .toList();
@@ -157,9 +158,9 @@ public class TargetReports {
 
     private List<BlockedKey> findBlockedKeys(String target) {
         boolean isStrict = contracts.current().all().stream()
-                .anyMatch(each -> target.equals(each.deliverTo())
-                        && each.order() != null
-                        && each.order().mode() == EventOrder.STRICT);
+                .filter(contract -> target.equals(contract.deliverTo()))
+                .map(ConsumerContract::order)
+                .anyMatch(order -> order != null && order.mode() == EventOrder.STRICT);
         if (!isStrict) { // The search would read all failed messages, and find none.
             return List.of();
         }
