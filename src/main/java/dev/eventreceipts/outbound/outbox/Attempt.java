@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param outcome what the attempt says about the message
  * @param availability what the attempt says about the target
- * @param result how the attempt ended, as a text for people
+ * @param result how the attempt ended, in words for operators
  * @param status of the target's HTTP response; null if there is none
  * @param answer the beginning of the response, or what an exception says
  * @param retryAfter how long the target wants no further attempt; zero if it does not say
@@ -44,6 +45,8 @@ public record Attempt(
 
     /** Ends the search for a root cause, because the causes of an exception may form a cycle. */
     private static final int MAX_CAUSES = 100;
+
+    private static final Pattern CONTROL_CHARACTER = Pattern.compile("\\p{Cntrl}");
 
     public enum Outcome {
         /** The target has processed the message. */
@@ -84,7 +87,7 @@ public record Attempt(
 
     /** The answer for the log, in which it must not begin a line of its own. */
     public String answerInOneLine() {
-        return answer.replaceAll("\\p{Cntrl}", " ");
+        return CONTROL_CHARACTER.matcher(answer).replaceAll(" ");
     }
 
     public Attempt withAnswer(String fullAnswer) {

@@ -8,7 +8,7 @@ import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,17 +30,17 @@ final class AttemptRunner {
     private final Target target;
     private final Sender sender;
     private final ObservationRegistry observations;
-    private final Consumer<List<FinishedAttempt>> results;
+    private final BiConsumer<Batch, List<FinishedAttempt>> whenEnded;
 
     private volatile Instant nextStackTraceAt = Instant.MIN;
 
-    /** @param results gets the results of each batch, even if reading an exception's message throws */
+    /** @param whenEnded gets each batch with its results, even if reading an exception's message throws */
     AttemptRunner(
-            Target target, Sender sender, ObservationRegistry observations, Consumer<List<FinishedAttempt>> results) {
+            Target target, Sender sender, ObservationRegistry observations, BiConsumer<Batch, List<FinishedAttempt>> whenEnded) {
         this.target = target;
         this.sender = sender;
         this.observations = observations;
-        this.results = results;
+        this.whenEnded = whenEnded;
     }
 
     /** Sends leased messages as one batch, on the caller's thread. */
@@ -63,35 +63,39 @@ final class AttemptRunner {
         Attempt attempt = sender.resultOfException();
         Throwable failure = null;
         try {
-            // The data is gone if somebody has retried an old, dismissed message.
-            boolean lacksData = batch.items().stream()
-                    .anyMatch(item -> item.message().receipt().lacksData());
-            attempt = lacksData ? DATA_REMOVED : sender.send(batch);
+            attempt = lacksData(batch) ? DATA_REMOVED : sender.send(batch);
             logResult(batch, attempt, null);
         } catch (Throwable e) {
             failure = e;
             attempt = attempt.withAnswer(sender.describe(Attempt.findRootCause(e)));
             logResult(batch, attempt, e);
         } finally {
-            results.accept(batch.finish(attempt, start, failure));
+            whenEnded.accept(batch, batch.finish(attempt, start, failure));
             endSpans(batch, attempt);
         }
     }
 
+    /** The data is gone if somebody has retried an old, dismissed message. */
+    private static boolean lacksData(Batch batch) {
+        return batch.items().stream().anyMatch(item -> item.message().receipt().lacksData());
+    }
+
     private static void endSpans(Batch batch, Attempt attempt) {
-        boolean isRolledBack = batch.isShared() && !attempt.isConfirmed();
-        String result = isRolledBack ? Batch.ROLLED_BACK : attempt.result();
+        String result = batch.isRolledBackBy(attempt) ? Batch.ROLLED_BACK : attempt.result();
         batch.items().forEach(item -> item.span().end(result, attempt.isConfirmed()));
     }
 
     private void logResult(Batch batch, Attempt attempt, @Nullable Throwable failure) {
         LoggingEventBuilder line = log.atLevel(attempt.isConfirmed() ? Level.DEBUG : Level.INFO);
-        if (batch.isShared()) {
-            String outcome = attempt.isConfirmed()
-                    ? "is committed"
-                    : "has failed, so they are sent one by one: %s (%s)"
-                            .formatted(attempt.result(), attempt.answerInOneLine());
-            line.log("A batch of {} events for {} {}", batch.items().size(), target.name(), outcome);
+        if (batch.isRolledBackBy(attempt)) {
+            line.log(
+                    "A batch of {} events for {} has failed, so they are sent one by one: {} ({})",
+                    batch.items().size(),
+                    target.name(),
+                    attempt.result(),
+                    attempt.answerInOneLine());
+        } else if (batch.isShared()) {
+            line.log("A batch of {} events for {} is committed", batch.items().size(), target.name());
         } else if (failure == null) {
             line.log(
                     "Attempt {} to deliver to {}: {}",

@@ -25,6 +25,15 @@ public record Batch(List<Item> items) {
         return items.size() > 1;
     }
 
+    /** Whether this attempt counts for none of the messages, so that they are leased again and sent one by one. */
+    boolean isRolledBackBy(Attempt attempt) {
+        return isShared() && !attempt.isConfirmed();
+    }
+
+    List<OutboxMessage> messages() {
+        return items.stream().map(Item::message).toList();
+    }
+
     /** @throws IllegalStateException if it has several messages */
     public Item single() {
         Assert.state(!isShared(), "Only one message was expected");

@@ -80,19 +80,26 @@ final class CircuitBreaker {
         if (messages == 0) {
             return List.of();
         }
-        int newLimit = messages;
-        int retryLimit = maxRetries() - Collections.frequency(sending.values(), Queue.RETRIES);
-        if (isOpen) {
-            Instant now = clock.instant();
-            newLimit = now.isBefore(nextNewProbeAt) ? 0 : 1;
-            retryLimit = now.isBefore(nextRetryProbeAt) ? 0 : Math.min(1, retryLimit);
-        }
-        LeaseQuota newMessages = new LeaseQuota(Queue.NEW, newLimit);
-        LeaseQuota retries = new LeaseQuota(Queue.RETRIES, Math.min(messages, retryLimit));
         leases++;
-        boolean isRetryTurn = !isOpen && leases % LEASES_PER_RETRY_TURN == 0;
-        Stream<LeaseQuota> quotas = isRetryTurn ? Stream.of(retries, newMessages) : Stream.of(newMessages, retries);
+        int retryLimit = Math.min(messages, maxRetries() - Collections.frequency(sending.values(), Queue.RETRIES));
+        Stream<LeaseQuota> quotas = isOpen ? planProbes(retryLimit) : planQueues(messages, retryLimit);
         return quotas.filter(quota -> quota.limit() > 0).toList();
+    }
+
+    private Stream<LeaseQuota> planQueues(int newLimit, int retryLimit) {
+        LeaseQuota newMessages = new LeaseQuota(Queue.NEW, newLimit);
+        LeaseQuota retries = new LeaseQuota(Queue.RETRIES, retryLimit);
+        boolean isRetryTurn = leases % LEASES_PER_RETRY_TURN == 0;
+        return isRetryTurn ? Stream.of(retries, newMessages) : Stream.of(newMessages, retries);
+    }
+
+    /** At most one message from each queue whose probe is due. */
+    private Stream<LeaseQuota> planProbes(int retryLimit) {
+        Instant now = clock.instant();
+        LeaseQuota newProbe = new LeaseQuota(Queue.NEW, now.isBefore(nextNewProbeAt) ? 0 : 1);
+        LeaseQuota retryProbe =
+                new LeaseQuota(Queue.RETRIES, now.isBefore(nextRetryProbeAt) ? 0 : Math.min(1, retryLimit));
+        return Stream.of(newProbe, retryProbe);
     }
 
     private int maxRetries() {
@@ -110,6 +117,11 @@ final class CircuitBreaker {
 
     synchronized int messagesPerSlot() {
         return messagesPerSlot;
+    }
+
+    /** Whether the target is a handler that gets messages in advance. */
+    synchronized boolean isHandlerQuick() {
+        return messagesPerSlot > 1;
     }
 
     /**

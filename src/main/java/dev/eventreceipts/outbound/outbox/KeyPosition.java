@@ -23,7 +23,7 @@ record KeyPosition(EventOrder mode, boolean isCounted, long version, Instant arr
     enum Turn {
         /** It is sent. */
         IN_ORDER,
-        /** It is sent, and the target is told that it has already confirmed a newer message. */
+        /** It is sent, and marked as overtaken, because the target has already confirmed a newer message. */
         OVERTAKEN,
         /** It is not sent. */
         SUPERSEDED

@@ -28,6 +28,7 @@ final class Leases {
     private final ApplicationEventPublisher publisher;
     private final InstantSource clock;
 
+    // Taken from LeasedMessages, and kept here until the statement that stores them has succeeded.
     private final List<FinishedAttempt> unstored = new ArrayList<>();
     private final List<OutboxMessage> unsent = new ArrayList<>();
     private final List<OutboxMessage> rolledBack = new ArrayList<>();
@@ -92,16 +93,20 @@ final class Leases {
         }
         Lease lease = new Lease(UUID.randomUUID(), limit, quotas);
         Instant start = clock.instant();
-        openLease = quotas.isEmpty() ? null : new OpenLease(lease.id(), start, Instant.EPOCH);
+        if (!quotas.isEmpty()) { // Noted first, because the commit may succeed even if the call fails.
+            openLease = new OpenLease(lease.id(), start, Instant.EPOCH);
+        }
         Round round = store.storeResultsAndLease(target, unstored, lease);
         openLease = round.leaseEnd() == null ? null : new OpenLease(lease.id(), start, round.leaseEnd());
 
         unstored.forEach(each -> publisher.publishEvent(each.toEvent(target)));
         unstored.clear();
-        for (UUID message : round.keys().superseded()) {
-            publisher.publishEvent(new AttemptEnded(message, MessageState.SUPERSEDED, "", "", null));
-        }
+        round.keys().superseded().forEach(this::publishSuperseded);
         return round.keys();
+    }
+
+    private void publishSuperseded(UUID message) {
+        publisher.publishEvent(new AttemptEnded(message, MessageState.SUPERSEDED, "", "", null));
     }
 
     /** Makes the messages of the last lease ready for the slots. */

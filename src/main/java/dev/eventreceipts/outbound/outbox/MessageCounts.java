@@ -132,7 +132,7 @@ class MessageCounts {
                             select 1 as one from event_receipts_outbox
                             where state in (:states) and target = :target and changed_at >= :since
                             order by state, target, changed_at limit :limit) counted""")
-                .param("states", MessageState.toTexts(states))
+                .param("states", MessageState.namesOf(states))
                 .param("target", target)
                 .param("since", SqlValues.timestamp(since))
                 .param("limit", CappedCount.LIMIT)

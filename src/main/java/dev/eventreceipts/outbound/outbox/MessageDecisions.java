@@ -146,7 +146,7 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
 
         private static String describe(OutboxMessage message) {
             String result =
-                    message.receipt().lacksData() ? "cannot be sent, because the data are removed" : message.result();
+                    message.receipt().lacksData() ? "cannot be sent, because the data has been removed" : message.result();
             return message.consumer() + ", " + message.state() + (result == null ? "" : ": " + result);
         }
     }
@@ -230,7 +230,7 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
 
     /**
      * Applies a decision in one transaction. It leaves out messages that are being sent. A retry or a resend also
-     * leaves out messages whose consumer has no target, and a resend leaves out messages whose event's data are
+     * leaves out messages whose consumer has no target, and a resend leaves out messages whose event's data has been
      * removed.
      *
      * @return how many messages were changed
@@ -284,7 +284,7 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
 
     private List<UUID> lockDecidable(List<UUID> messages, Command command) {
         List<UUID> idsOrNulls = jdbc.sql(LOCK)
-                .param("states", SqlValues.array(String.class, MessageState.toTexts(command.states)))
+                .param("states", SqlValues.array(String.class, MessageState.namesOf(command.states)))
                 .param("seenAt", SqlValues.timestamp(command.seenAt))
                 .param("newState", command.decision.state.toString())
                 .param("consumersWithTarget", SqlValues.array(String.class, routes.findConsumersWithTarget()))

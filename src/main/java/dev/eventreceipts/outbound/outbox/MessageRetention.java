@@ -59,7 +59,7 @@ public class MessageRetention implements FreeTexts {
 
     /** Uses one statement, because paging would miss a message that changes its state between two pages. */
     public List<UUID> findUnfinished(int limit) {
-        String states = String.join("', '", MessageState.toTexts(MessageState.UNFINISHED));
+        String states = String.join("', '", MessageState.namesOf(MessageState.UNFINISHED));
         String select = "select receipt from event_receipts_outbox where state in ('%s') order by state limit ?";
         return jdbc.queryForList(select.formatted(states), UUID.class, limit);
     }

@@ -39,16 +39,16 @@ public enum MessageState {
     public static final List<MessageState> FINISHED = List.of(CONFIRMED, DISMISSED, SUPERSEDED);
 
     /** The SQL condition for a message in one of the {@link #FINISHED} states. */
-    static final String IS_FINISHED_SQL = "(state in ('" + String.join("', '", toTexts(FINISHED)) + "'))";
+    static final String IS_FINISHED_SQL = "(state in ('" + String.join("', '", namesOf(FINISHED)) + "'))";
 
-    /** @throws ProblemException with 400 if the text is not the name of a state in lower case */
-    static MessageState parse(String text) {
+    /** @throws ProblemException with 400 if the value is not the name of a state in lower case */
+    static MessageState parse(String value) {
         for (MessageState state : values()) {
-            if (state.toString().equals(text)) {
+            if (state.toString().equals(value)) {
                 return state;
             }
         }
-        String names = String.join(", ", toTexts(List.of(values())));
+        String names = String.join(", ", namesOf(List.of(values())));
         throw new ProblemException(ProblemType.INVALID_PARAMETER, "state must be one of " + names + ".");
     }
 
@@ -57,7 +57,7 @@ public enum MessageState {
         return ON_THE_WAY.contains(this) ? PENDING : this;
     }
 
-    static List<String> toTexts(List<MessageState> states) {
+    static List<String> namesOf(List<MessageState> states) {
         return states.stream().map(MessageState::toString).toList();
     }
 

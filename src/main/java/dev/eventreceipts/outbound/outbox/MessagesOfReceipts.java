@@ -47,8 +47,8 @@ class MessagesOfReceipts implements MessageTable {
         if (messages.stream().allMatch(message -> message.verdict().key() == null)) {
             return rows;
         }
-        Map<UUID, Integer> places = new HashMap<>();
-        messages.forEach(message -> places.putIfAbsent(message.receipt(), places.size()));
+        Map<UUID, Integer> positions = new HashMap<>();
+        messages.forEach(message -> positions.putIfAbsent(message.receipt(), positions.size()));
         return rows.column("state", String.class, this::initialState)
                 .column("ordering_key", UUID.class, ifOrdered(MessagesOfReceipts::orderingKeyOf))
                 .column(
@@ -57,7 +57,7 @@ class MessagesOfReceipts implements MessageTable {
                         ifOrdered((message, key) -> key.order().mode().name()))
                 .column("version", Long.class, ifOrdered(MessagesOfReceipts::versionOf))
                 .column("is_counted", Boolean.class, ifOrdered((message, key) -> key.count() != null))
-                .column("place", Integer.class, ifOrdered((message, key) -> places.get(message.receipt())))
+                .column("place", Integer.class, ifOrdered((message, key) -> positions.get(message.receipt())))
                 .column("check_at", OffsetDateTime.class, ifOrdered((message, key) -> justNow()));
     }
 
@@ -70,10 +70,15 @@ class MessagesOfReceipts implements MessageTable {
     }
 
     private static UUID orderingKeyOf(NewMessage message, Ordering.Key key) {
-        Ordering order = key.order();
-        String measure =
-                order.by() != null ? "by " + order.by() : order.mode() == EventOrder.STRICT ? "arrival" : "time";
-        return Ids.orderingKeyId(message.consumer(), message.event().source(), key.value(), measure);
+        return Ids.orderingKeyId(message.consumer(), message.event().source(), key.value(), measureOf(key.order()));
+    }
+
+    /** What the versions of a key measure. It is part of the key's id, because other measures are not comparable. */
+    private static String measureOf(Ordering order) {
+        if (order.by() != null) {
+            return "by " + order.by();
+        }
+        return order.mode() == EventOrder.STRICT ? "arrival" : "time";
     }
 
     private static long versionOf(NewMessage message, Ordering.Key key) {

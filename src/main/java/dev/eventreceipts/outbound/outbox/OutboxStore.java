@@ -104,24 +104,37 @@ public class OutboxStore {
     Round storeResultsAndLease(Target target, List<FinishedAttempt> results, Lease lease) {
         List<ConsumerContract> consumers = routes.findConsumersOf(target.name());
         Round round = database.inWriteTransaction(() -> {
-            results.stream()
-                    .collect(Collectors.groupingBy(result -> StateChange.after(result, target)))
-                    .forEach(updates::storeResults);
-            Sequencer.Progress keys = consumers.stream()
-                    .filter(consumer -> consumer.order() != null || sequencer.hasOrderedMessages(consumer.id()))
-                    .map(consumer -> sequencer.advance(
-                            consumer.id(), poller.boundOf(new Range(Kind.KEY_CHECKS, target.name(), consumer.id()))))
-                    .reduce(Sequencer.Progress.NONE, Sequencer.Progress::plus);
+            storeResults(target, results);
+            Sequencer.Progress keys = advanceKeys(target, consumers);
             return new Round(lease(target, consumers, lease), keys);
         });
+        countSuperseded(target, round.keys.superseded());
+        return round;
+    }
+
+    private void storeResults(Target target, List<FinishedAttempt> results) {
+        results.stream()
+                .collect(Collectors.groupingBy(result -> StateChange.after(result, target)))
+                .forEach(updates::storeResults);
+    }
+
+    private Sequencer.Progress advanceKeys(Target target, List<ConsumerContract> consumers) {
+        return consumers.stream()
+                .filter(consumer -> consumer.order() != null || sequencer.hasOrderedMessages(consumer.id()))
+                .map(consumer -> new Range(Kind.KEY_CHECKS, target.name(), consumer.id()))
+                .map(range -> sequencer.advance(range.consumer(), poller.boundOf(range)))
+                .reduce(Sequencer.Progress.NONE, Sequencer.Progress::plus);
+    }
+
+    private void countSuperseded(Target target, List<UUID> superseded) {
         Counter.builder("event_receipts.outbox.superseded")
                 .description("Messages that were not sent, because a newer event of their key was confirmed")
                 .tag("target", target.name())
                 .register(registry)
-                .increment(round.keys.superseded().size());
-        return round;
+                .increment(superseded.size());
     }
 
+    /** Returns when the lease ends, or null if no message was due. */
     private @Nullable Instant lease(Target target, List<ConsumerContract> consumers, Lease lease) {
         List<Instant> ends = new ArrayList<>();
         for (LeaseQuota quota : lease.quotas) {
@@ -173,19 +186,25 @@ public class OutboxStore {
      */
     Leased findLeased(Target target, UUID lease, Instant earliestEnd, long maxBytes) {
         List<Measured> all = messages.measureLeased(target.name(), lease, earliestEnd);
-        int count = 0;
-        for (long bytes = 0; count < all.size() && bytes < maxBytes; count++) {
-            bytes += all.get(count).bytes();
-        }
+        int count = countToLoad(all, maxBytes);
         List<OutboxMessage> loaded =
                 count == 0 ? List.of() : messages.findLeased(target.name(), lease, earliestEnd, Limit.of(count));
         Set<UUID> ids = loaded.stream().map(OutboxMessage::id).collect(Collectors.toSet());
-        return new Leased(
-                loaded,
-                all.stream()
-                        .map(Measured::message)
-                        .filter(each -> !ids.contains(each.id()))
-                        .toList());
+        List<OutboxMessage> excess = all.stream()
+                .map(Measured::message)
+                .filter(each -> !ids.contains(each.id()))
+                .toList();
+        return new Leased(loaded, excess);
+    }
+
+    private static int countToLoad(List<Measured> leased, long maxBytes) {
+        int count = 0;
+        long bytes = 0;
+        while (count < leased.size() && bytes < maxBytes) {
+            bytes += leased.get(count).bytes();
+            count++;
+        }
+        return count;
     }
 
     /**

@@ -125,16 +125,16 @@ class Poller {
                         due.add(range);
                     }
                 },
-                texts(ranges, range -> range.kind.name()),
-                texts(ranges, Range::target),
-                texts(ranges, Range::consumer),
+                strings(ranges, range -> range.kind.name()),
+                strings(ranges, Range::target),
+                strings(ranges, Range::consumer),
                 SqlValues.array(
                         OffsetDateTime.class,
                         from.stream().map(SqlValues::timestamp).toList()));
         return due;
     }
 
-    private static SqlArrayValue texts(List<Range> ranges, Function<Range, String> part) {
+    private static SqlArrayValue strings(List<Range> ranges, Function<Range, String> part) {
         return SqlValues.array(String.class, ranges.stream().map(part).toList());
     }
 

@@ -57,7 +57,9 @@ final class Rounds {
 
     /** Whether the last round has failed, or has left ordering keys that should be checked before the next poll. */
     synchronized boolean needsRepetition() {
-        return tryingSince != null || !pause.equals(MAX_PAUSE);
+        boolean hasFailed = tryingSince != null;
+        boolean hasUncheckedKeys = !pause.equals(MAX_PAUSE);
+        return hasFailed || hasUncheckedKeys;
     }
 
     /** The time until the next round, if one is needed. */
@@ -75,15 +77,23 @@ final class Rounds {
         return isFailing;
     }
 
+    private Duration choosePause(Sequencer.Progress keys) {
+        if (keys.hasMore()) {
+            blockedSince = null;
+            return SEQUENCER_INTERVAL;
+        }
+        if (keys.isBlocked()) {
+            return choosePauseWhileBlocked();
+        }
+        blockedSince = null;
+        return MAX_PAUSE;
+    }
+
     /**
      * Another instance usually releases its lock within milliseconds, but a frozen one does not. So the worker pauses
      * for as long as it has been blocked, which doubles each pause.
      */
-    private Duration choosePause(Sequencer.Progress keys) {
-        if (keys.hasMore() || !keys.isBlocked()) {
-            blockedSince = null;
-            return keys.hasMore() ? SEQUENCER_INTERVAL : MAX_PAUSE;
-        }
+    private Duration choosePauseWhileBlocked() {
         Instant now = clock.instant();
         blockedSince = Objects.requireNonNullElse(blockedSince, now);
         return Collections.min(List.of(Duration.between(blockedSince, now).plus(SEQUENCER_INTERVAL), MAX_PAUSE));

@@ -37,7 +37,7 @@ public interface Sender {
         return Attempt.of("not sent", Outcome.NOT_PROCESSED, Availability.UNAVAILABLE);
     }
 
-    /** The text that is stored as the answer if {@link #send} has thrown an exception. */
+    /** The answer that is stored if {@link #send} has thrown an exception. */
     default String describe(Throwable rootCause) {
         return Objects.toString(rootCause.getMessage(), "");
     }

@@ -72,6 +72,7 @@ class Sequencer {
     record Progress(boolean hasMore, boolean isBlocked, List<UUID> superseded) {
 
         static final Progress NONE = new Progress(false, false, List.of());
+        static final Progress BLOCKED = new Progress(false, true, List.of());
 
         Progress plus(Progress other) {
             List<UUID> both = new ArrayList<>(superseded);
@@ -120,12 +121,14 @@ class Sequencer {
         }
         noteOrderedMessages(consumer);
         if (!tryLock(consumer)) {
-            return new Progress(false, true, List.of());
+            return Progress.BLOCKED;
         }
         int checked = updates.lineUp(due);
         List<UUID> superseded = chooseHeads(keys);
-        return new Progress(
-                (due.size() == BATCH && checked > 0) || !superseded.isEmpty(), checked < due.size(), superseded);
+        boolean hasAdvancedFullBatch = due.size() == BATCH && checked > 0;
+        boolean hasMore = hasAdvancedFullBatch || !superseded.isEmpty();
+        boolean isBlocked = checked < due.size();
+        return new Progress(hasMore, isBlocked, superseded);
     }
 
     /** Fails while another instance has the lock, and at the very first call, which inserts the row. */
@@ -150,9 +153,13 @@ class Sequencer {
             KeyPosition own = positions.get(candidate.id);
             KeyPosition confirmed = positions.get(candidate.newestConfirmed);
             Turn turn = own == null || confirmed == null ? Turn.IN_ORDER : own.turnAfter(confirmed);
-            (turn == Turn.SUPERSEDED ? superseded : heads).add(candidate.id);
-            if (turn == Turn.OVERTAKEN) {
-                overtaken.add(candidate.id);
+            switch (turn) {
+                case IN_ORDER -> heads.add(candidate.id);
+                case OVERTAKEN -> {
+                    heads.add(candidate.id);
+                    overtaken.add(candidate.id);
+                }
+                case SUPERSEDED -> superseded.add(candidate.id);
             }
         }
         if (!heads.isEmpty()) {

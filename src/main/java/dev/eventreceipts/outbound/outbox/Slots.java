@@ -98,18 +98,17 @@ final class Slots {
                 return;
             }
             attempts.run(batch);
-        } while (breaker.messagesPerSlot() > 1);
+        } while (breaker.isHandlerQuick());
     }
 
-    private void batchEnded(List<FinishedAttempt> results) {
-        List<OutboxMessage> batch =
-                results.stream().map(FinishedAttempt::message).toList();
-        batch.forEach(messages::unload);
+    /** @param results one for each message. They all have the same attempt and the same duration */
+    private void batchEnded(Batch batch, List<FinishedAttempt> results) {
+        List<OutboxMessage> sent = batch.messages();
+        sent.forEach(messages::unload);
         FinishedAttempt first = results.get(0);
         adaptBatchLimit(Objects.requireNonNull(first.duration()));
-        boolean isRolledBack = batch.size() > 1 && !first.attempt().isConfirmed();
-        if (isRolledBack) {
-            messages.addRolledBack(batch);
+        if (batch.isRolledBackBy(first.attempt())) {
+            messages.addRolledBack(sent);
         } else {
             results.forEach(this::attemptEnded);
             results.forEach(result -> timers.record(target, result));
@@ -122,18 +121,23 @@ final class Slots {
     }
 
     private void attemptEnded(FinishedAttempt ended) {
-        boolean isHandler = sender.confirmsInOwnTransaction();
-        boolean isConfirmed = ended.attempt().isConfirmed();
-        breaker.attemptEnded(ended.message().id(), ended.attempt().availability());
-        breaker.countResult(ended.message().leasedFrom(), isConfirmed);
-        if (isHandler) {
-            breaker.handlerEnded(isConfirmed && ended.isShorterThan(QUICK_ATTEMPT));
-        }
-        boolean isStored = isHandler && isConfirmed;
-        if (isStored) {
+        reportToBreaker(ended);
+        boolean isAlreadyStored =
+                sender.confirmsInOwnTransaction() && ended.attempt().isConfirmed();
+        if (isAlreadyStored) {
             publisher.publishEvent(ended.toEvent(target));
         } else {
             messages.addFinished(ended);
+        }
+    }
+
+    private void reportToBreaker(FinishedAttempt ended) {
+        boolean isConfirmed = ended.attempt().isConfirmed();
+        breaker.attemptEnded(ended.message().id(), ended.attempt().availability());
+        breaker.countResult(ended.message().leasedFrom(), isConfirmed);
+        if (sender.confirmsInOwnTransaction()) {
+            boolean isQuickSuccess = isConfirmed && ended.isShorterThan(QUICK_ATTEMPT);
+            breaker.handlerEnded(isQuickSuccess);
         }
     }
 }

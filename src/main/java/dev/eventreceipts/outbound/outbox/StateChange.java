@@ -26,22 +26,38 @@ record StateChange(
     static StateChange after(FinishedAttempt finished, Target target) {
         Attempt attempt = finished.attempt();
         int attempts = finished.message().attempts();
-        EventOrder order = finished.message().orderMode();
         MessageState state = attempt.nextState(attempts, target.isIdempotent());
-        // A lost attempt has outlasted its lease, so its timeout has passed already.
-        boolean mayStillRun = !finished.isLost() && (attempt.mayStillRun() || state == MessageState.UNCERTAIN);
-        // While the target may still be working on this message, it must get no message of the same key.
-        Duration quietTime = order != null && mayStillRun ? target.timeout() : Duration.ZERO;
+        Duration quietTime = findQuietTime(finished, state, target);
         Duration delay =
                 state == MessageState.PENDING ? Collections.max(List.of(quietTime, attempt.delay(attempts))) : null;
-        boolean releasesKey = order != null && (order != EventOrder.STRICT || attempt.isConfirmed());
         return new StateChange(
                 state,
                 delay,
-                releasesKey ? quietTime : null,
+                releasesKey(finished) ? quietTime : null,
                 attempt.result(),
                 attempt.outcome(),
                 attempt.status(),
                 attempt.availability());
+    }
+
+    /** While the target may still be working on a message, it must get no message of the same key. */
+    private static Duration findQuietTime(FinishedAttempt finished, MessageState nextState, Target target) {
+        if (finished.message().orderMode() == null) {
+            return Duration.ZERO;
+        }
+        if (finished.isLost()) { // It has outlasted its lease, so its timeout has passed already.
+            return Duration.ZERO;
+        }
+        boolean mayStillRun = finished.attempt().mayStillRun() || nextState == MessageState.UNCERTAIN;
+        return mayStillRun ? target.timeout() : Duration.ZERO;
+    }
+
+    /** In strict order, a message blocks its key until it is confirmed. In other modes, every attempt ends its turn. */
+    private static boolean releasesKey(FinishedAttempt finished) {
+        EventOrder order = finished.message().orderMode();
+        if (order == EventOrder.STRICT) {
+            return finished.attempt().isConfirmed();
+        }
+        return order != null;
     }
 }

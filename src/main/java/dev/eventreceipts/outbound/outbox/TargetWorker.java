@@ -41,6 +41,8 @@ final class TargetWorker {
     private final Semaphore wakeUps = new Semaphore(0);
     private volatile boolean hasExpiredLeases;
     private volatile boolean isStopping;
+
+    /** Whether {@link #awaitEnd} has stopped waiting, so that the worker must end even if it has work left. */
     private volatile boolean isAbandoned;
 
     TargetWorker(
@@ -105,7 +107,7 @@ final class TargetWorker {
     }
 
     private void run() {
-        retryHandlerNow();
+        skipBackoffOfHandler();
         while (!isDone()) {
             runRound();
             if (!isDone()) {
@@ -113,14 +115,14 @@ final class TargetWorker {
             }
         }
         slots.shutDown();
-        retryHandlerNow();
+        skipBackoffOfHandler();
     }
 
     /**
      * A deployment may have repaired a handler, so its messages skip their backoff when an instance starts. They do so
      * again when an instance stops, because during a rollout the old code may have got that attempt.
      */
-    private void retryHandlerNow() {
+    private void skipBackoffOfHandler() {
         try {
             if (sender.confirmsInOwnTransaction() && !isAbandoned) {
                 store.skipBackoff(target, sender.resultOfLostAttempt());
@@ -131,7 +133,10 @@ final class TargetWorker {
     }
 
     private boolean isDone() {
-        return isAbandoned || (isStopping && !hasWorkLeft());
+        if (isAbandoned) {
+            return true;
+        }
+        return isStopping && !hasWorkLeft();
     }
 
     /** The slots are asked first, because a slot hands its result over before it becomes free. */
@@ -158,6 +163,7 @@ final class TargetWorker {
         }
     }
 
+    /** Stores the last results, leases messages for the free slots, and starts those slots. */
     private Sequencer.Progress fillSlots() throws InterruptedException {
         int reserved = isStopping ? 0 : sender.reserve(slots.countFree());
         int started = 0;
