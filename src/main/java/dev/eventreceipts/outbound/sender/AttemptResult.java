@@ -6,7 +6,7 @@ import dev.eventreceipts.outbound.outbox.Attempt.Outcome;
 import java.time.Duration;
 
 /**
- * The ways in which the senders' attempts can end, apart from an HTTP response ({@link HttpResponses}). The text is
+ * The ways in which the senders' attempts can end, apart from an HTTP response ({@link HttpResponses}). The description is
  * stored as the message's {@code result}, and operators see failed messages grouped by it. So it never has details of
  * one event: those belong in {@link Attempt#answer}.
  */
@@ -37,28 +37,28 @@ enum AttemptResult {
     HANDLER_TIMED_OUT("No answer within %s", Outcome.NOT_PROCESSED, Availability.UNAVAILABLE),
     HANDLER_LOST("handler called, no result: the receiver was stopped", Outcome.NOT_PROCESSED, Availability.AVAILABLE);
 
-    private final String text;
+    private final String description;
     private final Outcome outcome;
     private final Availability availability;
 
-    AttemptResult(String text, Outcome outcome, Availability availability) {
-        this.text = text;
+    AttemptResult(String description, Outcome outcome, Availability availability) {
+        this.description = description;
         this.outcome = outcome;
         this.availability = availability;
     }
 
     Attempt toAttempt() {
-        return Attempt.of(text, outcome, availability);
+        return Attempt.of(description, outcome, availability);
     }
 
-    /** For a result whose text names a status. */
+    /** For a result whose description names a status. */
     Attempt toAttempt(int status) {
-        return Attempt.of(text.formatted(status), outcome, availability);
+        return Attempt.of(description.formatted(status), outcome, availability);
     }
 
-    /** For a result whose text names a timeout. */
+    /** For a result whose description names a timeout. */
     Attempt toAttempt(Duration timeout) {
         String time = timeout.toMillisPart() == 0 ? timeout.toSeconds() + " s" : timeout.toMillis() + " ms";
-        return Attempt.of(text.formatted(time), outcome, availability);
+        return Attempt.of(description.formatted(time), outcome, availability);
     }
 }

@@ -37,7 +37,7 @@ final class Forwarder {
         return !Objects.equals(provider.forwardTo(), provider.forwardUrlOf(null));
     }
 
-    /** Empty for an event that came to the provider's own address. */
+    /** Empty for an event that came to the provider's own URL. */
     String tenantOf(OutboxMessage message) {
         return Objects.toString(provider.findTenant(message.receipt().event().source()), "");
     }

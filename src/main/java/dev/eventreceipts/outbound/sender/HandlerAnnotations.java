@@ -62,15 +62,15 @@ public final class HandlerAnnotations {
         return declared;
     }
 
-    private static void checkAdvice(AnnotatedElement element, String place) {
+    private static void checkAdvice(AnnotatedElement element, String location) {
         String message = "@%s on %s breaks exactly-once. Remove it. %s";
         for (var annotation : MergedAnnotations.from(element, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)) {
             Class<?> type = annotation.getType();
             String reason = REASONS.get(type.getName());
-            Assert.isNull(reason, () -> message.formatted(type.getSimpleName(), place, reason));
+            Assert.isNull(reason, () -> message.formatted(type.getSimpleName(), location, reason));
             Assert.isTrue(
                     type != Caching.class || annotation.hasDefaultValue("cacheable"),
-                    () -> message.formatted("Caching(cacheable)", place, SKIPPED));
+                    () -> message.formatted("Caching(cacheable)", location, SKIPPED));
         }
     }
 

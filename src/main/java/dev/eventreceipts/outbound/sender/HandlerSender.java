@@ -15,16 +15,13 @@ import dev.eventreceipts.outbound.outbox.Batch;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.OutboxStore;
 import dev.eventreceipts.outbound.outbox.Sender;
-import dev.eventreceipts.outbound.sender.HandlerTransactions.Transaction;
 import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -53,8 +50,6 @@ final class HandlerSender implements Sender {
      */
     private static final Duration ABORT_DELAY = Duration.ofMillis(1500);
 
-    private static final int MAX_HANGING_CALLS_PER_SLOT = 10;
-
     private static final Attempt HANDLED = AttemptResult.HANDLED.toAttempt();
 
     private static final Logger log = LoggerFactory.getLogger(HandlerSender.class);
@@ -66,12 +61,7 @@ final class HandlerSender implements Sender {
     private final TransactionDefinition definition;
     private final OutboxStore store;
     private final @Nullable EventInterceptor interceptor;
-
-    /**
-     * The calls that had not returned at their timeout, by the id of their message, or by a random id if that is
-     * unknown.
-     */
-    private final Map<UUID, Transaction> hanging = new ConcurrentHashMap<>();
+    private final HangingCalls hanging = new HangingCalls();
 
     /** A call of the handler, whose arguments were created before the transaction. */
     private record PreparedCall(Batch.Item item, ValidEvent event, Handler.Call call) {}
@@ -100,15 +90,12 @@ final class HandlerSender implements Sender {
 
     @Override
     public int reserve(int wanted) throws InterruptedException {
-        return hasTooManyHangingCalls() ? 0 : transactions.share().reserve(target.name(), wanted);
-    }
-
-    /** The limit is lower for calls that hang in a transaction of their own, because each still has a connection. */
-    private boolean hasTooManyHangingCalls() {
-        hanging.values().removeIf(transaction -> !transaction.isRunning());
+        hanging.removeReturned();
         int slots = Math.min(target.concurrency(), transactions.share().maxPerHandler());
-        return hanging.size() >= slots * MAX_HANGING_CALLS_PER_SLOT
-                || hanging.values().stream().filter(Transaction::isSuspended).count() >= slots;
+        if (hanging.areTooManyFor(slots)) {
+            return 0;
+        }
+        return transactions.share().reserve(target.name(), wanted);
     }
 
     @Override
@@ -118,28 +105,30 @@ final class HandlerSender implements Sender {
 
     @Override
     public Attempt send(Batch batch) throws InterruptedException, ExecutionException {
-        if (batch.items().stream()
-                .anyMatch(item -> hanging.containsKey(item.message().id()))) {
+        if (hanging.holdsBack(batch)) {
             return AttemptResult.HANDLER_TIMED_OUT
                     .toAttempt(target.timeout())
                     .withAnswer("An earlier call has still not returned.");
         }
         Contracts active = contracts.current();
         try {
-            return run(
-                    batch,
-                    batch.items().stream().map(item -> prepare(item, active)).toList());
-        } catch (NonRetryableEventException e) {
+            List<PreparedCall> calls =
+                    batch.items().stream().map(item -> prepare(item, active)).toList();
+            return runWithTimeout(batch, calls);
+        } catch (NonRetryableEventException e) { // From prepare: the handler's own exceptions arrive wrapped.
             return fail(AttemptResult.NO_LONGER_FITS, batch, e);
         } catch (ExecutionException e) {
-            // An aspect or a future of the application may have wrapped the exception.
-            return Attempt.withCauses(e)
-                    .filter(NonRetryableEventException.class::isInstance)
-                    .map(NonRetryableEventException.class::cast)
-                    .findFirst()
-                    .map(cause -> fail(AttemptResult.NON_RETRYABLE, batch, cause))
-                    .orElseThrow(() -> e);
+            NonRetryableEventException rejection = findNonRetryableCause(e).orElseThrow(() -> e);
+            return fail(AttemptResult.NON_RETRYABLE, batch, rejection);
         }
+    }
+
+    /** An aspect or a future of the application may have wrapped the exception. */
+    private static Optional<NonRetryableEventException> findNonRetryableCause(Throwable failure) {
+        return Attempt.withCauses(failure)
+                .filter(NonRetryableEventException.class::isInstance)
+                .map(NonRetryableEventException.class::cast)
+                .findFirst();
     }
 
     private PreparedCall prepare(Batch.Item item, Contracts active) {
@@ -164,13 +153,10 @@ final class HandlerSender implements Sender {
         return attempt;
     }
 
-    private Attempt run(Batch batch, List<PreparedCall> calls) throws InterruptedException, ExecutionException {
-        Transaction transaction = transactions.newTransaction(definition);
-        Instant start = Instant.now();
-        Runnable handling = () -> callHandler(batch, calls, transaction);
-        Runnable work = () -> transaction.run(handling, () -> store.confirm(batch, HANDLED, start));
-        // Beside an interceptor, a batch has only one call.
-        Future<?> result = transaction.startThread(() -> batch.run(() -> intercept(calls.get(0), work)));
+    private Attempt runWithTimeout(Batch batch, List<PreparedCall> calls)
+            throws InterruptedException, ExecutionException {
+        HandlerTransaction transaction = transactions.newTransaction(definition);
+        Future<?> result = start(transaction, batch, calls);
         try {
             result.get(target.timeout().plus(ABORT_DELAY).toMillis(), TimeUnit.MILLISECONDS);
             return HANDLED;
@@ -178,52 +164,50 @@ final class HandlerSender implements Sender {
             if (!transaction.isCommitted()) {
                 throw e;
             }
-            log.error(
-                    "The handler {} has committed {}, but its work after the commit has failed, and is not retried",
-                    target,
-                    batch.describe(),
-                    e.getCause());
+            logFailureAfterCommit(batch, e);
             return HANDLED;
         } catch (TimeoutException e) {
             return abort(transaction, batch);
         }
     }
 
-    private void callHandler(Batch batch, List<PreparedCall> calls, Transaction transaction) {
+    /** Starts the handler's thread. From the outside in, it runs the span, the interceptor and the transaction. */
+    private Future<?> start(HandlerTransaction transaction, Batch batch, List<PreparedCall> calls) {
+        Instant startedAt = Instant.now();
+        Runnable handling = () -> callHandler(batch, calls, transaction);
+        Runnable confirmation = () -> store.confirm(batch, HANDLED, startedAt);
+        Runnable inTransaction = () -> transaction.run(handling, confirmation);
+        // If there is an interceptor, a batch has only one call.
+        Runnable intercepted = () -> intercept(calls.get(0), inTransaction);
+        return transaction.startThread(() -> batch.run(intercepted));
+    }
+
+    private void callHandler(Batch batch, List<PreparedCall> calls, HandlerTransaction transaction) {
         store.limitIdleTime(target.timeout());
         for (PreparedCall each : calls) {
             batch.runPart(each.item, () -> transaction.call(each.item.message(), each.call));
         }
     }
 
-    private Attempt abort(Transaction transaction, Batch batch) {
+    private Attempt abort(HandlerTransaction transaction, Batch batch) {
         Throwable location = new TimeoutException("The handler was here at its timeout");
         location.setStackTrace(transaction.stackTrace());
         transaction.abort();
-        // If a batch hangs in a flush or a callback, any of its messages may be the cause, so none is held back.
-        OutboxMessage cause =
-                batch.isShared() ? transaction.currentMessage() : batch.single().message();
-        hanging.put(cause == null ? UUID.randomUUID() : cause.id(), transaction);
+        OutboxMessage cause = findHangingMessage(transaction, batch);
+        hanging.add(transaction, cause);
         if (transaction.isCommitted()) {
-            log.error(
-                    "The handler {} has committed {}, but its work after the commit has timed out, and is not"
-                            + " retried. Move that work to a separate listener, or raise the timeout in"
-                            + " event-receipts.targets",
-                    target,
-                    batch.describe(),
-                    location);
+            logTimeoutAfterCommit(batch, location);
             return HANDLED;
         }
-        log.atLevel(cause == null ? Level.WARN : cause.failureLevel())
-                .log(
-                        "The handler {} has timed out on {}. What it has not committed is rolled back. Give the"
-                                + " handler's own calls a timeout, or raise the timeout in event-receipts.targets",
-                        target,
-                        cause == null ? batch.describe() : cause.describeEvent(),
-                        location);
+        logTimeout(batch, cause, location);
         return AttemptResult.HANDLER_TIMED_OUT
                 .toAttempt(target.timeout())
                 .withAnswer("The transaction was rolled back.");
+    }
+
+    /** Null if a shared batch hangs in a flush or a callback, because any of its messages may be the cause. */
+    private static @Nullable OutboxMessage findHangingMessage(HandlerTransaction transaction, Batch batch) {
+        return batch.isShared() ? transaction.currentMessage() : batch.single().message();
     }
 
     /** Only the transaction decides about the result, whatever the interceptor does with its exception. */
@@ -277,6 +261,36 @@ final class HandlerSender implements Sender {
     @Override
     public Attempt resultOfLostAttempt() {
         return AttemptResult.HANDLER_LOST.toAttempt();
+    }
+
+    private void logFailureAfterCommit(Batch batch, ExecutionException failure) {
+        log.error(
+                "The handler {} has committed {}, but its work after the commit has failed, and is not retried",
+                target,
+                batch.describe(),
+                failure.getCause());
+    }
+
+    private void logTimeoutAfterCommit(Batch batch, Throwable location) {
+        log.error(
+                "The handler {} has committed {}, but its work after the commit has timed out, and is not"
+                        + " retried. Move that work to a separate listener, or raise the timeout in"
+                        + " event-receipts.targets",
+                target,
+                batch.describe(),
+                location);
+    }
+
+    private void logTimeout(Batch batch, @Nullable OutboxMessage cause, Throwable location) {
+        Level level = cause == null ? Level.WARN : cause.failureLevel();
+        String events = cause == null ? batch.describe() : cause.describeEvent();
+        log.atLevel(level)
+                .log(
+                        "The handler {} has timed out on {}. What it has not committed is rolled back. Give the"
+                                + " handler's own calls a timeout, or raise the timeout in event-receipts.targets",
+                        target,
+                        events,
+                        location);
     }
 
     private static Receipt toReceipt(OutboxMessage message) {

@@ -67,7 +67,7 @@ final class HttpSender implements Sender {
 
     private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
-    /** Only a new connection looks up the target's name. The JVM caches an address for another 30 seconds. */
+    /** Only a new connection looks up the target's name. The JVM caches an IP address for another 30 seconds. */
     private static final TimeValue CONNECTION_LIFETIME = TimeValue.ofSeconds(10);
 
     /** By default, the client replaces some bytes of a header that is not ASCII with question marks. */
@@ -168,9 +168,10 @@ final class HttpSender implements Sender {
             Delivery delivery = toDelivery(message);
             return send(toRequest(delivery, message.idempotencyKey()), delivery.body(), message, span);
         }
-        return forwarder.hasUrlPerTenant()
-                ? tenants.send(forwarder.tenantOf(message), () -> forward(forwarder, message, span))
-                : forward(forwarder, message, span);
+        if (forwarder.hasUrlPerTenant()) {
+            return tenants.send(forwarder.tenantOf(message), () -> forward(forwarder, message, span));
+        }
+        return forward(forwarder, message, span);
     }
 
     private Attempt forward(Forwarder forwarder, OutboxMessage message, EventSpan span) {
@@ -183,7 +184,7 @@ final class HttpSender implements Sender {
         HttpPost request;
         try {
             request = new HttpPost(new URI(webhook.address()));
-        } catch (URISyntaxException e) { // Its message quotes the address, which may hold a secret.
+        } catch (URISyntaxException e) { // Its message quotes the URL, which may hold a secret.
             return AttemptResult.NOT_FORWARDED
                     .toAttempt()
                     .withAnswer("The address is not a valid URL: " + e.getReason());

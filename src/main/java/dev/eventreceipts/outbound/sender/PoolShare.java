@@ -73,9 +73,13 @@ final class PoolShare {
     }
 
     private Optional<String> findNext() {
-        return waiting.stream()
-                .filter(handler -> free > (reserved.getOrDefault(handler, 0) > 0 ? spare : 0))
-                .findFirst();
+        return waiting.stream().filter(this::mayTakeConnection).findFirst();
+    }
+
+    private boolean mayTakeConnection(String handler) {
+        boolean hasConnection = reserved.getOrDefault(handler, 0) > 0;
+        int mustStayFree = hasConnection ? spare : 0;
+        return free > mustStayFree;
     }
 
     synchronized void release(String handler, int connections) {

@@ -22,6 +22,10 @@ final class TargetHeaders {
             "content-length|transfer-encoding|connection|idempotency-key|receipt-overtaken|ce-.*|webhook-(id|timestamp|signature)",
             Pattern.CASE_INSENSITIVE);
 
+    private static final Pattern HEADER_NAME = Pattern.compile("[A-Za-z][\\w-]*");
+    private static final Pattern PRINTABLE_ASCII = Pattern.compile("\\p{Print}+");
+    private static final Pattern WORD_SEPARATOR = Pattern.compile("\\P{Alnum}+");
+
     private TargetHeaders() {}
 
     /** Returns the headers without surrounding whitespace, because a secret from a file often ends in a newline. */
@@ -29,14 +33,14 @@ final class TargetHeaders {
         Map<String, String> valid = new LinkedHashMap<>();
         headers.forEach((name, written) -> {
             Assert.isTrue(
-                    name.matches("[A-Za-z][\\w-]*"),
+                    HEADER_NAME.matcher(name).matches(),
                     "headers must map names to values, as in { X-Forwarded-Proto: https }");
             String key = "headers." + name;
             String value = written.strip();
             Assert.isTrue(!RESERVED.matcher(name).matches(), key + " cannot be set, because the receiver writes it");
             Assert.isTrue(
                     !value.isEmpty() && !value.contains("${"), key + " has a placeholder that is not set, or is empty");
-            Assert.isTrue(value.matches("\\p{Print}+"), key + " must be one line of ASCII characters");
+            Assert.isTrue(PRINTABLE_ASCII.matcher(value).matches(), key + " must be one line of ASCII characters");
             valid.put(name, value);
         });
         return valid;
@@ -48,7 +52,7 @@ final class TargetHeaders {
      */
     static Attempt hideIn(Attempt attempt, Map<String, String> headers) {
         List<String> secrets = headers.values().stream()
-                .flatMap(value -> Stream.concat(Stream.of(value), Stream.of(value.split("\\P{Alnum}+"))))
+                .flatMap(value -> Stream.concat(Stream.of(value), WORD_SEPARATOR.splitAsStream(value)))
                 .filter(secret -> secret.length() >= MIN_HIDDEN_LENGTH)
                 .sorted(Comparator.comparing(String::length).reversed())
                 .toList();

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.hc.core5.net.URIAuthority;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,9 @@ import org.springframework.util.Assert;
 public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets) implements TargetNames {
 
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+
+    /** The scheme, and a host that is not empty as in {@code http://:8080}. */
+    private static final Pattern HTTP_URL_WITH_HOST = Pattern.compile("https?://[^:].*");
 
     @Override
     public Set<String> names() {
@@ -185,12 +189,7 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
             // Such an entry gets its URL from forward-to, and is validated again then.
             boolean awaitsUrl = destinations == 0 && name.startsWith(ConsumerContract.FORWARD_PREFIX);
             if (awaitsUrl) {
-                Assert.isTrue(
-                        signingKey == null,
-                        "signing-key does not apply to forward-to, which signs with the producer's secrets");
-                Assert.isTrue(
-                        send == null || send == Body.ORIGINAL,
-                        "send does not apply to forward-to, which sends the provider's request");
+                checkForwarding(signingKey, send);
             } else if (destinations == 0) {
                 handler = name;
             }
@@ -205,9 +204,7 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
             Assert.isTrue(
                     handler == null || !Boolean.FALSE.equals(idempotent),
                     "idempotent cannot be false for a listener or a handler: a failed call is rolled back and retried. Remove that key");
-            Assert.isTrue(timeout.compareTo(Duration.ofMillis(100)) >= 0, "timeout must be at least 100ms");
-            Assert.isTrue(slots == null || (slots >= 1 && slots <= 1000), "concurrency must be between 1 and 1000");
-            Assert.isTrue(batchSize >= 1 && batchSize <= 200, "batch-size must be between 1 and 200");
+            checkRanges(timeout, slots, batchSize);
             Assert.isTrue(
                     batchSize == 1 || handler != null,
                     "batch-size is for listeners and handlers only, because it shares their transaction. For a URL or a topic, raise concurrency instead");
@@ -220,6 +217,23 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
                 Assert.isTrue(signingKey.startsWith("whsec_"), "signing-key must begin with whsec_");
                 StandardWebhooks.requireKey("signing-key", signingKey);
             }
+        }
+
+        private static void checkForwarding(@Nullable String signingKey, @Nullable Body send) {
+            Assert.isTrue(
+                    signingKey == null,
+                    "signing-key does not apply to forward-to, which signs with the producer's secrets");
+            Assert.isTrue(
+                    send == null || send == Body.ORIGINAL,
+                    "send does not apply to forward-to, which sends the provider's request");
+        }
+
+        private static void checkRanges(Duration timeout, @Nullable Integer slots, int batchSize) {
+            Assert.isTrue(timeout.compareTo(Duration.ofMillis(100)) >= 0, "timeout must be at least 100ms");
+            if (slots != null) {
+                Assert.isTrue(slots >= 1 && slots <= 1000, "concurrency must be between 1 and 1000");
+            }
+            Assert.isTrue(batchSize >= 1 && batchSize <= 200, "batch-size must be between 1 and 200");
         }
 
         private static TargetSettings withDefaults(String name, @Nullable String handler) {
@@ -273,7 +287,8 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
             try {
                 // URI.getHost() knows no names with an underscore, which are usual with Docker.
                 URIAuthority authority = URIAuthority.create(new URI(url).getRawAuthority());
-                return url.matches("https?://[^:].*") && authority != null && authority.getUserInfo() == null;
+                boolean hasHostWithoutUser = authority != null && authority.getUserInfo() == null;
+                return hasHostWithoutUser && HTTP_URL_WITH_HOST.matcher(url).matches();
             } catch (URISyntaxException | IllegalArgumentException e) {
                 return false;
             }

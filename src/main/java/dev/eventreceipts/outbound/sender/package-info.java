@@ -1,12 +1,12 @@
 /**
- * The places to which the outbox sends messages. {@link TargetProperties} describes the targets, and {@link Senders}
+ * The targets to which the outbox sends messages. {@link TargetProperties} describes them, and {@link Senders}
  * creates a {@link dev.eventreceipts.outbound.outbox.Sender} for each of them:
  *
  * <ul>
  *   <li>{@link HttpSender} posts to a URL. For {@code forward-to}, a {@link Forwarder} re-signs the stored request.
  *   <li>{@link TopicSender} writes to a Kafka topic.
  *   <li>{@link HandlerSender} calls a {@link Handler}: a listener or an {@link dev.eventreceipts.EventHandler}. It
- *       confirms the message in the handler's own transaction, so that the handler's changes happen exactly once.
+ *       confirms the message in the {@link HandlerTransaction}, so that the handler's changes happen exactly once.
  * </ul>
  *
  * <p>A sender makes one attempt and reports how it ended: see {@link AttemptResult} and {@link HttpResponses}. The

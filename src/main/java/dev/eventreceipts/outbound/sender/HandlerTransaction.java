@@ -1,0 +1,254 @@
+package dev.eventreceipts.outbound.sender;
+
+import com.zaxxer.hikari.HikariConfigMXBean;
+import com.zaxxer.hikari.HikariDataSource;
+import dev.eventreceipts.outbound.outbox.OutboxMessage;
+import java.lang.reflect.UndeclaredThrowableException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.jdbc.DataSourceUnwrapper;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.Assert;
+
+/** One transaction of a handler. One thread runs it, and another one may abort it. */
+final class HandlerTransaction implements TransactionSynchronization {
+
+    private static final Logger log = LoggerFactory.getLogger(HandlerTransaction.class);
+
+    private final PlatformTransactionManager manager;
+    private final TransactionTemplate template;
+    private final DataSource database;
+    private final @Nullable ClassLoader classLoader;
+    private final boolean allowsInterrupts;
+
+    /** Null before the transaction has begun, and after it has ended. */
+    private @Nullable Connection connection;
+
+    /** Null before {@link #startThread}. */
+    private @Nullable Thread thread;
+
+    /** The message for which the handler is being called; null before, between and after the calls. */
+    private volatile @Nullable OutboxMessage current;
+
+    private boolean hasCalled;
+
+    private volatile boolean isAborted;
+    private volatile boolean isSuspended;
+    private volatile boolean isCommitted;
+
+    /**
+     * @param classLoader the application's, which becomes the context class loader of the handler's thread
+     * @param allowsInterrupts whether the database survives the interrupt of a thread that uses it; H2 does not
+     */
+    HandlerTransaction(
+            PlatformTransactionManager manager,
+            TransactionDefinition definition,
+            DataSource database,
+            @Nullable ClassLoader classLoader,
+            boolean allowsInterrupts) {
+        this.manager = manager;
+        this.template = new TransactionTemplate(manager, definition);
+        this.database = database;
+        this.classLoader = classLoader;
+        this.allowsInterrupts = allowsInterrupts;
+    }
+
+    /**
+     * Starts the thread that will {@link #run} this transaction. It is a new one and inherits nothing, so that no
+     * transaction sees the login, the tenant or any other thread-local value of another one.
+     */
+    synchronized Future<?> startThread(Runnable work) {
+        FutureTask<Boolean> call = new FutureTask<>(work, true);
+        String name = Thread.currentThread().getName() + "-handler";
+        thread = new Thread(null, call, name, /* stackSize= */ 0, /* inheritInheritableThreadLocals= */ false);
+        thread.setContextClassLoader(classLoader);
+        thread.setDaemon(true); // A handler that hangs must not keep the JVM alive.
+        thread.start();
+        return call;
+    }
+
+    /**
+     * Runs a handler's {@linkplain #call calls} and then their confirmation. Commits both or neither; see
+     * {@link #isCommitted}.
+     */
+    void run(Runnable handler, Runnable confirmation) {
+        Assert.state( // Joining it would ignore this definition, and leave the commit to the interceptor.
+                !TransactionSynchronizationManager.isActualTransactionActive(),
+                "The EventInterceptor must not run the transaction inside another one. Remove its @Transactional");
+        template.executeWithoutResult(status -> {
+            begin();
+            try {
+                handler.run();
+            } finally {
+                forgetConnectionAfterCompletion();
+            }
+            Assert.state(!isAborted, "The handler has returned after its timeout");
+            status.flush();
+            confirmation.run();
+        });
+    }
+
+    /** Calls the handler for one event. */
+    void call(OutboxMessage message, Handler.Call call) {
+        if (hasCalled) {
+            resetPersistenceContext();
+        }
+        beginCall(message);
+        try {
+            call.run();
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Exception e) { // A checked exception must roll the transaction back too.
+            throw new UndeclaredThrowableException(e);
+        } finally {
+            current = null;
+            Thread.interrupted(); // If the handler has left this flag set, H2 would close its file.
+        }
+    }
+
+    /** After an abort, the remaining events of a batch belong to other attempts. */
+    private synchronized void beginCall(OutboxMessage message) {
+        Assert.state(!isAborted, "The handler has returned after its timeout");
+        hasCalled = true;
+        current = message;
+    }
+
+    /**
+     * Lets a call see the database as it would in a transaction of its own: with the changes of the earlier calls,
+     * and without their cached entities. Entities stay attached if the application has registered a callback, which
+     * may still change them or load their associations.
+     */
+    private void resetPersistenceContext() {
+        boolean hasCallbacks = hasCallbacksOfApplication();
+        if (manager instanceof JpaTransactionManager jpa
+                && TransactionSynchronizationManager.getResource(jpa.getResourceFactory())
+                        instanceof EntityManagerHolder holder) {
+            holder.getEntityManager().flush();
+            if (!hasCallbacks) {
+                holder.getEntityManager().clear();
+            }
+        }
+    }
+
+    /** One of the registered callbacks is this object. */
+    private static boolean hasCallbacksOfApplication() {
+        return TransactionSynchronizationManager.getSynchronizations().size() > 1;
+    }
+
+    @Nullable
+    OutboxMessage currentMessage() {
+        return current;
+    }
+
+    synchronized boolean isRunning() {
+        return thread != null && thread.isAlive();
+    }
+
+    synchronized StackTraceElement[] stackTrace() {
+        return thread == null ? new StackTraceElement[0] : thread.getStackTrace();
+    }
+
+    /** Whether the handler is in a transaction of its own, whose connection {@link #abort} cannot close. */
+    boolean isSuspended() {
+        return isSuspended;
+    }
+
+    @Override
+    public void suspend() {
+        isSuspended = true;
+    }
+
+    @Override
+    public void resume() {
+        isSuspended = false;
+    }
+
+    /** Whether the message is confirmed, even if a callback hangs or throws after the commit. */
+    boolean isCommitted() {
+        return isCommitted;
+    }
+
+    @Override
+    public void afterCommit() {
+        isCommitted = true;
+    }
+
+    /** The commit must be noted before the handler's callbacks run. */
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
+
+    private synchronized void begin() {
+        Assert.state(!isAborted, "The transaction got its connection after the timeout");
+        Assert.state(
+                TransactionSynchronizationManager.hasResource(database),
+                "The primary transaction manager must manage the primary DataSource");
+        connection = DataSourceUtils.getConnection(database);
+        TransactionSynchronizationManager.registerSynchronization(this);
+    }
+
+    /**
+     * A connection that is back in the pool must not be aborted. This callback is registered after those of the
+     * handler, because they may hang too, and still hold the connection.
+     */
+    private void forgetConnectionAfterCompletion() {
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCompletion(int status) {
+                synchronized (HandlerTransaction.this) {
+                    connection = null;
+                }
+            }
+        });
+    }
+
+    /**
+     * Ensures that the transaction does not commit any more, and interrupts its thread if the database allows it.
+     */
+    synchronized void abort() {
+        isAborted = true;
+        closeConnection();
+        if (allowsInterrupts && thread != null) {
+            thread.interrupt();
+        }
+    }
+
+    /** The database then rolls the transaction back, and the pool opens a new connection. */
+    private void closeConnection() {
+        if (connection == null) {
+            return;
+        }
+        try (Connection pooled = DataSourceUtils.getTargetConnection(connection)) {
+            Connection physical = pooled.unwrap(Connection.class);
+            physical.abort(Runnable::run);
+            if (!physical.isClosed()) { // H2 ignores abort
+                evictConnections();
+                physical.close();
+            }
+        } catch (SQLException e) {
+            log.debug("The pool has noticed that the connection is closed", e);
+        }
+    }
+
+    /** HikariCP does not recognise a closed connection of H2 by its errors, and would hand it out again. */
+    private void evictConnections() {
+        var pool = DataSourceUnwrapper.unwrap(database, HikariConfigMXBean.class, HikariDataSource.class);
+        if (pool != null) {
+            pool.getHikariPoolMXBean().softEvictConnections();
+        }
+    }
+}

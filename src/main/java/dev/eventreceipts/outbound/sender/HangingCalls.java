@@ -1,0 +1,47 @@
+package dev.eventreceipts.outbound.sender;
+
+import dev.eventreceipts.outbound.outbox.Batch;
+import dev.eventreceipts.outbound.outbox.OutboxMessage;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+
+/** The calls of one handler that had not returned at their timeout. It is thread-safe. */
+final class HangingCalls {
+
+    private static final int MAX_PER_SLOT = 10;
+
+    private final Queue<Call> calls = new ConcurrentLinkedQueue<>();
+
+    /** @param message the id of the message that the call holds back; null if it holds back none */
+    private record Call(HandlerTransaction transaction, @Nullable UUID message) {
+
+        boolean holdsBack(Batch batch) {
+            return batch.items().stream().anyMatch(item -> item.message().id().equals(message));
+        }
+    }
+
+    /** @param cause the message on which the call hangs; null if that is unknown */
+    void add(HandlerTransaction transaction, @Nullable OutboxMessage cause) {
+        calls.add(new Call(transaction, cause == null ? null : cause.id()));
+    }
+
+    void removeReturned() {
+        calls.removeIf(call -> !call.transaction.isRunning());
+    }
+
+    /** Whether an earlier call hangs on one of the batch's messages. */
+    boolean holdsBack(Batch batch) {
+        return calls.stream().anyMatch(call -> call.holdsBack(batch));
+    }
+
+    /** The limit is lower for calls that hang in a transaction of their own, because each still has a connection. */
+    boolean areTooManyFor(int slots) {
+        return calls.size() >= slots * MAX_PER_SLOT || countSuspended() >= slots;
+    }
+
+    private long countSuspended() {
+        return calls.stream().filter(call -> call.transaction.isSuspended()).count();
+    }
+}
