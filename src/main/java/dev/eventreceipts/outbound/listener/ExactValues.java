@@ -15,6 +15,7 @@ import java.util.Date;
 import java.util.GregorianCalendar;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.NumberUtils;
@@ -43,6 +44,9 @@ final class ExactValues extends ValueDeserializerModifier {
     /** A later time is probably milliseconds that were read as seconds. */
     private static final BigDecimal END_OF_YEAR_9999 = BigDecimal.valueOf(253_402_300_800L);
 
+    /** Jackson would read such a string as an epoch time, and guess the unit. It also matches the empty string. */
+    private static final Pattern NUMERIC_STRING = Pattern.compile("-?[\\d.]*+");
+
     private static final Map<Class<?>, Function<Instant, Object>> TIMES = Map.of(
             Instant.class, time -> time,
             OffsetDateTime.class, time -> time.atOffset(ZoneOffset.UTC),
@@ -67,10 +71,15 @@ final class ExactValues extends ValueDeserializerModifier {
     public ValueDeserializer<?> modifyDeserializer(
             DeserializationConfig config, BeanDescription.Supplier bean, ValueDeserializer<?> deserializer) {
         Class<?> type = ClassUtils.resolvePrimitiveIfNecessary(bean.getBeanClass());
-        boolean isNumber = NumberUtils.STANDARD_NUMBER_TYPES.contains(type);
-        boolean isChecked = TIMES.containsKey(type)
-                || ((isNumber || type == LocalDate.class) && PayloadMapper.isBuiltIn(deserializer));
-        return isChecked ? new Exact(deserializer, type, JsonFormat.Value.empty()) : deserializer;
+        return needsCheck(type, deserializer) ? new Exact(deserializer, type, JsonFormat.Value.empty()) : deserializer;
+    }
+
+    private static boolean needsCheck(Class<?> type, ValueDeserializer<?> deserializer) {
+        if (TIMES.containsKey(type)) {
+            return true;
+        }
+        boolean isNumberOrDate = NumberUtils.STANDARD_NUMBER_TYPES.contains(type) || type == LocalDate.class;
+        return isNumberOrDate && PayloadMapper.isBuiltIn(deserializer);
     }
 
     /** Checks a value before the wrapped deserializer reads it. */
@@ -103,24 +112,39 @@ final class ExactValues extends ValueDeserializerModifier {
             if (Number.class.isAssignableFrom(type)) {
                 return readNumber(parser, context);
             }
-            boolean isNumeric = parser.currentToken().isNumeric();
-            if (isNumeric && !format.getShape().isNumeric()) {
-                Function<Instant, Object> converter = TIMES.get(type);
-                if (unit != null && converter != null) {
-                    return converter.apply(readEpoch(parser));
-                }
-                require(!PayloadMapper.isBuiltIn(_delegatee), parser); // Jackson would guess the unit.
+            if (parser.currentToken().isNumeric()) {
+                return readNumericTime(parser, context);
             }
-            if (parser.hasToken(JsonToken.VALUE_STRING)
-                    && !format.hasPattern()
-                    && PayloadMapper.isBuiltIn(_delegatee)) {
-                require(!parser.getString().strip().matches("-?[\\d.]*+"), parser);
-                boolean hasApplicationFormat = Date.class.isAssignableFrom(type) || type == Calendar.class;
-                if (!hasApplicationFormat) {
-                    return delegate(StringNode.valueOf(ProviderTimes.toRfc3339(parser.getString())), context);
-                }
+            if (parser.hasToken(JsonToken.VALUE_STRING)) {
+                return readTimeString(parser, context);
             }
             return super.deserialize(parser, context);
+        }
+
+        /** A number is a time only if {@code @JsonFormat}, the provider or a custom deserializer knows its unit. */
+        private Object readNumericTime(JsonParser parser, DeserializationContext context) {
+            if (format.getShape().isNumeric()) {
+                return super.deserialize(parser, context);
+            }
+            Function<Instant, Object> converter = TIMES.get(type);
+            if (unit != null && converter != null) {
+                return converter.apply(readEpoch(parser));
+            }
+            require(!PayloadMapper.isBuiltIn(_delegatee), parser); // Jackson would guess the unit.
+            return super.deserialize(parser, context);
+        }
+
+        private Object readTimeString(JsonParser parser, DeserializationContext context) {
+            boolean isCustomized = format.hasPattern() || !PayloadMapper.isBuiltIn(_delegatee);
+            if (isCustomized) {
+                return super.deserialize(parser, context);
+            }
+            require(!NUMERIC_STRING.matcher(parser.getString().strip()).matches(), parser);
+            boolean hasApplicationFormat = Date.class.isAssignableFrom(type) || type == Calendar.class;
+            if (hasApplicationFormat) {
+                return super.deserialize(parser, context);
+            }
+            return delegate(StringNode.valueOf(ProviderTimes.toRfc3339(parser.getString())), context);
         }
 
         /** As in a contract file, 12.0 is an integer. A string is a number only if {@code @JsonFormat} says so. */

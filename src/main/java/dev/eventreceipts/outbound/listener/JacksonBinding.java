@@ -83,14 +83,14 @@ final class JacksonBinding implements Binding {
     }
 
     private Field toField(Property property, boolean isRequired) {
-        List<JsonPointer> places = property.hasAt()
-                ? property.places()
-                : property.places().stream().map(object::append).toList();
+        List<JsonPointer> pointers = property.hasAt()
+                ? property.pointers()
+                : property.pointers().stream().map(object::append).toList();
         return new Field(
                 property.name(),
                 property.shape().jsonType(),
-                places.get(0),
-                places.subList(1, places.size()),
+                pointers.get(0),
+                pointers.subList(1, pointers.size()),
                 List.of(),
                 isRequired ? null : NullNode.getInstance(),
                 null,
@@ -104,7 +104,7 @@ final class JacksonBinding implements Binding {
         try {
             Shape.Selection selection = select(json, location);
             if (location.violations().isEmpty()) {
-                // From text, Jackson chooses the same classes for untyped numbers as in a request body.
+                // From a string, Jackson chooses the same classes for untyped numbers as in a request body.
                 Object value = reader.readValue(selection.input().toString());
                 validation.check(Objects.requireNonNull(value)); // Jackson does not wrap a class's own deserializer.
                 return new Result(value, selection.projection(), List.of());
@@ -122,11 +122,19 @@ final class JacksonBinding implements Binding {
             return new Shape.Selection(
                     whole.input(), JsonNodeFactory.instance.objectNode().set(WHOLE_OBJECT, whole.projection()));
         }
-        boolean isOtherValue = !json.isObject() && !json.isMissingNode() && !json.isNull();
-        if (isOtherValue && shape.findProperty(each -> !each.hasAt()).isPresent()) {
+        if (!isObjectOrAbsent(json) && readsMembersOfObject()) {
             location.reportInvalid("an object");
         }
         return shape.selectProperties(json, location);
+    }
+
+    private static boolean isObjectOrAbsent(JsonNode json) {
+        return json.isObject() || json.isMissingNode() || json.isNull();
+    }
+
+    /** A property with {@code @At} is read from the event's whole data instead. */
+    private boolean readsMembersOfObject() {
+        return shape.findProperty(each -> !each.hasAt()).isPresent();
     }
 
     /** A value on the path to a failure. */

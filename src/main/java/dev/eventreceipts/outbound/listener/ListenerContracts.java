@@ -19,6 +19,7 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Turns a listener's annotation and record into a contract. */
 final class ListenerContracts {
+
+    private static final Pattern LISTENER_ID = Pattern.compile("[\\w@.-]{1,200}");
 
     private ListenerContracts() {}
 
@@ -43,7 +46,7 @@ final class ListenerContracts {
             Producers configured,
             Host host) {
         Assert.isTrue(
-                annotation.id().matches("[\\w@.-]{1,200}"),
+                LISTENER_ID.matcher(annotation.id()).matches(),
                 "its id must consist of letters, digits and the characters @ . _ -");
         List<Producer> producers = findProducers(annotation, configured);
         JacksonBinding binding = payloadType == null
@@ -85,7 +88,7 @@ final class ListenerContracts {
     /** The producers that can reach the listener. */
     private static List<Producer> findProducers(WebhookListener annotation, Producers configured) {
         if (annotation.from().length == 0) {
-            return Stream.of(annotation.type()).allMatch(OwnEvents::isOwnType) ? List.of() : configured.all();
+            return readsOnlyNotifications(annotation) ? List.of() : configured.all();
         }
         List<Producer> producers = new ArrayList<>();
         for (String name : annotation.from()) {
@@ -100,10 +103,13 @@ final class ListenerContracts {
         return producers;
     }
 
+    private static boolean readsOnlyNotifications(WebhookListener annotation) {
+        return Stream.of(annotation.type()).allMatch(OwnEvents::isOwnType);
+    }
+
     private static PayloadStyle findStyle(WebhookListener annotation, List<Producer> producers, Host host) {
         if (producers.isEmpty()) {
-            boolean readsNotifications = Stream.of(annotation.type()).allMatch(OwnEvents::isOwnType);
-            return readsNotifications ? PayloadStyle.PLAIN.orCamelCase() : PayloadStyle.PLAIN;
+            return readsOnlyNotifications(annotation) ? PayloadStyle.PLAIN.orCamelCase() : PayloadStyle.PLAIN;
         }
         boolean hasNamingStrategy = host.find(JsonMapper.class)
                 .map(mapper -> mapper.deserializationConfig().getPropertyNamingStrategy())
@@ -114,18 +120,18 @@ final class ListenerContracts {
                         : PayloadStyle.PLAIN)
                 .map(style -> hasNamingStrategy ? style : style.orCamelCase())
                 .collect(Collectors.toSet());
-        Assert.isTrue(
-                styles.size() <= 1,
-                () ->
-                        "the producers %s write their payloads in different styles. Specify which producer it listens to, as in from = \"%s\""
-                                .formatted(
-                                        producers.stream().map(Producer::name).toList(),
-                                        producers.stream()
-                                                .filter(CloudEventsProducer.class::isInstance)
-                                                .findFirst()
-                                                .orElse(producers.get(0))
-                                                .name()));
+        Assert.isTrue(styles.size() <= 1, () -> describeDifferentStyles(producers));
         return styles.iterator().next();
+    }
+
+    private static String describeDifferentStyles(List<Producer> producers) {
+        List<String> names = producers.stream().map(Producer::name).toList();
+        Producer example = producers.stream()
+                .filter(CloudEventsProducer.class::isInstance)
+                .findFirst()
+                .orElse(producers.get(0));
+        return "the producers %s write their payloads in different styles. Specify which producer it listens to, as in from = \"%s\""
+                .formatted(names, example.name());
     }
 
     private static List<AcceptedVersion> findVersions(WebhookListener annotation, List<Producer> producers) {
@@ -134,8 +140,7 @@ final class ListenerContracts {
         }
         for (Producer producer : producers) {
             Assert.isTrue(
-                    !(producer instanceof Provider provider)
-                            || provider.definition().schemaVersion() == null,
+                    !sendsApiVersion(producer),
                     () -> producer.name() + " sends its API version. Write the version that your endpoint uses, or a"
                             + " pattern, as in versions = \"*.<release>\". Or write versions = \"*\" to accept each"
                             + " version that matches the record");
@@ -143,11 +148,15 @@ final class ListenerContracts {
         return List.of();
     }
 
-    private static Condition parseCondition(String text) {
+    private static boolean sendsApiVersion(Producer producer) {
+        return producer instanceof Provider provider && provider.definition().schemaVersion() != null;
+    }
+
+    private static Condition parseCondition(String condition) {
         try {
-            return Condition.parse(text);
+            return Condition.parse(condition);
         } catch (InvalidContractException e) {
-            throw new IllegalArgumentException("when = \"%s\" %s".formatted(text, e.problem()), e);
+            throw new IllegalArgumentException("when = \"%s\" %s".formatted(condition, e.problem()), e);
         }
     }
 }

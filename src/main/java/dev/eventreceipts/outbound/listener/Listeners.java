@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -72,19 +73,30 @@ class Listeners implements ContractSource, Handler.Source {
      * listeners, and a bean that is marked {@code @Lazy} may be unable to start now.
      */
     private static boolean hidesItsClass(ConfigurableListableBeanFactory beans, String name) {
-        if (!beans.containsBeanDefinition(name)
-                || beans.isCurrentlyInCreation(name)
-                || !(beans.getBeanDefinition(name) instanceof AnnotatedBeanDefinition definition)) {
+        if (!beans.containsBeanDefinition(name) || beans.isCurrentlyInCreation(name)) {
             return false;
         }
+        if (!(beans.getBeanDefinition(name) instanceof AnnotatedBeanDefinition definition)) {
+            return false;
+        }
+        Class<?> declared = beans.getType(name, /* allowFactoryBeanInit= */ false);
+        return isEagerBeanOfApplication(definition) && !isConcreteClass(declared);
+    }
+
+    /** Whether it is a singleton from one of the application's {@code @Bean} methods, and not marked {@code @Lazy}. */
+    private static boolean isEagerBeanOfApplication(AnnotatedBeanDefinition definition) {
         MethodMetadata factory = definition.getFactoryMethodMetadata();
-        Class<?> declared = beans.getType(name, false);
-        return factory != null
-                && definition.isSingleton()
-                && !factory.getDeclaringClassName().startsWith("org.springframework.")
-                && !factory.isAnnotated(Lazy.class.getName())
-                && !definition.getMetadata().isAnnotated(Lazy.class.getName())
-                && (declared == null || declared == Object.class || Modifier.isAbstract(declared.getModifiers()));
+        if (factory == null || !definition.isSingleton()) {
+            return false;
+        }
+        boolean belongsToSpring = factory.getDeclaringClassName().startsWith("org.springframework.");
+        boolean isMarkedLazy = factory.isAnnotated(Lazy.class.getName())
+                || definition.getMetadata().isAnnotated(Lazy.class.getName());
+        return !belongsToSpring && !isMarkedLazy;
+    }
+
+    private static boolean isConcreteClass(@Nullable Class<?> type) {
+        return type != null && type != Object.class && !Modifier.isAbstract(type.getModifiers());
     }
 
     private static void create(ConfigurableListableBeanFactory beans, String name) {
@@ -108,7 +120,7 @@ class Listeners implements ContractSource, Handler.Source {
             return MethodIntrospector.selectMethods(type, lookup);
         } catch (IllegalStateException | LinkageError e) {
             // A library's bean may have methods whose types are not on the class path.
-            if (hasListenerInClassFile(type)) {
+            if (hasListenerInClassFiles(type)) {
                 throw new InvalidSetupException(
                         "The listeners of %s cannot be read, because one of its methods needs a missing class: %s."
                                 .formatted(type.getName(), NestedExceptionUtils.getMostSpecificCause(e)),
@@ -118,15 +130,23 @@ class Listeners implements ContractSource, Handler.Source {
         }
     }
 
+    private static boolean hasListenerInClassFiles(Class<?> type) {
+        for (Class<?> each = type; each != null; each = each.getSuperclass()) {
+            if (hasListenerInClassFile(each)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static boolean hasListenerInClassFile(Class<?> type) {
         try {
             return new SimpleMetadataReaderFactory(type.getClassLoader())
-                            .getMetadataReader(type.getName())
-                            .getAnnotationMetadata()
-                            .hasAnnotatedMethods(WebhookListener.class.getName())
-                    || (type.getSuperclass() != null && hasListenerInClassFile(type.getSuperclass()));
+                    .getMetadataReader(type.getName())
+                    .getAnnotationMetadata()
+                    .hasAnnotatedMethods(WebhookListener.class.getName());
         } catch (IOException e) { // A generated class has no file.
-            return type.getSuperclass() != null && hasListenerInClassFile(type.getSuperclass());
+            return false;
         }
     }
 

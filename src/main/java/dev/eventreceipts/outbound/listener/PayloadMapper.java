@@ -89,7 +89,7 @@ final class PayloadMapper {
                 .withCoercionConfigDefaults(all -> all.setCoercion(CoercionInputShape.EmptyString, CoercionAction.Fail))
                 .withCoercionConfig(
                         LogicalType.Textual,
-                        text -> text.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
+                        string -> string.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
                                 .setCoercion(CoercionInputShape.Float, CoercionAction.Fail)
                                 .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail))
                 .withCoercionConfig(
@@ -122,7 +122,8 @@ final class PayloadMapper {
         @Override
         public @Nullable Boolean hasRequiredMarker(MapperConfig<?> config, AnnotatedMember member) {
             Parameter parameter = findCheckedParameter(member);
-            return parameter == null || isOptional(member, parameter) ? null : true;
+            boolean isRequired = parameter != null && !isOptional(member, parameter);
+            return isRequired ? Boolean.TRUE : null; // Null leaves the decision to Jackson's annotations.
         }
 
         @Override
@@ -147,26 +148,35 @@ final class PayloadMapper {
                 return null;
             }
             Class<?> owner = creator.getDeclaringClass();
-            boolean isJavaBean = !owner.isRecord() && ClassUtils.hasConstructor(owner);
+            if (isJavaBean(owner) || KotlinDetector.isKotlinType(owner)) {
+                return null;
+            }
             Parameter declared = creator.getParameters()[parameter.getIndex()];
-            return isJavaBean || isIgnored(declared, owner) || KotlinDetector.isKotlinType(owner) || hasOwnRule(member)
-                    ? null
-                    : declared;
+            if (isIgnored(declared, owner) || hasOwnRule(member)) {
+                return null;
+            }
+            return declared;
+        }
+
+        private static boolean isJavaBean(Class<?> type) {
+            return !type.isRecord() && ClassUtils.hasConstructor(type);
         }
 
         private static boolean isIgnored(Parameter parameter, Class<?> owner) {
             JsonIgnoreProperties ignored = owner.getAnnotation(JsonIgnoreProperties.class);
+            if (ignored != null && List.of(ignored.value()).contains(parameter.getName())) {
+                return true;
+            }
             var field = findField(parameter); // Java cannot put @JsonIgnore on a parameter.
-            return (ignored != null && List.of(ignored.value()).contains(parameter.getName()))
-                    || (field != null && field.isAnnotationPresent(JsonIgnore.class));
+            return field != null && field.isAnnotationPresent(JsonIgnore.class);
         }
 
         private static boolean hasOwnRule(Annotated member) {
             JsonSetter setter = member.getAnnotation(JsonSetter.class);
             JsonProperty property = member.getAnnotation(JsonProperty.class);
-            return NOT_A_MEMBER.stream().anyMatch(member::hasAnnotation)
-                    || (setter != null && setter.nulls() != Nulls.DEFAULT)
-                    || (property != null && property.access() == JsonProperty.Access.READ_ONLY);
+            boolean hasRuleForNull = setter != null && setter.nulls() != Nulls.DEFAULT;
+            boolean isReadOnly = property != null && property.access() == JsonProperty.Access.READ_ONLY;
+            return hasRuleForNull || isReadOnly || NOT_A_MEMBER.stream().anyMatch(member::hasAnnotation);
         }
 
         private static boolean isOptional(Annotated member, Parameter parameter) {

@@ -22,30 +22,32 @@ record Placeholders(ConfigurableBeanFactory beans) {
     WebhookListener resolve(WebhookListener written) {
         Map<String, Object> attributes = AnnotationUtils.getAnnotationAttributes(written);
         attributes.replaceAll((name, value) -> {
-            if (value instanceof String[] texts) {
-                return Stream.of(texts).flatMap(text -> resolveList(name, text)).toArray(String[]::new);
+            if (value instanceof String[] strings) {
+                return Stream.of(strings).flatMap(string -> resolveList(name, string)).toArray(String[]::new);
             }
-            return value instanceof String text ? evaluate(name, text).toString() : value;
+            return value instanceof String string ? evaluate(name, string).toString() : value;
         });
         return MergedAnnotation.of(WebhookListener.class, attributes).synthesize();
     }
 
     /** A property may be a comma-separated list, but not of conditions, because their values may contain commas. */
-    private Stream<String> resolveList(String name, String text) {
-        Object value = evaluate(name, text);
-        if (value instanceof Collection<?> || ObjectUtils.isArray(value)) {
-            Object array = value instanceof Collection<?> items ? items.toArray() : value;
-            return Stream.of(ObjectUtils.toObjectArray(array)).map(String::valueOf);
+    private Stream<String> resolveList(String name, String written) {
+        Object value = evaluate(name, written);
+        if (value instanceof Collection<?> items) {
+            return items.stream().map(String::valueOf);
         }
-        boolean isList = text.startsWith("${") && !name.equals("when");
+        if (ObjectUtils.isArray(value)) {
+            return Stream.of(ObjectUtils.toObjectArray(value)).map(String::valueOf);
+        }
+        boolean isList = written.startsWith("${") && !name.equals("when");
         return isList ? Stream.of(value.toString().split(",", -1)).map(String::strip) : Stream.of(value.toString());
     }
 
-    private Object evaluate(String name, String text) {
+    private Object evaluate(String name, String written) {
         try {
-            String resolved = Objects.toString(beans.resolveEmbeddedValue(text), "");
+            String resolved = Objects.toString(beans.resolveEmbeddedValue(written), "");
             // An application may have configured Spring to leave unknown placeholders as they are.
-            Assert.isTrue(!resolved.contains("${") || text.contains("\\${"), "a property is not set");
+            Assert.isTrue(!resolved.contains("${") || written.contains("\\${"), "a property is not set");
             BeanExpressionResolver expressions = beans.getBeanExpressionResolver();
             Object value = expressions == null
                     ? resolved
@@ -59,7 +61,7 @@ record Placeholders(ConfigurableBeanFactory beans) {
                     "%s = \"%s\" cannot be resolved (%s). Set the property, or correct the expression"
                             .formatted(
                                     name,
-                                    text,
+                                    written,
                                     NestedExceptionUtils.getMostSpecificCause(e).getMessage()),
                     e);
         }

@@ -36,16 +36,22 @@ record Shape(
      *
      * @param name its name in Java, and in the projection
      * @param jsonName the name by which Jackson reads it
-     * @param places the pointers of its {@code @At}; or else its name and its aliases, relative to its object
+     * @param pointers those of its {@code @At}; or else its name and its aliases, relative to its object
      */
     record Property(
-            String name, String jsonName, List<JsonPointer> places, boolean hasAt, boolean isRequired, Shape shape) {
+            String name, String jsonName, List<JsonPointer> pointers, boolean hasAt, boolean isRequired, Shape shape) {
 
         Found find(JsonNode object, Location location) {
-            JsonNode parent = hasAt ? location.data() : object;
-            JsonPointer place = places.size() == 1 ? places.get(0) : Field.choosePlace(places, parent);
-            return new Found(
-                    parent.at(place), hasAt ? place : location.pointer().append(place));
+            if (hasAt) {
+                JsonPointer absolute = choosePointer(location.data());
+                return new Found(location.data().at(absolute), absolute);
+            }
+            JsonPointer relative = choosePointer(object);
+            return new Found(object.at(relative), location.pointer().append(relative));
+        }
+
+        private JsonPointer choosePointer(JsonNode parent) {
+            return pointers.size() == 1 ? pointers.get(0) : Field.choosePlace(pointers, parent);
         }
     }
 
@@ -87,14 +93,14 @@ record Shape(
         ObjectNode projection = input.objectNode();
         for (Property property : Objects.requireNonNull(properties)) {
             Found found = location.find(property, object);
-            Location place = location.component(property.name(), found.place());
+            Location child = location.component(property.name(), found.place());
             if (found.value().isMissingNode()) {
                 if (property.isRequired()) {
-                    place.reportMissing();
+                    child.reportMissing();
                 }
                 projection.putNull(property.name());
             } else {
-                Selection value = property.shape().select(found.value(), place);
+                Selection value = property.shape().select(found.value(), child);
                 input.set(property.jsonName(), value.input());
                 projection.set(property.name(), value.projection());
             }

@@ -59,6 +59,8 @@ final class Shapes {
     private static final List<Class<? extends Annotation>> CUSTOMIZATIONS =
             List.of(JsonDeserialize.class, JsonFormat.class, JsonTypeInfo.class, JsonIgnoreProperties.class);
 
+    private static final Set<Class<?>> STRING_TYPES = Set.of(String.class, UUID.class, URI.class);
+
     private final DeserializationContext context;
     private final boolean hasKotlinModule;
 
@@ -67,8 +69,15 @@ final class Shapes {
 
     private final Map<JavaType, List<Property>> propertiesByType = new LinkedHashMap<>();
 
-    /** @param isInWhole whether an enclosing value is passed to Jackson as a whole */
-    private record Visit(JavaType type, boolean isInWhole) {}
+    /** How a value reaches Jackson. */
+    private enum Reading {
+        /** Its {@link Shape} selects the parts that Jackson gets. */
+        SELECTED,
+        /** Jackson gets it unchanged, because it is passed as a whole, or is inside a value that is. */
+        WHOLE
+    }
+
+    private record Visit(JavaType type, Reading reading) {}
 
     Shapes(JsonMapper mapper) {
         try (JsonParser parser = mapper.createParser("")) {
@@ -81,7 +90,7 @@ final class Shapes {
     /** @throws IllegalArgumentException if the type cannot be read; the message explains the fix */
     Shape forParameter(JavaType type) {
         try {
-            return forType(type, false);
+            return forType(type, Reading.SELECTED);
         } catch (JacksonException e) {
             throw new IllegalArgumentException(
                     "Jackson cannot read %s: %s".formatted(type.toCanonical(), e.getOriginalMessage()), e);
@@ -95,75 +104,99 @@ final class Shapes {
                 .flatMap(entry -> entry.getValue().stream());
     }
 
-    private Shape forType(JavaType type, boolean isInWhole) {
-        var visit = new Visit(type, isInWhole);
+    private Shape forType(JavaType type, Reading reading) {
+        var visit = new Visit(type, reading);
         Shape known = visited.putIfAbsent(visit, Shape.WHOLE);
         if (known != null) {
             return known;
         }
         initialize(type.getRawClass());
-        Shape shape = inspect(type, isInWhole);
+        Shape shape = inspect(type, reading);
         visited.put(visit, shape);
         return shape;
     }
 
-    private Shape inspect(JavaType type, boolean isInWhole) {
+    private Shape inspect(JavaType type, Reading enclosing) {
         ValueDeserializer<?> deserializer = unwrap(context.findContextualValueDeserializer(type, null));
         boolean isPolymorphic = context.findTypeDeserializer(type) != null;
         if (isPolymorphic) {
-            DeserializationConfig config = context.getConfig();
-            config.getSubtypeResolver()
-                    .collectAndResolveSubtypesByTypeId(config, context.introspectClassAnnotations(type))
-                    .forEach(subtype -> forType(context.constructType(subtype.getType()), true));
+            inspectSubtypes(type);
         }
-        boolean cannotBeCreated = deserializer instanceof AbstractDeserializer
-                || (deserializer instanceof BeanDeserializerBase bean && !canCreate(bean));
+        Reading reading = isPolymorphic ? Reading.WHOLE : enclosing;
         Assert.isTrue(
-                isPolymorphic || isInWhole || !cannotBeCreated,
+                reading == Reading.WHOLE || canCreate(deserializer),
                 () ->
                         "Jackson cannot create a %s. Give it a constructor without parameters, a @JsonCreator or @JsonTypeInfo. If it has @JsonDeserialize or Lombok's @Jacksonized, use the annotation of Jackson 3"
                                 .formatted(type.toCanonical()));
         if (deserializer instanceof BeanDeserializerBase bean) {
-            return forBean(type, bean, isInWhole || isPolymorphic);
+            return forBean(type, bean, reading);
         }
-        boolean isCustom = isPolymorphic
-                || !PayloadMapper.isBuiltIn(deserializer)
-                || context.introspectClassAnnotations(type).hasAnnotation(JsonDeserialize.class)
-                || !context.getDefaultPropertyFormat(ClassUtils.resolvePrimitiveIfNecessary(type.getRawClass()))
-                        .equals(context.getDefaultPropertyFormat(Object.class));
+        boolean isCustom = isPolymorphic || isCustomized(type, deserializer);
         if (type.getContentType() != null) {
-            return forContainer(type, isCustom, isInWhole);
+            return isCustom ? forWholeContainer(type) : forContainer(type, reading);
         }
         if (isCustom) {
             // The application's deserializer may delegate to Jackson, but no value would be moved for it.
             ReflectionUtils.doWithFields(
-                    type.getRawClass(), field -> checkAt(field.getAnnotation(At.class), true, type, field.getName()));
+                    type.getRawClass(),
+                    field -> checkAt(field.getAnnotation(At.class), Reading.WHOLE, type, field.getName()));
             return Shape.WHOLE;
         }
         return new Shape(findScalarType(type.getRawClass(), deserializer), null, null);
     }
 
-    /** Jackson's Kotlin module offers even the constructor of a sealed class. */
-    private static boolean canCreate(BeanDeserializerBase bean) {
-        ValueInstantiator creator = bean.getValueInstantiator();
-        boolean usesConstructor = creator.getWithArgsCreator() instanceof AnnotatedConstructor;
-        return creator.canInstantiate()
-                && !(usesConstructor && bean.getValueType().isAbstract());
+    private void inspectSubtypes(JavaType type) {
+        DeserializationConfig config = context.getConfig();
+        config.getSubtypeResolver()
+                .collectAndResolveSubtypesByTypeId(config, context.introspectClassAnnotations(type))
+                .forEach(subtype -> forType(context.constructType(subtype.getType()), Reading.WHOLE));
     }
 
-    private Shape forContainer(JavaType type, boolean isCustom, boolean isInWhole) {
-        boolean isList = type.isCollectionLikeType() || type.isArrayType();
-        boolean mayBeNoArray = context.isEnabled(DeserializationFeature.ACCEPT_SINGLE_VALUE_AS_ARRAY)
-                || type.hasRawClass(byte[].class)
-                || type.hasRawClass(char[].class);
-        boolean isWhole = isCustom || (isList && mayBeNoArray);
-        Shape content = forType(type.getContentType(), isInWhole || isWhole);
-        if (isWhole) {
-            return Shape.WHOLE;
+    private static boolean canCreate(ValueDeserializer<?> deserializer) {
+        if (!(deserializer instanceof BeanDeserializerBase bean)) {
+            return !(deserializer instanceof AbstractDeserializer);
         }
-        return type.isReferenceType()
-                ? content
-                : new Shape(isList ? Field.Type.ARRAY : Field.Type.OBJECT, null, content);
+        ValueInstantiator creator = bean.getValueInstantiator();
+        // Jackson's Kotlin module offers even the constructor of a sealed class.
+        boolean constructsAbstractClass = creator.getWithArgsCreator() instanceof AnnotatedConstructor
+                && bean.getValueType().isAbstract();
+        return creator.canInstantiate() && !constructsAbstractClass;
+    }
+
+    /** Whether the application has changed how Jackson reads this type. */
+    private boolean isCustomized(JavaType type, ValueDeserializer<?> deserializer) {
+        return !PayloadMapper.isBuiltIn(deserializer)
+                || context.introspectClassAnnotations(type).hasAnnotation(JsonDeserialize.class)
+                || hasOwnFormat(type);
+    }
+
+    private boolean hasOwnFormat(JavaType type) {
+        Class<?> boxed = ClassUtils.resolvePrimitiveIfNecessary(type.getRawClass());
+        return !context.getDefaultPropertyFormat(boxed).equals(context.getDefaultPropertyFormat(Object.class));
+    }
+
+    private Shape forContainer(JavaType type, Reading reading) {
+        boolean isList = type.isCollectionLikeType() || type.isArrayType();
+        if (isList && acceptsOtherValuesThanArrays(type)) {
+            return forWholeContainer(type);
+        }
+        Shape content = forType(type.getContentType(), reading);
+        if (type.isReferenceType()) {
+            return content;
+        }
+        return new Shape(isList ? Field.Type.ARRAY : Field.Type.OBJECT, null, content);
+    }
+
+    /** Nothing is selected from the content, but its type must pass the checks. */
+    private Shape forWholeContainer(JavaType type) {
+        forType(type.getContentType(), Reading.WHOLE);
+        return Shape.WHOLE;
+    }
+
+    private boolean acceptsOtherValuesThanArrays(JavaType list) {
+        return context.isEnabled(DeserializationFeature.ACCEPT_SINGLE_VALUE_AS_ARRAY)
+                || list.hasRawClass(byte[].class)
+                || list.hasRawClass(char[].class);
     }
 
     private static Field.Type findScalarType(Class<?> declared, ValueDeserializer<?> deserializer) {
@@ -174,39 +207,49 @@ final class Shapes {
         if (type == Boolean.class) {
             return Field.Type.BOOLEAN;
         }
-        return type == String.class || type == UUID.class || type == URI.class ? Field.Type.STRING : Field.Type.ANY;
+        return STRING_TYPES.contains(type) ? Field.Type.STRING : Field.Type.ANY;
     }
 
-    private Shape forBean(JavaType type, BeanDeserializerBase bean, boolean isInWhole) {
+    private Shape forBean(JavaType type, BeanDeserializerBase bean, Reading enclosing) {
         Assert.isTrue(
                 hasKotlinModule || !KotlinDetector.isKotlinType(type.getRawClass()),
                 () -> "%s is a Kotlin class. Add the dependency tools.jackson.module:jackson-module-kotlin"
                         .formatted(type.toCanonical()));
-        BeanDescription description = bean instanceof BuilderBasedDeserializer
-                ? context.introspectBeanDescriptionForBuilder(
-                        bean.getValueType(), context.introspectBeanDescription(type))
-                : context.introspectBeanDescription(bean.getValueType());
-        boolean isWhole = isInWhole || !readsOnlyItsProperties(bean, description) || hasAmbiguousNames(description);
+        BeanDescription description = describe(type, bean);
+        boolean isSelected = enclosing == Reading.SELECTED && canSelectProperties(bean, description);
+        Reading reading = isSelected ? Reading.SELECTED : Reading.WHOLE;
         List<Property> properties = new ArrayList<>();
         Field.Type jsonType = readsScalars(bean.getValueInstantiator()) ? Field.Type.ANY : Field.Type.OBJECT;
-        Shape shape = isWhole ? Shape.WHOLE : new Shape(jsonType, properties, null);
-        visited.put(new Visit(type, isInWhole), shape);
+        Shape shape = isSelected ? new Shape(jsonType, properties, null) : Shape.WHOLE;
+        visited.put(new Visit(type, enclosing), shape);
         propertiesByType.put(type, properties);
         Map<String, String> javaNames = new HashMap<>();
         for (BeanPropertyDefinition definition : description.findProperties()) {
             javaNames.put(definition.getName(), definition.getInternalName());
             if (definition.getPrimaryMember() != null
                     && definition.getPrimaryMember().hasAnnotation(JsonUnwrapped.class)) {
-                forType(definition.getPrimaryType(), true);
+                forType(definition.getPrimaryType(), Reading.WHOLE);
             }
         }
         bean.properties().forEachRemaining(property -> {
             if (!property.isIgnorable()) {
-                properties.add(toProperty(
-                        type, property, javaNames.getOrDefault(property.getName(), property.getName()), isWhole));
+                String javaName = javaNames.getOrDefault(property.getName(), property.getName());
+                properties.add(toProperty(type, property, javaName, reading));
             }
         });
         return shape;
+    }
+
+    private BeanDescription describe(JavaType type, BeanDeserializerBase bean) {
+        if (bean instanceof BuilderBasedDeserializer) {
+            return context.introspectBeanDescriptionForBuilder(
+                    bean.getValueType(), context.introspectBeanDescription(type));
+        }
+        return context.introspectBeanDescription(bean.getValueType());
+    }
+
+    private boolean canSelectProperties(BeanDeserializerBase bean, BeanDescription description) {
+        return readsOnlyItsProperties(bean, description) && !hasAmbiguousNames(description);
     }
 
     /** Of two properties with the same name in Java, one would replace the other in the projection. */
@@ -220,21 +263,34 @@ final class Shapes {
 
     private boolean readsOnlyItsProperties(BeanDeserializerBase bean, BeanDescription description) {
         ValueInstantiator creator = bean.getValueInstantiator();
+        return isOrdinary(bean) && !hasOtherCreator(creator) && !readsUndeclaredMembers(creator, description);
+    }
+
+    /** Whether it is Jackson's usual deserializer, which finds each property by its exact name. */
+    private boolean isOrdinary(BeanDeserializerBase bean) {
+        boolean hasUsualClass =
+                bean.getClass() == BeanDeserializer.class || bean.getClass() == BuilderBasedDeserializer.class;
+        return hasUsualClass && !bean.isCaseInsensitive() && bean.getObjectIdReader(context) == null;
+    }
+
+    /** Whether the object is created from something other than its properties. */
+    private static boolean hasOtherCreator(ValueInstantiator creator) {
+        boolean delegates = creator.canCreateUsingDelegate() || creator.canCreateUsingArrayDelegate();
         boolean readsObjects = creator.canCreateFromObjectWith() || creator.canCreateUsingDefault();
-        boolean hasOtherCreator = creator.canCreateUsingDelegate()
-                || creator.canCreateUsingArrayDelegate()
-                || (readsScalars(creator) && !readsObjects);
+        boolean readsOnlyScalars = readsScalars(creator) && !readsObjects;
+        return delegates || readsOnlyScalars;
+    }
+
+    private boolean readsUndeclaredMembers(ValueInstantiator creator, BeanDescription description) {
+        if (description.findAnySetterAccessor() != null) {
+            return true;
+        }
         Stream<AnnotatedMember> members = Stream.concat(
                 description.findProperties().stream().map(BeanPropertyDefinition::getPrimaryMember),
                 Stream.ofNullable(creator.getFromObjectArguments(context.getConfig()))
                         .flatMap(Stream::of)
                         .map(BeanProperty::getMember));
-        return (bean.getClass() == BeanDeserializer.class || bean.getClass() == BuilderBasedDeserializer.class)
-                && !hasOtherCreator
-                && !bean.isCaseInsensitive()
-                && bean.getObjectIdReader(context) == null
-                && description.findAnySetterAccessor() == null
-                && members.filter(Objects::nonNull).noneMatch(Shapes::readsSiblings);
+        return members.filter(Objects::nonNull).anyMatch(Shapes::readsSiblings);
     }
 
     /** Jackson uses each public constructor with a single string, number or boolean in this way. */
@@ -255,18 +311,15 @@ final class Shapes {
                 || (typeInfo != null && typeInfo.include() == JsonTypeInfo.As.EXTERNAL_PROPERTY);
     }
 
-    private Property toProperty(JavaType owner, SettableBeanProperty property, String name, boolean isInWhole) {
-        var field = ReflectionUtils.findField(owner.getRawClass(), name); // A builder lacks the field's annotations.
-        At at = field != null && field.isAnnotationPresent(At.class)
-                ? field.getAnnotation(At.class)
-                : property.getAnnotation(At.class);
-        checkAt(at, isInWhole, owner, name);
+    private Property toProperty(JavaType owner, SettableBeanProperty property, String name, Reading reading) {
+        At at = findAt(owner, property, name);
+        checkAt(at, reading, owner, name);
         List<PropertyName> aliases = property.findAliases(context.getConfig());
         Assert.isTrue(
                 at == null || aliases.isEmpty(),
                 () -> "%s.%s has both @At and @JsonAlias. List all its locations in @At"
                         .formatted(owner.getRawClass().getSimpleName(), name));
-        Stream<JsonPointer> places = at != null
+        Stream<JsonPointer> pointers = at != null
                 ? Stream.of(at.value()).map(JsonPointer::compile)
                 : Stream.concat(Stream.of(property.getName()), aliases.stream().map(PropertyName::getSimpleName))
                         .map(JsonPointer.empty()::appendProperty);
@@ -274,37 +327,52 @@ final class Shapes {
                 || KotlinDetector.isKotlinType(owner.getRawClass());
         boolean isRequired = property instanceof CreatorProperty && property.isRequired() && rejectsNull;
         return new Property(
-                name, property.getName(), places.toList(), at != null, isRequired, forProperty(property, isInWhole));
+                name, property.getName(), pointers.toList(), at != null, isRequired, forProperty(property, reading));
     }
 
-    private Shape forProperty(SettableBeanProperty property, boolean isInWhole) {
-        boolean isCustom = CUSTOMIZATIONS.stream().anyMatch(annotation -> property.getAnnotation(annotation) != null)
-                || (property.hasValueDeserializer()
-                        && !PayloadMapper.isBuiltIn(unwrap(property.getValueDeserializer())));
-        if (!isCustom) {
-            return forType(property.getType(), isInWhole);
+    private static @Nullable At findAt(JavaType owner, SettableBeanProperty property, String name) {
+        var field = ReflectionUtils.findField(owner.getRawClass(), name); // A builder lacks the field's annotations.
+        if (field != null && field.isAnnotationPresent(At.class)) {
+            return field.getAnnotation(At.class);
+        }
+        return property.getAnnotation(At.class);
+    }
+
+    private Shape forProperty(SettableBeanProperty property, Reading reading) {
+        boolean hasCustomization =
+                CUSTOMIZATIONS.stream().anyMatch(annotation -> property.getAnnotation(annotation) != null);
+        if (!hasCustomization && !hasOwnDeserializer(property)) {
+            return forType(property.getType(), reading);
         }
         try {
-            forType(property.getType(), true);
+            forType(property.getType(), Reading.WHOLE);
         } catch (JacksonException e) {
             // The property has its own deserializer, so Jackson need not be able to read the type.
         }
         return Shape.WHOLE;
     }
 
-    private static void checkAt(@Nullable At at, boolean isInWhole, JavaType owner, String name) {
+    private static boolean hasOwnDeserializer(SettableBeanProperty property) {
+        return property.hasValueDeserializer() && !PayloadMapper.isBuiltIn(unwrap(property.getValueDeserializer()));
+    }
+
+    private static void checkAt(@Nullable At at, Reading reading, JavaType owner, String name) {
         if (at == null) {
             return;
         }
         String label = "@At on %s.%s".formatted(owner.getRawClass().getSimpleName(), name);
         Assert.isTrue(
-                at.value().length > 0 && Stream.of(at.value()).allMatch(text -> text.isEmpty() || text.startsWith("/")),
+                at.value().length > 0 && Stream.of(at.value()).allMatch(Shapes::isJsonPointer),
                 label + " must have JSON Pointers, such as \"/data/object/id\"");
         Assert.isTrue(
-                !isInWhole,
+                reading == Reading.SELECTED,
                 label
                         + " is inside a value that Jackson reads as a whole, such as a polymorphic type. Move it to a plain record around that value."
                         + " Jackson also reads objects as a whole with ACCEPT_CASE_INSENSITIVE_PROPERTIES, and lists with ACCEPT_SINGLE_VALUE_AS_ARRAY");
+    }
+
+    private static boolean isJsonPointer(String value) {
+        return value.isEmpty() || value.startsWith("/");
     }
 
     /** Removes only the receiver's own wrappers, because one of the application may read anything. */

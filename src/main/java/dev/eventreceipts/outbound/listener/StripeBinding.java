@@ -16,6 +16,7 @@ import dev.eventreceipts.core.producer.Provider;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
 import org.springframework.util.function.ThrowingSupplier;
@@ -39,6 +40,9 @@ final class StripeBinding implements Binding {
     private static final AcceptedVersion READABLE =
             AcceptedVersion.fromNames(List.of(findReadableVersions())).get(0);
 
+    /** The classes of Stripe's API v2, whose thin events contain no object that the SDK could read. */
+    private static final Pattern API_V2_CLASS = Pattern.compile("com\\.stripe\\.(events|model\\.v2)\\..*");
+
     private final String consumer;
     private final List<Class<?>> types;
     private final @Nullable Binding recordBinding;
@@ -59,7 +63,7 @@ final class StripeBinding implements Binding {
         for (Class<?> type : types) {
             Assert.isTrue(
                     StripeObject.class.isAssignableFrom(type)
-                            && !type.getName().matches("com\\.stripe\\.(events|model\\.v2)\\..*"),
+                            && !API_V2_CLASS.matcher(type.getName()).matches(),
                     ("it has a parameter of the type %s. Use com.stripe.model.Event or the class of its object. For"
                                     + " thin events, take a record with @At(\"/related_object/id\"), write versions ="
                                     + " \"*\", and fetch the object with your StripeClient")
@@ -91,11 +95,15 @@ final class StripeBinding implements Binding {
             return List.of(READABLE);
         }
         Assert.isTrue(
-                declared.stream()
-                        .anyMatch(version -> version.covers(StringNode.valueOf(API_VERSION))
-                                || READABLE.covers(StringNode.valueOf(Objects.toString(version.name(), "")))),
+                declared.stream().anyMatch(StripeBinding::includesReadableVersion),
                 "%s reads only the API version %s. Remove versions".formatted(SDK, READABLE.name()));
         return declared;
+    }
+
+    /** Either version may be a pattern that covers the other. */
+    private static boolean includesReadableVersion(AcceptedVersion declared) {
+        return declared.covers(StringNode.valueOf(API_VERSION))
+                || READABLE.covers(StringNode.valueOf(Objects.toString(declared.name(), "")));
     }
 
     @Override
@@ -142,7 +150,7 @@ final class StripeBinding implements Binding {
                 : new Result(null, JsonNodeFactory.instance.objectNode(), List.of());
     }
 
-    /** The argument for one of the SDK's types, from an event that has no obstacle. */
+    /** The argument for one of the SDK's types, from an event that the contract has accepted. */
     static Object read(Class<?> type, JsonNode data) {
         return type == Event.class ? toEvent(data) : Objects.requireNonNull(findObject(data));
     }
