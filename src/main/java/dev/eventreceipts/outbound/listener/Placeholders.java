@@ -23,7 +23,9 @@ record Placeholders(ConfigurableBeanFactory beans) {
         Map<String, Object> attributes = AnnotationUtils.getAnnotationAttributes(written);
         attributes.replaceAll((name, value) -> {
             if (value instanceof String[] strings) {
-                return Stream.of(strings).flatMap(string -> resolveList(name, string)).toArray(String[]::new);
+                return Stream.of(strings)
+                        .flatMap(string -> resolveList(name, string))
+                        .toArray(String[]::new);
             }
             return value instanceof String string ? evaluate(name, string).toString() : value;
         });

@@ -36,7 +36,10 @@ final class AttemptRunner {
 
     /** @param whenEnded gets each batch with its results, even if reading an exception's message throws */
     AttemptRunner(
-            Target target, Sender sender, ObservationRegistry observations, BiConsumer<Batch, List<FinishedAttempt>> whenEnded) {
+            Target target,
+            Sender sender,
+            ObservationRegistry observations,
+            BiConsumer<Batch, List<FinishedAttempt>> whenEnded) {
         this.target = target;
         this.sender = sender;
         this.observations = observations;

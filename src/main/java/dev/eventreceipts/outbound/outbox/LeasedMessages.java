@@ -57,8 +57,10 @@ final class LeasedMessages {
         if (ready.isEmpty() || !mayTakeReady()) {
             return List.of();
         }
-        long joinable =
-                ready.stream().limit(limit).takeWhile(OutboxMessage::mayJoinBatch).count();
+        long joinable = ready.stream()
+                .limit(limit)
+                .takeWhile(OutboxMessage::mayJoinBatch)
+                .count();
         long size = Math.max(1, joinable); // A first message that may not join a batch is sent alone.
         List<OutboxMessage> batch = new ArrayList<>();
         while (batch.size() < size) {

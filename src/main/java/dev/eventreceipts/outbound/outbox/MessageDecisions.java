@@ -145,8 +145,9 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
         }
 
         private static String describe(OutboxMessage message) {
-            String result =
-                    message.receipt().lacksData() ? "cannot be sent, because the data has been removed" : message.result();
+            String result = message.receipt().lacksData()
+                    ? "cannot be sent, because the data has been removed"
+                    : message.result();
             return message.consumer() + ", " + message.state() + (result == null ? "" : ": " + result);
         }
     }

@@ -22,8 +22,8 @@ import org.springframework.stereotype.Component;
 
 /**
  * Detects the incidents of each target: it is unreachable, its messages need a decision, or they are overdue. It reads
- * the results of attempts instead of asking the {@link CircuitBreaker}, which knows only this instance's attempts.
- * It remembers nothing between two runs, so every instance finds the same incidents.
+ * the results of attempts instead of asking the {@link CircuitBreaker}, which knows only this instance's attempts. It
+ * remembers nothing between two runs, so every instance finds the same incidents.
  *
  * <p>A message is not reported a second time if another incident of the same run already explains it:
  *

@@ -127,9 +127,9 @@ final class HandlerTransaction implements TransactionSynchronization {
     }
 
     /**
-     * Lets a call see the database as it would in a transaction of its own: with the changes of the earlier calls,
-     * and without their cached entities. Entities stay attached if the application has registered a callback, which
-     * may still change them or load their associations.
+     * Lets a call see the database as it would in a transaction of its own: with the changes of the earlier calls, and
+     * without their cached entities. Entities stay attached if the application has registered a callback, which may
+     * still change them or load their associations.
      */
     private void resetPersistenceContext() {
         boolean hasCallbacks = hasCallbacksOfApplication();
@@ -216,9 +216,7 @@ final class HandlerTransaction implements TransactionSynchronization {
         });
     }
 
-    /**
-     * Ensures that the transaction does not commit any more, and interrupts its thread if the database allows it.
-     */
+    /** Ensures that the transaction does not commit any more, and interrupts its thread if the database allows it. */
     synchronized void abort() {
         isAborted = true;
         closeConnection();

@@ -15,7 +15,8 @@ final class HangingCalls {
     private final Queue<Call> calls = new ConcurrentLinkedQueue<>();
 
     /** @param message the id of the message that the call holds back; null if it holds back none */
-    private record Call(HandlerTransaction transaction, @Nullable UUID message) {
+    private record Call(
+            HandlerTransaction transaction, @Nullable UUID message) {
 
         boolean holdsBack(Batch batch) {
             return batch.items().stream().anyMatch(item -> item.message().id().equals(message));

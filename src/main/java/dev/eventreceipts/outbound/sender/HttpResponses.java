@@ -38,7 +38,8 @@ final class HttpResponses {
     static Attempt toAttempt(int status, @Nullable String retryAfter, Instant now) {
         var availability = UNAVAILABLE_STATUSES.contains(status) ? Availability.UNAVAILABLE : Availability.AVAILABLE;
         long seconds = retryAfter == null ? 0 : parseRetryAfter(retryAfter, now);
-        return new Attempt(outcomeOf(status), availability, "status " + status, status, "", Duration.ofSeconds(seconds));
+        return new Attempt(
+                outcomeOf(status), availability, "status " + status, status, "", Duration.ofSeconds(seconds));
     }
 
     private static Outcome outcomeOf(int status) {

@@ -64,7 +64,7 @@ class StripeObjectsTests {
                         "in_1", 4900, null, InvoiceStatus.PAID, lines, metadata, null, Optional.of(NEW_YEAR)));
     }
 
-    /** Stripe writes decimal amounts as texts. */
+    /** Stripe writes decimal amounts as strings. */
     record Price(
             String id, @Nullable Long unitAmount, @Nullable String unitAmountDecimal) {}
 

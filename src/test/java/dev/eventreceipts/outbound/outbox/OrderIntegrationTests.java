@@ -141,7 +141,7 @@ class OrderIntegrationTests {
         /** By their key. */
         private final Map<String, BlockingQueue<Request>> requests = new ConcurrentHashMap<>();
 
-        /** The address of each message, by the id of its event. */
+        /** The URL of each message, by the id of its event. */
         private final Map<String, String> messages = new ConcurrentHashMap<>();
 
         RunningReceiver running;
