@@ -14,8 +14,8 @@ import org.springframework.test.context.junit.jupiter.SpringExtension;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Injects a bean of the receiver's own application context into a field or parameter of a test. {@code @Autowired} finds
- * only the beans of the host.
+ * Injects a bean of the receiver's own application context into a field or parameter of a test. {@code @Autowired}
+ * finds only the beans of the host.
  */
 @Target({ElementType.FIELD, ElementType.PARAMETER})
 @Retention(RetentionPolicy.RUNTIME)

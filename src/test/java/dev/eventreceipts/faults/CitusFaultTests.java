@@ -18,7 +18,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A coordinator and two workers. The receiver connects to the coordinator, and its schema starts on the first worker. */
+/**
+ * A coordinator and two workers. The receiver connects to the coordinator, and its schema starts on the first worker.
+ */
 class CitusFaultTests {
 
     @TempDir

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.ReceiverBean;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.search.RejectionFilter;
@@ -16,7 +17,6 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
-import dev.eventreceipts.ReceiverBean;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.context.DynamicPropertyRegistry;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.eventreceipts.OnH2;
 import dev.eventreceipts.OnPostgres;
 import dev.eventreceipts.Receiver;
+import dev.eventreceipts.ReceiverBean;
 import dev.eventreceipts.core.rejection.Rejections;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import dev.eventreceipts.ReceiverBean;
 
 /** Which later deliveries resolve a rejection without a replay. */
 class RejectionResolverIntegrationTests {

@@ -8,6 +8,7 @@ import dev.eventreceipts.OnH2;
 import dev.eventreceipts.OnPostgres;
 import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.Receiver;
+import dev.eventreceipts.ReceiverBean;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebServer;
 import dev.eventreceipts.core.revision.ContractDirectory;
@@ -27,7 +28,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import dev.eventreceipts.ReceiverBean;
 import tools.jackson.databind.JsonNode;
 
 /** Replays that run as background jobs: their selection, order, progress and failures. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import dev.eventreceipts.OnH2;
 import dev.eventreceipts.OnPostgres;
 import dev.eventreceipts.Receiver;
+import dev.eventreceipts.ReceiverBean;
 import dev.eventreceipts.core.ledger.LedgerRetention;
 import dev.eventreceipts.operations.replay.Dismissals;
 import dev.eventreceipts.operations.search.RejectionFilter;
@@ -28,7 +29,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import dev.eventreceipts.ReceiverBean;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
@@ -54,7 +54,9 @@ class RetentionIntegrationTests {
 
         @Test
         void storedTimesAndRetentionFollowTheDatabase(
-                @LocalServerPort int port, @ReceiverBean Retention retention, @ReceiverBean DatabaseClock databaseClock) {
+                @LocalServerPort int port,
+                @ReceiverBean Retention retention,
+                @ReceiverBean DatabaseClock databaseClock) {
             ReflectionTestUtils.setField(databaseClock, "local", wrongClock());
             Receiver receiver = new Receiver(port);
             String receipt =

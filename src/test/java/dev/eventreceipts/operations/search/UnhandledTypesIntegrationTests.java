@@ -117,7 +117,7 @@ class UnhandledTypesIntegrationTests {
                     .hasSize(55)
                     .doesNotHaveDuplicates();
             running.runTasksOf("RejectionMetrics");
-await().untilAsserted(() -> assertThat(metric("unhandled")).isEqualTo(110));
+            await().untilAsserted(() -> assertThat(metric("unhandled")).isEqualTo(110));
             assertThat(metric("open")).isZero();
             assertThat(log)
                     .containsPattern("INFO.*No consumer subscribes to")

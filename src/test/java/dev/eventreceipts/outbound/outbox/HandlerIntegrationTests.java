@@ -7,6 +7,7 @@ import dev.eventreceipts.OnH2;
 import dev.eventreceipts.OnPostgres;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.ReceiverBean;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +22,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import dev.eventreceipts.ReceiverBean;
 import org.springframework.boot.test.system.CapturedOutput;
 
 /** How handlers get their events: exactly once, even if they fail, hang or are lost with their instance. */
@@ -87,7 +87,8 @@ class HandlerIntegrationTests {
         @ParameterizedTest
         @Tag("variant")
         @ValueSource(booleans = {false, true})
-        void messagesLeasedInAdvanceGoBackIfTheHandlerHangsOrTheInstanceStops(boolean stops, @ReceiverBean Outbox outbox) {
+        void messagesLeasedInAdvanceGoBackIfTheHandlerHangsOrTheInstanceStops(
+                boolean stops, @ReceiverBean Outbox outbox) {
             removeMessages("invoices");
             deliverMany(20, "invoices", "quick").forEach(message -> awaitState(message, "confirmed"));
             List<String> ids = Stream.generate(Receiver::newId).limit(10).toList();

@@ -8,6 +8,7 @@ import dev.eventreceipts.OnH2;
 import dev.eventreceipts.OnPostgres;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.ReceiverBean;
 import dev.eventreceipts.operations.replay.Dismissals;
 import dev.eventreceipts.operations.search.RejectionFilter;
 import java.io.IOException;
@@ -25,7 +26,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import dev.eventreceipts.ReceiverBean;
 import org.springframework.beans.factory.annotation.Value;
 
 /** What the console shows about messages, and the decisions that operators make there. */
