@@ -680,8 +680,9 @@
                 <requireFilesDontExist>
                   <files>
                     <file>contracts</file>
+                    <file>application.yaml</file>
                   </files>
-                  <message>The tests expect the sample contract, which the directory "contracts" replaces. Rename or delete that directory.</message>
+                  <message>The tests need the default settings and the sample contract. Move or delete these files, which the quick start and the tutorial create.</message>
                 </requireFilesDontExist>
               </rules>
             </configuration>
