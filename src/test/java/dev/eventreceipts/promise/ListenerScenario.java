@@ -70,12 +70,15 @@ final class ListenerScenario implements AutoCloseable {
         }
 
         void add(String listener, CloudEvent event) {
-            jdbc.update("insert into effect values (?, ?, ?)", listener, event.getExtension("tenant"), event.getId());
+            // Separate statements, because Citus would evaluate these functions on different nodes.
+            Long transaction = jdbc.queryForObject("select txid_current()", Long.class);
+            String insert = "insert into effect values (?, ?, ?, ?)";
+            jdbc.update(insert, listener, event.getExtension("tenant"), event.getId(), transaction);
             if (!jdbc.queryForList("select 1 where nextval('calls') % 5 = 0").isEmpty()) {
-                // A sequence is not rolled back.
-                jdbc.execute("""
-                        select nextval('failed_batches') from effect
-                        where transaction_id = txid_current() having count(*) > 1""");
+                String isBatch = "select count(*) > 1 from effect where transaction_id = ?";
+                if (jdbc.queryForObject(isBatch, Boolean.class, transaction)) {
+                    jdbc.execute("select nextval('failed_batches')"); // A sequence is not rolled back.
+                }
                 throw new NonRetryableEventException("Not this time");
             }
         }
@@ -151,7 +154,7 @@ final class ListenerScenario implements AutoCloseable {
         this.jdbc = new JdbcTemplate(new DriverManagerDataSource(database, "postgres", "postgres"));
         this.random = random;
         jdbc.execute("""
-                create table effect (listener text, tenant text, event text, transaction_id bigint default txid_current());
+                create table effect (listener text, tenant text, event text, transaction_id bigint);
                 create sequence calls;
                 create sequence failed_batches""");
         instances.add(start(FirstRelease.class, "mail", arguments -> {}));
