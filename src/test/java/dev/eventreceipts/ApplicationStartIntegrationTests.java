@@ -53,7 +53,7 @@ class ApplicationStartIntegrationTests {
             assertThat(stranger.as(generatedLogin(log)).get("/consumers").text())
                     .contains("\"items\":[]");
             assertThat(log)
-                    .contains("/event-receipts/events. Console: http://", "Contracts: none")
+                    .contains("/event-receipts/events. Console: http://localhost:", "Contracts: none")
                     .contains("Every delivery is rejected with 401", "There is no contract", TRIAL);
         }
     }

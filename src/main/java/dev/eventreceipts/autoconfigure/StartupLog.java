@@ -143,7 +143,7 @@ final class StartupLog {
 
     private String console(String baseUrl) {
         return hasConsole
-                ? baseUrl + "/console"
+                ? baseUrl.replace("//*:", "//localhost:") + "/console" // a link that a browser can open
                 : "none. It needs spring-boot-starter-thymeleaf, and event-receipts.console must not be false";
     }
 

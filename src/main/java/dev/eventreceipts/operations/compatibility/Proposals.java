@@ -31,6 +31,9 @@ import tools.jackson.databind.JsonNode;
 @Component
 public class Proposals {
 
+    /** Allowing a missing value would lose the data of a field whose new name is not similar enough to be found. */
+    private static final String IF_RENAMED = ", or @JsonAlias if the field has a new name";
+
     private final ContractRegistry contracts;
     private final ContractDraft draft;
     private final Producers producers;
@@ -64,7 +67,7 @@ public class Proposals {
 
         /** Names the package, because JetBrains' annotation of the same name is invisible at run time. */
         static JavaChange ofNullable(String component) {
-            return ofAnnotation("@Nullable", component + " (org.jspecify.annotations.Nullable)");
+            return ofAnnotation("@Nullable", component + " (org.jspecify.annotations.Nullable)" + IF_RENAMED);
         }
     }
 
@@ -207,7 +210,7 @@ public class Proposals {
                         .getNodeType()
                         .name()
                         .toLowerCase(Locale.ROOT);
-                String value = jsonType.equals("missing") ? "a missing value" : "this " + jsonType;
+                String value = jsonType.equals("missing") ? "a missing value" + IF_RENAMED : "this " + jsonType;
                 String advice = "a type or a check for %s that allows %s".formatted(field, value);
                 changes.add(new JavaChange(advice, "// Write " + advice));
             }

@@ -216,7 +216,7 @@ class PayloadChangeIntegrationTests {
 
         assertThat(awaitWarning(log, "evt_sub_checked")).contains("the constructor of Active rejects");
         assertThat(awaitWarning(log, "evt_sub_absent"))
-                .contains("write @Nullable on plan.product (org.jspecify.annotations.Nullable)");
+                .contains("write @Nullable on plan.product (org.jspecify.annotations.Nullable), or @JsonAlias if");
         assertThat(awaitWarning(log, "evt_sub_keyless"))
                 .contains("pause rejects")
                 .doesNotContain("@Nullable");

@@ -1,7 +1,7 @@
 package com.acme;
 
+import dev.eventreceipts.Receipt;
 import dev.eventreceipts.WebhookListener;
-import io.cloudevents.CloudEvent;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Service;
 import org.springframework.util.Assert;
@@ -23,7 +23,7 @@ class Stock {
     }
 
     @WebhookListener(id = "count-stock", type = "com.acme.goods.arrived")
-    void count(Goods goods, CloudEvent event) {
-        jdbc.update("insert into stock_entry values (?, ?, ?)", event.getId(), goods.article(), goods.quantity());
+    void count(Goods goods, Receipt receipt) {
+        jdbc.update("insert into stock_entry values (?, ?, ?)", receipt.eventId(), goods.article(), goods.quantity());
     }
 }
