@@ -401,7 +401,7 @@ class WebhookIntegrationTests {
      */
     private static void stopWaitingForCopies() {
         running.bean(JdbcTemplate.class).update("""
-                update event_receipts_rejection set first_seen_at = first_seen_at - interval '1' minute
+                update event_receipts_rejection set first_seen_at = current_timestamp - interval '1' minute
                 where reason = 'schema-version-not-accepted'""");
     }
 

@@ -101,11 +101,11 @@ class ReplayJobIntegrationTests {
             String replay;
             try (Connection other = lockRejection(rejections.get(4))) {
                 replay = start("{\"rejections\":%s}".formatted(ofThisTest()));
-                // With Citus, the lock is on a worker, and the coordinator only shows that it waits for the extension.
+                // With Citus, the lock is on a worker, and the coordinator only shows a query that waits for a socket.
                 await().until(() -> jdbc.queryForList("""
                                 select pg_terminate_backend(pid) from pg_stat_activity
                                 where datname = current_database() and backend_type = 'client backend' and (wait_event_type = 'Lock'
-                            or wait_event_type = 'Extension' and query_start < now() - interval '0.5 s')"""), terminated -> !terminated.isEmpty());
+                            or state = 'active' and wait_event_type = 'Client' and query_start < now() - interval '0.5 s')"""), terminated -> !terminated.isEmpty());
                 assertThat(receiver.get(replay).at("/done")).isEqualTo("0");
                 assertThat(openRejections()).hasSize(5);
                 other.rollback();
