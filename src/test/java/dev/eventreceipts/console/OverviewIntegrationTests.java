@@ -155,7 +155,7 @@ class OverviewIntegrationTests {
         // After an outage, messages are delivered long after their events have arrived.
         shop.running
                 .bean(JdbcTemplate.class)
-                .update("update event_receipts_receipt set recorded_at = recorded_at - interval '2 hours'");
+                .update("update event_receipts_receipt set recorded_at = current_timestamp - interval '2 hours'");
         assertThat(openBars("consumer=book-invoices", "delivered"))
                 .contains("evt_in_1", "evt_in_2")
                 .doesNotContain("evt_in_3");
