@@ -1,5 +1,9 @@
 package dev.eventreceipts;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import javax.sql.DataSource;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.Receiver.Response;
@@ -34,6 +38,20 @@ class ApplicationStartIntegrationTests {
         @Override
         public Validator getValidator() {
             return Validator.forInstanceOf(Void.class, (value, errors) -> {});
+        }
+    }
+
+    @EnableAutoConfiguration
+    static class TwoDatabases {
+
+        @Bean
+        DataSource orders() {
+            return new DriverManagerDataSource("jdbc:h2:mem:");
+        }
+
+        @Bean
+        DataSource reports() {
+            return new DriverManagerDataSource("jdbc:h2:mem:");
         }
     }
 
@@ -92,6 +110,15 @@ class ApplicationStartIntegrationTests {
                             "{\"rejections\": {}, \"preview\": true}");
             assertThat(preview.status()).isEqualTo(200);
         }
+    }
+
+    @Test
+    void twoDataSourcesNeedAPrimaryOne() {
+        var application = new SpringApplicationBuilder(TwoDatabases.class)
+                .properties("spring.config.name=none", "server.port=0", "logging.level.root=warn")
+.properties("logging.level.dev.eventreceipts=info");
+
+        assertThatThrownBy(application::run).hasMessageContainingAll("orders, reports", "@Primary");
     }
 
     /** Without {@code application.yaml}, which belongs to the program. */

@@ -17,28 +17,6 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 @ExtendWith(OutputCaptureExtension.class)
 class StartCheckTests {
 
-    @EnableAutoConfiguration
-    static class TwoDatabases {
-
-        @Bean
-        DataSource orders() {
-            return new DriverManagerDataSource("jdbc:h2:mem:");
-        }
-
-        @Bean
-        DataSource reports() {
-            return new DriverManagerDataSource("jdbc:h2:mem:");
-        }
-    }
-
-    @Test
-    void twoDataSourcesNeedAPrimaryOne() {
-        var application = new SpringApplicationBuilder(TwoDatabases.class)
-                .properties("spring.config.name=none", "server.port=0", "logging.level.root=warn");
-
-        assertThatThrownBy(application::run).hasMessageContainingAll("orders, reports", "@Primary");
-    }
-
     @Test
     void versionOfThisBuildIsTheNewestThatIsTested() {
         assertThat(BootVersion.current()).isEqualTo(BootVersion.NEWEST_TESTED);
