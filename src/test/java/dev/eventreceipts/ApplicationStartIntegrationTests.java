@@ -1,15 +1,13 @@
 package dev.eventreceipts;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import javax.sql.DataSource;
-import org.springframework.context.annotation.Bean;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.eventreceipts.Receiver.Response;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -19,7 +17,9 @@ import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfigur
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.http.HttpHeaders;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.validation.Validator;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
@@ -116,7 +116,7 @@ class ApplicationStartIntegrationTests {
     void twoDataSourcesNeedAPrimaryOne() {
         var application = new SpringApplicationBuilder(TwoDatabases.class)
                 .properties("spring.config.name=none", "server.port=0", "logging.level.root=warn")
-.properties("logging.level.dev.eventreceipts=info");
+                .properties("logging.level.dev.eventreceipts=info");
 
         assertThatThrownBy(application::run).hasMessageContainingAll("orders, reports", "@Primary");
     }

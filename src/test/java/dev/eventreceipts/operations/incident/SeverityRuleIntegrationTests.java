@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,6 +87,7 @@ class SeverityRuleIntegrationTests {
     }
 
     @Test
+    @Tag("slow")
     void handlerThatAlwaysThrowsPagesOnceDespiteARestart(@TempDir Path contracts) throws IOException {
         Files.writeString(contracts.resolve("orders.yaml"), "{ id: orders, types: [order], deliver-to: broken }");
         Files.writeString(contracts.resolve("pages.yaml"), """

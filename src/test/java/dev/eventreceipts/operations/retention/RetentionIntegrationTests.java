@@ -324,8 +324,7 @@ class RetentionIntegrationTests {
             receiver.binary(Receiver.newId(), Receiver.data(1, "paid"));
             jdbc.update("""
                     insert into event_receipts_outbox (receipt, consumer, target, state, retains_data)
-                    values (?, 'orders-projection@1', 'billing', 'confirmed', true)""",
-                    jdbc.queryForObject("select id from event_receipts_receipt", UUID.class));
+                    values (?, 'orders-projection@1', 'billing', 'confirmed', true)""", jdbc.queryForObject("select id from event_receipts_receipt", UUID.class));
             Instant later = Instant.now().plus(Duration.ofDays(1));
 
             var expired = database.inWriteTransaction(() -> ledger.lockExpired(Instant.EPOCH, later, later, 1));

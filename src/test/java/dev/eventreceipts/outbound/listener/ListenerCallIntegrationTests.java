@@ -141,6 +141,7 @@ class ListenerCallIntegrationTests {
     }
 
     @Test
+    @Tag("slow")
     void thirdFailureIsAnErrorWithTheException(CapturedOutput log) throws GeneralSecurityException {
         send(shared, "call.plain", "broken-thrice");
 

@@ -181,6 +181,7 @@ class PayloadChangeIntegrationTests {
     }
 
     @Test
+    @Tag("slow")
     void firstEventOfAnIncidentIsOneWarningWithWhatToWrite(CapturedOutput log) throws GeneralSecurityException {
         String version = "2025-09-30.clover";
         shared.send(subscription(UPDATED, "sub_first", version));

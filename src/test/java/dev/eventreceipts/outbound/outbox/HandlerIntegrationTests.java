@@ -116,6 +116,7 @@ class HandlerIntegrationTests {
         }
 
         @Test
+        @Tag("slow")
         void handlerThatHangsIsRolledBackAndItsEventCanBeDismissed() throws IOException {
             String held = Receiver.newId();
             String message = deliver(held, "hasty", "held");
