@@ -595,6 +595,10 @@
           <execution>
             <id>default-testCompile</id>
             <phase>process-test-classes</phase>
+            <configuration>
+              <!-- Java 17 would run the annotation processors that libraries of the tests happen to contain -->
+              <proc>none</proc>
+            </configuration>
           </execution>
           <execution>
             <!-- All warnings, and for src/main also Error Prone and NullAway, in one run that writes no classes -->

@@ -231,15 +231,15 @@ class ContractFilesTests {
 
     /** Whoever sends a contract to be checked may not read every file of this machine. */
     @Test
-    void checkedContractNamesOnlySchemasOfTheDirectory() throws IOException {
+    void checkedContractNamesOnlySchemasOfTheDirectory(@TempDir Path otherDirectory) throws IOException {
         write("order.json", "{}");
-        Path elsewhere = Files.writeString(directory.resolve("..").resolve("elsewhere.json"), "{}");
+        Path elsewhere = Files.writeString(otherDirectory.resolve("elsewhere.json"), "{}");
         write("orders.yaml", ORDERS);
         ContractFiles files = files();
         String candidate = ORDERS.replace("version: 1 }", "version: 1, schema: %s }");
 
         assertThat(parse(files, candidate.formatted("order.json")).accepts()).hasSize(1);
-        for (Object other : List.of(elsewhere, "../elsewhere.json", "none.json", "orders.yaml/..")) {
+        for (Object other : List.of(elsewhere, directory.relativize(elsewhere), "none.json", "orders.yaml/..")) {
             assertThatExceptionOfType(InvalidContractException.class)
                     .isThrownBy(() -> parse(files, candidate.formatted(other)))
                     .withMessage("line 4, column 34: schema must be the name of a .json or .avsc file in " + directory);
