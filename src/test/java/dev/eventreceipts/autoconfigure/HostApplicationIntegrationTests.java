@@ -372,6 +372,7 @@ class HostApplicationIntegrationTests {
     }
 
     @Test
+    @Tag("variant")
     void replayDoesNotDeliverAgainAfterTheTargetHasChanged() throws IOException {
         String event = deliver("moving", "order");
         awaitHandlers(event, "second");

@@ -166,6 +166,7 @@ class DatabaseIntegrationTests {
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
+    @Tag("variant")
     void migrationUserCreatesTheTablesInTheSchemaOfTheReceiver(CapturedOutput output) {
         String owner = PostgresServer.newDatabase();
         PostgresServer.execute(owner, """

@@ -302,6 +302,7 @@ class ForwardIntegrationTests {
     }
 
     @Test
+    @Tag("variant")
     void replayDoesNotDoubleAnEventThatWasRecordedAsNewForAnotherConsumer() {
         send(running, "github", "github", SECRET, Map.of("X-GitHub-Event", "push", "X-GitHub-Delivery", id), "{}");
         String conflict = sendIssue(running, SECRET, "{\"action\":\"opened\",\"number\":1}")
@@ -409,6 +410,7 @@ class ForwardIntegrationTests {
     }
 
     @Test
+    @Tag("variant")
     void startupFailsIfAnotherConsumerNeedsTheSingleEventsOfABatch() {
         var contracts = new ContractDirectory();
         contracts.write("chat", "{ id: chat, from: [line], types: [message], reads: [] }");
@@ -664,6 +666,7 @@ class ForwardIntegrationTests {
     }
 
     @Test
+    @Tag("variant")
     void startupFailsIfTheAddressIsNoUrl() {
         assertThatException()
                 .isThrownBy(() -> start(

@@ -212,6 +212,7 @@ class SharedContractsIntegrationTests {
     }
 
     @Test
+    @Tag("variant")
     void consumerThatNobodyDeclaresStaysForAWhileAndThenEnds() {
         one.declare("old", contract("old", 1));
 

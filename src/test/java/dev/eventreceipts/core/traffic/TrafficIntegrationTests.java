@@ -142,6 +142,7 @@ class TrafficIntegrationTests {
         }
 
         @Test
+        @Tag("variant")
         void checkOfAPartOfAMonthTriesOnlyThatPart() {
             deliver(5_300, n -> source, n -> "\"a\":1");
             List<OffsetDateTime> times = jdbc.queryForList(

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -142,6 +143,7 @@ class HttpIntegrationTests {
     }
 
     @Test
+    @Tag("variant")
     void http2WithoutTlsWorks() throws IOException, InterruptedException {
         try (RunningReceiver http2 =
                 RunningReceiver.start(OnH2.Database.newDatabase(), "--server.http2.enabled=true")) {

@@ -239,6 +239,7 @@ class RedeliveryIntegrationTests {
         }
 
         @Test
+        @Tag("variant")
         void givesUpAfterFiveTriesAndReportsTheEventAsMissing(CapturedOutput log) {
             String lost = miss(1).get(0);
             github.deliverTo(null);

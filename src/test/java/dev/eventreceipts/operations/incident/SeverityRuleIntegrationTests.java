@@ -20,8 +20,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -35,10 +33,18 @@ class SeverityRuleIntegrationTests {
 
     private RunningReceiver running;
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void onlyFailuresInARowAreCritical(boolean isPostgres, @TempDir Path contracts, @TempDir Path data)
-            throws IOException {
+    @Test
+    void onlyFailuresInARowAreCritical(@TempDir Path contracts) throws IOException {
+        checkRule(PostgresServer.newDatabase(), contracts);
+    }
+
+    @Test
+    @Tag("variant")
+    void onlyFailuresInARowAreCriticalOnH2(@TempDir Path contracts, @TempDir Path data) throws IOException {
+        checkRule("jdbc:h2:file:" + data.resolve("h2") + ";WRITE_DELAY=0", contracts);
+    }
+
+    private void checkRule(String database, Path contracts) throws IOException {
         String contract =
                 "{ id: %1$s, types: [%1$s], when: ['/status!=0'], reads: [{ field: status, type: integer }]%2$s }";
         Map<String, String> consumers = Map.of(
@@ -60,9 +66,7 @@ class SeverityRuleIntegrationTests {
                     request.close();
                 });
                 var receiver = RunningReceiver.start(
-                        isPostgres
-                                ? PostgresServer.newDatabase()
-                                : "jdbc:h2:file:" + data.resolve("h2") + ";WRITE_DELAY=0",
+                        database,
                         "--event-receipts.contracts=" + contracts,
                         "--event-receipts.targets.shared.url=" + target.url(),
                         "--event-receipts.targets.shared.idempotent=true",

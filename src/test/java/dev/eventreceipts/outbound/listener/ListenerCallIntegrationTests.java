@@ -134,6 +134,7 @@ class ListenerCallIntegrationTests {
     }
 
     @Test
+    @Tag("variant")
     void severalInterceptorsFailStartup() {
         assertThatThrownBy(() -> new Deployment(PostgresServer.newDatabase(), TwoInterceptors.class))
                 .rootCause()

@@ -36,6 +36,7 @@ class RoutingIntegrationTests {
 
         @ParameterizedTest
         @CsvSource({"renamed, pending, 3600", "renamed, sending, -1", "mail, pending, -1"})
+        @Tag("variant")
         void messageGoesToTheCurrentTargetOfItsConsumer(String formerTarget, String state, int dueInSeconds) {
             String message = deliverUntil("failed", "billing", "422-200");
 

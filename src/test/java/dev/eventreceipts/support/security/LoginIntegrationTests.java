@@ -220,6 +220,7 @@ class LoginIntegrationTests {
 
     /** These are the settings of the Helm chart. On Linux, 127.0.0.2 stands for the address of the pod. */
     @Test
+    @Tag("variant")
     void managementPortServesProbesAndMetricsAndNothingElse() throws IOException {
         int port = PackagedReceiver.freePort();
         try (RunningReceiver running = RunningReceiver.start(
@@ -306,6 +307,7 @@ class LoginIntegrationTests {
     }
 
     @Test
+    @Tag("variant")
     void sessionEndsWhenItsOperatorsSettingsChange() throws IOException {
         browser.logIn(console, "ada");
         String ada = browser.cookie(SESSION);
