@@ -73,8 +73,8 @@
       by default. The integration tests fill that within a minute, and then the JVM discards and recompiles code.
     -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:-UseCodeCacheFlushing -XX:+UseSerialGC -Xmn256m -XX:MetaspaceSize=512m</argLine>
-    <!-- how many classes of integration tests run at a time -->
-    <it.forks>2</it.forks>
+    <!-- how many classes of integration tests run at a time; they often wait, so three are faster than two even on two cores -->
+    <it.forks>3</it.forks>
     <!-- the profile "all" runs these tests too -->
     <excludedGroups>slow,variant</excludedGroups>
     <!-- when the static checks run; only the profiles "all" and "check" name a phase -->
@@ -791,6 +791,7 @@
       <properties>
         <check.phase>pre-integration-test</check.phase>
         <excludedGroups/>
+        <it.forks>2</it.forks>
       </properties>
       <build>
         <plugins>
@@ -832,6 +833,7 @@
         <it.test>CitusFaultTests,*IntegrationTests$OnPostgresTests</it.test>
         <!-- these read the plans of plain PostgreSQL -->
         <excludedGroups>plan</excludedGroups>
+        <it.forks>1</it.forks>
       </properties>
     </profile>
     <profile>
