@@ -73,7 +73,7 @@ final class HandlerTransaction implements TransactionSynchronization {
     synchronized Future<?> startThread(Runnable work) {
         FutureTask<Boolean> call = new FutureTask<>(work, true);
         String name = Thread.currentThread().getName() + "-handler";
-        thread = new Thread(null, call, name, /* stackSize= */ 0, /* inheritInheritableThreadLocals= */ false);
+        thread = new Thread(null, call, name, /* default stack size */ 0, /* inherits no thread-locals */ false);
         thread.setContextClassLoader(classLoader);
         thread.setDaemon(true); // A handler that hangs must not keep the JVM alive.
         thread.start();
