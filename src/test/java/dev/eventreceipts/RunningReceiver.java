@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.stream.Stream;
 import org.htmlunit.WebClient;
 import org.htmlunit.html.HtmlForm;
 import org.htmlunit.html.HtmlPage;
@@ -96,9 +95,14 @@ public final class RunningReceiver implements AutoCloseable {
         findTasksOf(className).forEach(task -> task.getTask().getRunnable().run());
     }
 
-    private Stream<ScheduledTask> findTasksOf(String className) {
-        return bean(ScheduledTaskHolder.class).getScheduledTasks().stream()
-                .filter(task -> task.toString().contains(className));
+    private List<ScheduledTask> findTasksOf(String className) {
+        List<ScheduledTask> tasks = bean(ScheduledTaskHolder.class).getScheduledTasks().stream()
+                .filter(task -> task.toString().contains(className))
+                .toList();
+        if (tasks.isEmpty()) {
+            throw new IllegalArgumentException("No class named " + className + " has a scheduled task.");
+        }
+        return tasks;
     }
 
     @Override
