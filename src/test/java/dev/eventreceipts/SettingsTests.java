@@ -60,8 +60,8 @@ class SettingsTests {
             `event-receipts.producers.a:\\n  { webhook: square, secrets: [a] }` | 2:14: event-receipts.producers.a.url is missing
             `event-receipts.producers.a:\\n  { webhook: adyen, secrets: [xy] }` | 2:31: event-receipts.producers.a.secrets must have the form {hex}
             `event-receipts.producers.a:\\n  { webhook: slack, secrets: ["${UNSET}"] }` | 2:31: event-receipts.producers.a.secrets has a placeholder
-            `event-receipts.producers.a:\\n  { webhook: slack, secrets: [4821937e5520918344] }` | 2:31: event-receipts.producers.a.secrets[0] was not read as a text: put the secret in quotes
-            `event-receipts.producers.a:\\n  { webhook: slack, secrets: 012345670123 }` | 2:30: event-receipts.producers.a.secrets was not read as a text
+            `event-receipts.producers.a:\\n  { webhook: slack, secrets: [4821937e5520918344] }` | 2:31: event-receipts.producers.a.secrets[0] was not read as a string: put the secret in quotes
+            `event-receipts.producers.a:\\n  { webhook: slack, secrets: 012345670123 }` | 2:30: event-receipts.producers.a.secrets was not read as a string
             `event-receipts.producers.a:\\n  { webhook: slack, secrets: [k,8HqZ3vLm0w] }` | 2:31: event-receipts.producers.a.secrets is easy to guess
             `event-receipts.producers.a:\\n  { webhook: meta, verify-token: "${UNSET:}" }` | 2:34: event-receipts.producers.a.verify-token has a placeholder
             `event-receipts.targets.a:\\n  { url: "http://a", idempotent: true, signing-key: "whsec_${UNSET}" }` | 2:53: event-receipts.targets.a.signing-key must be whsec_ and at least 24 bytes
@@ -102,7 +102,7 @@ class SettingsTests {
             `event-receipts.targets.forward-a:\\n  { headers: ["X-A: 8HqZ3vLm0w"] }` | 2:15: event-receipts.targets.forward-a.headers must map names
             `event-receipts.targets.forward-a:\\n  { headers: { X-A: "ä8HqZ3vLm0w" } }` | 2:21: event-receipts.targets.forward-a.headers.X-A must be one line
             `event-receipts.targets.forward-a:\\n  { headers: { X-A: "8HqZ3vLm0w ${UNSET}" } }` | 2:21: event-receipts.targets.forward-a.headers.X-A has a placeholder
-            `event-receipts.targets.forward-a:\\n  { headers: { X-A: 0123 } }` | 2:21: event-receipts.targets.forward-a.headers.x-a was not read as a text
+            `event-receipts.targets.forward-a:\\n  { headers: { X-A: 0123 } }` | 2:21: event-receipts.targets.forward-a.headers.x-a was not read as a string
             `event-receipts.targets.forward-a:\\n  { headers: { Content-Length: "1" } }` | 2:32: event-receipts.targets.forward-a.headers.Content-Length cannot be set
             """)
     void wrongSettingIsReportedWithItsPlace(String yaml, String message, CapturedOutput output) throws IOException {

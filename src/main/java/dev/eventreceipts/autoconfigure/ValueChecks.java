@@ -79,7 +79,7 @@ final class ValueChecks implements BindHandler {
         }
         // YAML reads some secrets as numbers: 0123456701 would become 21913025, and 1e999 Infinity.
         if (SECRET.matcher(key.toString()).matches() && !(value instanceof CharSequence)) {
-            throw sources.mistake(key + " was not read as a text: put the secret in quotes");
+            throw sources.mistake(key + " was not read as a string: put the secret in quotes");
         }
     }
 
@@ -109,6 +109,6 @@ final class ValueChecks implements BindHandler {
         }
         return isGroup(type)
                 ? "a group of keys"
-                : FORMATS.getOrDefault(ClassUtils.resolvePrimitiveIfNecessary(type), "a text");
+                : FORMATS.getOrDefault(ClassUtils.resolvePrimitiveIfNecessary(type), "a string");
     }
 }
