@@ -4,6 +4,7 @@ import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.outbound.outbox.MessageCounts.Group;
+import dev.eventreceipts.support.web.CappedCount;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -66,10 +67,11 @@ public class TargetReports {
                 .findFirst()
                 .orElse(null);
         Instant hourAgo = clock.instant().minus(Duration.ofHours(1));
+        CappedCount onTheWay = counts.count(target, MessageState.ON_THE_WAY);
         return new TargetStatus(
                 target,
-                outbox.isCircuitBreakerOpen(target),
-                counts.count(target, MessageState.ON_THE_WAY),
+                outbox.isCircuitBreakerOpen(target) && onTheWay.value() > 0,
+                onTheWay,
                 oldestPending,
                 counts.count(target, MessageState.NEEDS_DECISION),
                 counts.countChangedSince(target, List.of(MessageState.CONFIRMED), hourAgo),

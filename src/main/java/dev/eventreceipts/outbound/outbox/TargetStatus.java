@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * How a target is doing.
  *
  * @param circuitBreakerOpen whether this instance sends only single messages as probes, because the target is
- *     unavailable
+ *     unavailable. False if no message is on its way: the circuit breaker closes only after an attempt of its own
+ *     instance, so it stays open after another instance has delivered the backlog, or an operator has dismissed it.
  * @param onTheWay how many messages are {@code waiting}, {@code pending} or {@code sending}
  * @param since when the oldest pending message began to wait; null if there is none
  * @param needsDecision how many messages are {@code failed} or {@code uncertain}

@@ -195,6 +195,20 @@ class OutboxConsoleIntegrationTests {
                     .doesNotContain("waiting", "Retry", "do not reach");
         }
 
+        /** The circuit breaker of an instance stays open if another instance delivers the whole backlog. */
+        @Test
+        void openCircuitBreakerIsNotShownOnceNoMessageWaits() throws IOException {
+            removeMessages("serial");
+            deliverMany(5, "serial", "503");
+            await().until(() -> reports.find("serial").circuitBreakerOpen());
+
+            removeMessages("serial");
+
+            assertThat(reports.find("serial").circuitBreakerOpen()).isFalse();
+            assertThat(open("/console").asNormalizedText()).doesNotContain("circuit breaker open");
+            deliverUntil("confirmed", "serial", "200");
+        }
+
         @Test
         void uncertainEventsOfATargetThatIsNotIdempotentNeedTheirOwnDecision() throws IOException {
             removeMessages("mail");
