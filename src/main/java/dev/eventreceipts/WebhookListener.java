@@ -24,9 +24,26 @@ import java.lang.annotation.Target;
  * optional unless they have a constraint such as {@code @NotNull}. A rejected event is replayed after a corrected
  * listener has been deployed. Use {@link At} to specify where a component is found.
  *
- * <p>In addition to that parameter, or instead of it, the method may declare parameters for the {@link Receipt}, the
- * {@link io.cloudevents.CloudEvent}, and the whole body as a {@link tools.jackson.databind.JsonNode} or a
- * {@code String}. The receiver cannot check what the method reads from the body.
+ * <p><b>Methods with the same {@link #id} are one consumer</b>, with one receipt for each event and one ordering key.
+ * Add a method for each further schema version or event type:
+ *
+ * <pre>{@code
+ * @WebhookListener(id = "stock", type = "com.acme.counted")
+ * void on(Counted counted) { ... }
+ *
+ * @WebhookListener(id = "stock", type = "com.acme.counted", versions = "2")
+ * void on(CountedV2 counted) { ... }
+ * }</pre>
+ *
+ * <p>These methods must differ in {@link #type} or {@link #versions}, so that no event matches two of them, and each
+ * has its own {@link #when}. All other attributes must be equal, and so must the isolation and the timeout of
+ * {@code @Transactional}. If {@link #key} or {@link #by} names a component, each record must have it. Otherwise startup
+ * fails.
+ *
+ * <p>In addition to the parameter that Jackson reads, or instead of it, the method may declare parameters for the
+ * {@link Receipt}, the {@link io.cloudevents.CloudEvent}, and the whole body as a
+ * {@link tools.jackson.databind.JsonNode} or a {@code String}. The receiver cannot check what the method reads from the
+ * body.
  *
  * <p>A listener for Stripe may also take stripe-java's {@code Event}, or the class of the event's object. An event that
  * the SDK cannot read is then rejected and stored, and is replayed after the SDK has been upgraded.
@@ -48,7 +65,7 @@ public @interface WebhookListener {
      * The consumer's id. Receipts and pending events are stored under this id, so do not change it when you rename the
      * method. Startup fails if the method of an active consumer gets another id.
      *
-     * @return up to 200 letters, digits and the characters {@code @._-}, unique among all consumers
+     * @return up to 200 letters, digits and the characters {@code @._-}; no contract file may have the same id
      */
     String id();
 
@@ -70,8 +87,8 @@ public @interface WebhookListener {
      * The schema versions that the listener accepts. Required for a provider that sends its API version, unless the
      * method takes a class of stripe-java: then the default is what the SDK can read.
      *
-     * @return numbers, names, or patterns such as {@code 2026-*} and {@code *}; empty for version 1 and for events
-     *     without a version. If it lists anything but {@code *}, a CloudEvent must name its version
+     * @return numbers, names, or patterns such as {@code 2026-*} and {@code *}; empty for version 1. An event that
+     *     names no version is version 1
      */
     String[] versions() default {};
 

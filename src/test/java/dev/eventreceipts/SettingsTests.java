@@ -70,7 +70,7 @@ class SettingsTests {
             `event-receipts:\\n  max-event-size: big`        | 2:19: event-receipts.max-event-size must be a size, such as 256KB
             `event-receipts:\\n  max-event-size: 1`          | 2:19: event-receipts.max-event-size must be between 64KB and 64MB
             `event-receipts:\\n  require-subject: maybe`     | 2:20: event-receipts.require-subject must be true or false
-            `event-receipts:\\n  schema-version:\\n    default: v1` | 3:14: event-receipts.schema-version.default must be an integer
+            `event-receipts.targets.a:\\n  concurrency: many` | 2:16: event-receipts.targets.a.concurrency must be an integer
             `event-receipts:\\n  schema-version:\\n    pointer: version` | 3:14: event-receipts.schema-version.pointer must be a JSON Pointer, such as /schemaVersion
             `event-receipts.operators:\\n  ada: { pasword: 8HqZ3vLm0w }` | 2:19: The elements [event-receipts.operators.ada.pasword] were left unbound
             `event-receipts.operators:\\n  ada: { password: 8HqZ3vLm0w }` | 2:20: event-receipts.operators.ada.password must be a bcrypt hash

@@ -100,12 +100,18 @@ final class StartupLog {
             requirements.add("a source that matches "
                     + String.join(" or ", rules.boundary().sources()));
         }
+        if (rules.requireSchemaVersion()) {
+            requirements.add(
+                    "an integer schema version at " + rules.schemaVersion().pointer() + " in its data");
+        }
+        if (requirements.isEmpty()) {
+            return;
+        }
         if (contracts.isSample() && producers.names().isEmpty()) {
-            requirements.add("a schemaVersion in its data");
             LOG.info(
                     "The sample's strict rules apply, because there are neither contracts nor producers: an event needs {}. To receive your own events, put a contract into the directory contracts, and restart",
                     String.join(" and ", requirements));
-        } else if (!requirements.isEmpty()) {
+        } else {
             LOG.info("As configured, each CloudEvent needs {}", String.join(" and ", requirements));
         }
     }

@@ -40,7 +40,7 @@ class ContractProposal {
     /** Proposes a change of the contract, and returns the fields that the samples lack. */
     List<MissingField> proposeChange(ConsumerContract contract, List<ValidEvent> samples, Model model) {
         ValidEvent event = samples.get(0);
-        List<MissingField> missingFields = draft.findMissingFields(contract, samples);
+        List<MissingField> missingFields = draft.findMissingFields(contract.partFor(event), samples);
         model.addAttribute("missingFields", missingFields);
         proposals.proposeChange(contract, event, missingFields).ifPresent(fix -> model.addAttribute("fix", fix));
         addDifference(contract, event, missingFields, model);
@@ -56,9 +56,9 @@ class ContractProposal {
         StoredReceipt accepted = draft.lastAccepted(contract, event.type()).orElse(null);
         ValidEvent earlier = accepted == null ? null : accepted.event().toCloudEvent();
         JsonNode before = earlier == null ? MissingNode.getInstance() : earlier.json();
-        Map<JsonPointer, String> read = fieldsByPointer(contract, contract.findVersion(event));
+        Map<JsonPointer, String> read = fieldsByPointer(contract, event);
         if (earlier != null) {
-            read.putAll(fieldsByPointer(contract, contract.findVersion(earlier)));
+            read.putAll(fieldsByPointer(contract, earlier));
         }
         Set<String> missingNames = new HashSet<>();
         Map<JsonPointer, String> similar = new HashMap<>();
@@ -74,10 +74,11 @@ class ContractProposal {
                 .addAttribute("unfolded", PayloadDiff.countUnfolded(lines));
     }
 
-    /** The fields that a contract reads from a schema version, by their pointers. */
-    static Map<JsonPointer, String> fieldsByPointer(ConsumerContract contract, @Nullable AcceptedVersion version) {
+    /** The fields that a contract reads from an event, by their pointers. */
+    static Map<JsonPointer, String> fieldsByPointer(ConsumerContract contract, ValidEvent event) {
+        AcceptedVersion version = contract.findVersion(event);
         Map<JsonPointer, String> fields = new LinkedHashMap<>();
-        for (Field field : contract.reads()) {
+        for (Field field : contract.partFor(event).reads()) {
             fields.put(version == null ? field.pointer() : EventTypes.pointer(field, version), field.name());
         }
         return fields;

@@ -1,7 +1,6 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.core.cloudevent.CloudEventReader;
-import dev.eventreceipts.core.cloudevent.KnownVersions;
 import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.rejection.Rejection;
@@ -112,7 +111,7 @@ class IncidentEvents {
     }
 
     List<ValidEvent> readEvents(IncidentCause cause, Stream<Rejection> rejected) {
-        return rejected.map(rejection -> rejection.read(reader, new KnownVersions() {}))
+        return rejected.map(rejection -> reader.read(rejection.delivery()))
                 .flatMap(result -> result.events().stream().map(ReadResult.Item::event))
                 .filter(event -> event.type().equals(cause.type()))
                 .toList();

@@ -7,7 +7,7 @@ import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.StrictJson;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
-import dev.eventreceipts.core.ledger.WebhookRetries;
+import dev.eventreceipts.core.producer.Producers;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.Rejections;
@@ -46,7 +46,7 @@ class RejectionDiagnosis {
     private final Rejections rejections;
     private final DryRuns dryRuns;
     private final EventHistories histories;
-    private final WebhookRetries webhookRetries;
+    private final Producers producers;
 
     RejectionDiagnosis(
             ValidationService validation,
@@ -54,13 +54,13 @@ class RejectionDiagnosis {
             Rejections rejections,
             DryRuns dryRuns,
             EventHistories histories,
-            WebhookRetries webhookRetries) {
+            Producers producers) {
         this.validation = validation;
         this.contracts = contracts;
         this.rejections = rejections;
         this.dryRuns = dryRuns;
         this.histories = histories;
-        this.webhookRetries = webhookRetries;
+        this.producers = producers;
     }
 
     /**
@@ -133,11 +133,11 @@ class RejectionDiagnosis {
         String value = String.join(", ", input.headers(name.startsWith("content-") ? name : "ce-" + name));
         JsonNode body = StrictJson.parse(input.body());
         if ((reason == Reason.INVALID_DATA_FIELD || reason == Reason.DATA_VIOLATES_SCHEMA)
-                && validation.validate(loaded, contracts.current()) instanceof ReadResult.Valid valid) {
+                && validation.validate(loaded) instanceof ReadResult.Valid valid) {
             ValidEvent event = valid.events().get(0).event();
             Map<String, JsonPointer> pointers = new HashMap<>(Map.of(location, JsonPointer.compile(location)));
             var consumer = contracts.current().find(String.valueOf(rejection.consumer()));
-            consumer.map(contract -> ContractProposal.fieldsByPointer(contract, contract.findVersion(event)))
+            consumer.map(contract -> ContractProposal.fieldsByPointer(contract, event))
                     .ifPresent(fields -> fields.forEach((pointer, field) -> pointers.put(field, pointer)));
             value = pointers.containsKey(name)
                     ? event.json().at(pointers.get(name)).toString()
@@ -151,7 +151,7 @@ class RejectionDiagnosis {
 
     /** Names the first fields in which a webhook differs from the recorded event; null if none is known. */
     private @Nullable String describeConflict(Rejection rejection) {
-        ProviderDefinition definition = webhookRetries.findDefinition(rejection.producer());
+        ProviderDefinition definition = producers.findDefinition(rejection.producer());
         JsonNode rejected = StrictJson.parse(rejection.delivery().body());
         EventSummary event = rejection.event();
         if (definition == null || rejected == null || event.source() == null || event.id() == null) {
@@ -180,8 +180,7 @@ class RejectionDiagnosis {
 
     /** The extensions of a rejected event; empty if the input is not one valid event. */
     public Map<String, Object> extensions(Rejection rejection) {
-        List<ReadResult.Item> events =
-                validation.validate(rejection, contracts.current()).events();
+        List<ReadResult.Item> events = validation.validate(rejection).events();
         return events.size() == 1 ? events.get(0).event().extensions() : Map.of();
     }
 

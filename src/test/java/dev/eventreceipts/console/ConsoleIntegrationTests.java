@@ -77,6 +77,7 @@ class ConsoleIntegrationTests {
                 "--event-receipts.targets.parcels.url=" + target.url(),
                 "--event-receipts.targets.parcels.idempotent=true",
                 "--event-receipts.contracts=" + contracts,
+                "--event-receipts.require-schema-version=true",
                 "--server.servlet.context-path=/shop");
         receiver = running.client();
     }

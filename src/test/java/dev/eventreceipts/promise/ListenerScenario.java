@@ -11,8 +11,10 @@ import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.TenantSecrets;
 import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.provider.OutgoingWebhook;
 import dev.eventreceipts.core.provider.ProviderDefinition;
+import dev.eventreceipts.outbound.listener.StripeEvents;
 import io.cloudevents.CloudEvent;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,7 +39,9 @@ import org.springframework.transaction.support.TransactionTemplate;
 /**
  * The promise for listeners, tenants and releases. Each acknowledged event must have its effect exactly once in each
  * listener that subscribes to it. Two tenants use the same event ids, and must not affect each other. A release that
- * fails before it is ready must change nothing. The releases differ in which listeners have batches.
+ * fails before it is ready must change nothing. The releases differ in which listeners have batches, and the second
+ * release has a listener with one method for each version. Stripe sends each event in both versions, as it does during
+ * an upgrade.
  */
 final class ListenerScenario implements AutoCloseable {
 
@@ -45,6 +49,7 @@ final class ListenerScenario implements AutoCloseable {
     private static final List<String> TENANTS = List.of("acme", "globex");
     private static final String PAID = "invoice.paid";
     private static final String VOIDED = "invoice.voided";
+    private static final List<String> VERSIONS = List.of(StripeEvents.ACACIA, StripeEvents.BASIL);
     private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
 
     private record Event(String tenant, int number) {
@@ -124,10 +129,35 @@ final class ListenerScenario implements AutoCloseable {
         }
     }
 
-    static class SecondRelease extends FirstRelease {
+    static class SecondRelease extends Effects {
 
         SecondRelease(JdbcTemplate jdbc) {
             super(jdbc);
+        }
+
+        @WebhookListener(
+                id = "book",
+                from = "stripe",
+                type = {PAID, VOIDED},
+                versions = "*",
+                key = "subject")
+        void book(CloudEvent event) {
+            add("book", event);
+        }
+
+        @WebhookListener(id = "mail", from = "stripe", type = PAID, versions = "*.acacia", when = "tenant=acme")
+        void mailAcacia(CloudEvent event) {
+            mail(event, StripeEvents.ACACIA);
+        }
+
+        @WebhookListener(id = "mail", from = "stripe", type = PAID, versions = "*.basil", when = "tenant=acme")
+        void mailBasil(CloudEvent event) {
+            mail(event, StripeEvents.BASIL);
+        }
+
+        private void mail(CloudEvent event, String versionOfMethod) {
+            boolean isRightMethod = versionOfMethod.equals(event.getExtension(ValidEvent.SCHEMA_VERSION));
+            add(isRightMethod ? "mail" : "mail by the method for another version", event);
         }
 
         @WebhookListener(id = "refund", from = "stripe", type = VOIDED, versions = "*")
@@ -204,7 +234,7 @@ final class ListenerScenario implements AutoCloseable {
                 .isSameAs(crash);
     }
 
-    /** Starts a release with another listener. For a while, both releases get deliveries. */
+    /** Starts a release with another listener, and two methods for mail. For a while, both releases get deliveries. */
     void rollOutRelease(Runnable meanwhile) {
         instances.add(start(SecondRelease.class, "book", arguments -> {}));
         listeners.put("refund", event -> event.type().equals(VOIDED));
@@ -296,8 +326,8 @@ final class ListenerScenario implements AutoCloseable {
 
     private Response post(Event event, String signer) {
         String body = """
-                {"id":"%s","object":"event","type":"%s","api_version":"2025-03-31.basil","created":1750000000,
-                 "data":{"object":{"id":"in_%s"}}}""".formatted(event.id(), event.type(), event.number % 3);
+                {"id":"%s","object":"event","type":"%s","api_version":"%s","created":1750000000,
+                 "data":{"object":{"id":"in_%s"}}}""".formatted(event.id(), event.type(), pick(VERSIONS), event.number % 3);
         var request = new OutgoingWebhook(STRIPE, "https://hooks.example", Map.of(), body.getBytes(UTF_8));
         request.sign(STRIPE.keys().findSigningKey(secretOf(signer)).orElseThrow(), Instant.now());
         return pick(instances).client().post("/webhooks/stripe/" + event.tenant, request.headers(), request.body());

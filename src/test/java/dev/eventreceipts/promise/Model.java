@@ -3,6 +3,7 @@ package dev.eventreceipts.promise;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,10 +21,11 @@ final class Model {
     static final String NO_CONSUMER = "";
 
     /**
-     * An event's id, type and producer always go together. Its version and status may differ from one delivery to the
-     * next.
+     * An event's id and producer always go together. Everything else may differ from one delivery to the next.
+     *
+     * @param version 1 if the event names no version
      */
-    record Event(String id, String type, int version, String status) {}
+    record Event(String id, String type, int version, String status, int amount) {}
 
     static String producerOf(String id) {
         return id.hashCode() % 4 == 0 ? "partner" : "shop";
@@ -33,10 +35,24 @@ final class Model {
      * @param from empty for all producers
      * @param status the only one that its {@code when} lets through; null for any
      * @param versions numbers, or the pattern {@code *}
+     * @param amountField the name under which it reads the amount; null if it reads only the status
      * @param isOrdered whether it delivers to the {@link Target}, in order
      */
     record Contract(
-            Set<String> from, Set<String> types, @Nullable String status, Set<String> versions, boolean isOrdered) {}
+            Set<String> from,
+            Set<String> types,
+            @Nullable String status,
+            Set<String> versions,
+            @Nullable String amountField,
+            boolean isOrdered) {
+
+        Contract withAmountField(@Nullable String name) {
+            return new Contract(from, types, status, versions, name, isOrdered);
+        }
+    }
+
+    /** An event's type, and the values that a contract reads from the event, by the names of their fields. */
+    private record Fingerprint(String type, Map<String, Object> values) {}
 
     /** One event for one consumer. */
     record Debt(String id, String consumer) {}
@@ -53,6 +69,12 @@ final class Model {
     private final Map<Debt, Event> receipts = new HashMap<>();
     private final Set<Debt> filtered = new HashSet<>();
 
+    /** Computed with the contract that was active when the consumer read the event. A filtered event has none. */
+    private final Map<Debt, Fingerprint> fingerprints = new HashMap<>();
+
+    /** The deliveries since the last check that a consumer has not accepted. A receipt with that id is not enough. */
+    private final Set<Debt> mustBeStored = new HashSet<>();
+
     /** The receipts that were there when retention removed data. A replay may have stored the data again. */
     private final Set<Debt> mayLackData = new HashSet<>();
 
@@ -68,57 +90,48 @@ final class Model {
     /** The ids of erased events. Nothing is owed for them, until retention forgets them with the receipts. */
     private final Set<String> erased = new HashSet<>();
 
-    /** Delivers a valid event, and returns the statuses that the receiver may answer. That is nearly always one. */
-    Set<Integer> deliver(Event event) {
+    /** Delivers a valid event, and returns the status that the receiver must answer. */
+    int deliver(Event event) {
         if (erased.contains(event.id)) {
-            return Set.of(200);
+            return 200;
         }
         sent.add(event);
         List<String> consumers = consumersOf(event.type, event.id);
         if (consumers.isEmpty()) {
             owe(new Debt(event.id, NO_CONSUMER));
-            return Set.of(receipts.containsValue(event) ? 200 : 422);
+            return receipts.containsValue(event) ? 200 : 422;
         }
-        List<Integer> worstFirst = List.of(422, 409, 201, 200);
-        Set<Integer> statuses = Set.of(200);
+        int worst = 200;
         for (String consumer : consumers) {
-            Set<Integer> own = deliver(event, consumer);
-            statuses = statuses.stream()
-                    .flatMap(one -> own.stream()
-                            .map(other -> worstFirst.indexOf(one) < worstFirst.indexOf(other) ? one : other))
-                    .collect(Collectors.toSet());
+            int status = deliver(event, consumer);
+            if (status >= 400) {
+                mustBeStored.add(new Debt(event.id, consumer));
+            }
+            worst = Math.max(worst, status);
         }
-        return statuses;
+        return worst;
     }
 
-    private Set<Integer> deliver(Event event, String consumer) {
+    private int deliver(Event event, String consumer) {
         Debt debt = new Debt(event.id, consumer);
         owe(debt);
         Event recorded = receipts.get(debt);
         if (event.equals(recorded)) {
-            return Set.of(200);
+            return 200;
         }
         if (!filters(consumer, event) && !accepts(consumer, event)) {
-            return Set.of(422);
+            return 422;
         }
         if (recorded == null) {
             record(debt, event);
             if (contracts.get(consumer).isOrdered && !filtered.contains(debt)) {
                 arrivals.add(debt);
             }
-            return Set.of(201);
+            return 201;
         }
-        if (!recorded.status.equals(event.status)) {
-            return Set.of(409);
-        }
-        if (!filtered.contains(debt) && !filters(consumer, event)) {
-            return Set.of(200);
-        }
-        // There is no projection to compare, so the active contract must be able to read both events.
-        if (!accepts(consumer, recorded) || !accepts(consumer, event)) {
-            return Set.of(409);
-        }
-        return mayLackData.contains(debt) ? Set.of(200, 409) : Set.of(200);
+        boolean hasEqualFingerprint =
+                !filters(consumer, event) && computeFingerprint(consumer, event).equals(fingerprints.get(debt));
+        return hasEqualFingerprint ? 200 : 409;
     }
 
     private void record(Debt debt, Event event) {
@@ -126,7 +139,28 @@ final class Model {
         storedWithData.add(event);
         if (filters(debt.consumer, event)) {
             filtered.add(debt);
+        } else {
+            fingerprints.put(debt, computeFingerprint(debt.consumer, event));
         }
+    }
+
+    private Fingerprint computeFingerprint(String consumer, Event event) {
+        Map<String, Object> values = new HashMap<>(Map.of("status", event.status));
+        String amountField = contracts.get(consumer).amountField;
+        if (amountField != null) {
+            values.put(amountField, event.amount);
+        }
+        return new Fingerprint(event.type, values);
+    }
+
+    /** The recorded events that a consumer has read and would read again, in the same order in each run. */
+    List<Event> findReadEvents(String consumer) {
+        return receipts.entrySet().stream()
+                .filter(receipt -> receipt.getKey().consumer.equals(consumer) && !filtered.contains(receipt.getKey()))
+                .map(Map.Entry::getValue)
+                .filter(event -> !erased.contains(event.id) && reads(consumer, event))
+                .sorted(Comparator.comparing(Event::id))
+                .toList();
     }
 
     /** Delivers an event in an input that is rejected as a whole. */
@@ -160,7 +194,7 @@ final class Model {
         for (Rejection rejection : open) {
             // A rejection does not show which of the events that were sent with its id it contains.
             List<Event> variants = sent.stream()
-                    .filter(event -> rejection.ids.contains(event.id))
+                    .filter(event -> rejection.ids.contains(event.id) && event.type.equals(rejection.type))
                     .toList();
             if (rejection.isValid && !rejection.isConflict) {
                 replayFor(consumer, variants).filter(owed::contains).ifPresent(expected::add);
@@ -239,6 +273,12 @@ final class Model {
         return receipts.get(debt).status;
     }
 
+    /** The amount of an event whose data was removed. */
+    int amountOf(Debt debt) {
+        assertThat(mayLackData).as("receipts without data").contains(debt);
+        return receipts.get(debt).amount;
+    }
+
     void removeData() {
         storedWithData.clear();
         mayLackData.addAll(receipts.keySet());
@@ -251,6 +291,7 @@ final class Model {
         }
         receipts.clear();
         filtered.clear();
+        fingerprints.clear();
         erased.clear();
         mayLackData.clear();
         removeData();
@@ -270,7 +311,7 @@ final class Model {
                 assertThat(reads(debt.consumer, event))
                         .as("%s reads %s", debt.consumer, event)
                         .isTrue();
-                storedWithData.add(event);
+                record(debt, event);
             }
         });
     }
@@ -279,10 +320,14 @@ final class Model {
     void check(Map<Debt, Event> actual, Set<Debt> actuallyFiltered, List<Rejection> open) {
         assertThat(actual).as("receipts").isEqualTo(receipts);
         assertThat(actuallyFiltered).as("filtered receipts").isEqualTo(filtered);
-        Set<Debt> covered = new HashSet<>(actual.keySet());
+        Set<Debt> rejected = new HashSet<>();
         for (Rejection rejection : open) {
-            rejection.ids.forEach(id -> covered.add(new Debt(id, rejection.consumer)));
+            rejection.ids.forEach(id -> rejected.add(new Debt(id, rejection.consumer)));
         }
+        assertThat(rejected).as("open rejections").containsAll(mustBeStored);
+        mustBeStored.clear();
+        Set<Debt> covered = new HashSet<>(actual.keySet());
+        covered.addAll(rejected);
         Set<String> knownIds = covered.stream().map(Debt::id).collect(Collectors.toSet());
         assertThat(owed)
                 .as("events without a receipt, an open rejection or a decision")
@@ -291,9 +336,19 @@ final class Model {
                 .isEmpty();
     }
 
-    boolean requiresVersion(String type, String id) {
-        return consumersOf(type, id).stream()
-                .anyMatch(consumer -> !contracts.get(consumer).versions.equals(Set.of("*")));
+    /**
+     * Checks a rejection that was closed without a replay. Only a receipt with the same id and type is a correction. An
+     * event whose type had no consumer may instead have become the rejection of a new consumer.
+     */
+    void checkResolved(Rejection rejection) {
+        boolean isCorrected = receipts.values().stream()
+                .anyMatch(event -> rejection.ids.contains(event.id) && event.type.equals(rejection.type));
+        boolean hasNewConsumer = rejection.isValid
+                && rejection.consumer.equals(NO_CONSUMER)
+                && !consumersOf(rejection.type, rejection.ids.iterator().next()).isEmpty();
+        assertThat(isCorrected || hasNewConsumer)
+                .as("%s is resolved by an event of its own type", rejection)
+                .isTrue();
     }
 
     private List<String> consumersOf(String type, String id) {

@@ -18,6 +18,7 @@ import dev.eventreceipts.promise.Model.Event;
 import dev.eventreceipts.promise.Model.Rejection;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -28,10 +29,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The things that producers and operators do. Each is done to a real receiver and to the {@link Model}. */
 final class Scenario implements AutoCloseable {
@@ -41,6 +44,7 @@ final class Scenario implements AutoCloseable {
     private static final List<Integer> VERSIONS = List.of(1, 2, 3);
     private static final List<String> PRODUCERS = List.of("shop", "partner");
     private static final List<String> STATUSES = List.of("first", "changed");
+    private static final List<String> AMOUNT_FIELDS = List.of("amount", "total");
     private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
 
     /** With the object around it, this is as deep as data may be. It fits only into binary mode. */
@@ -54,6 +58,8 @@ final class Scenario implements AutoCloseable {
             new Operation(8, this::deliverBatch),
             new Operation(3, this::deliverInvalidEvent),
             new Operation(6, this::deliverInvalidBatch),
+            new Operation(5, this::deliverOtherAmountAfterFieldChange),
+            new Operation(5, this::reuseRejectedIdForOtherType),
             new Operation(16, this::changeContract),
             new Operation(22, this::replayRejection),
             new Operation(2, this::replayAllRejections),
@@ -75,14 +81,14 @@ final class Scenario implements AutoCloseable {
     private final Random random;
     private RunningReceiver running;
     private Receiver receiver;
-    private int defaultVersion = 1;
     private int deliveries;
 
     Scenario(String database, Random random) {
         this.database = database;
         this.random = random;
         // a directory without any contract is rejected
-        contracts.write("other", yaml("other", new Contract(Set.of(), Set.of("other"), null, Set.of("1"), false)));
+        contracts.write(
+                "other", yaml("other", new Contract(Set.of(), Set.of("other"), null, Set.of("1"), null, false)));
         start();
         repeat(5, this::changeContract);
     }
@@ -104,15 +110,17 @@ final class Scenario implements AutoCloseable {
                 break;
             }
         }
+        check();
+    }
+
+    private void check() {
         model.check(receipts(), filtered(), openRejections());
     }
 
-    /** Restarts the receiver with another default schema version. */
     void restart() {
         finishMessages();
         running.close();
-        defaultVersion = 3 - defaultVersion;
-        history.add("restart with default version " + defaultVersion);
+        history.add("restart");
         start();
     }
 
@@ -150,7 +158,6 @@ final class Scenario implements AutoCloseable {
         List<String> settings = new ArrayList<>(List.of(
                 "--event-receipts.contracts=" + contracts.path(),
                 "--event-receipts.require-subject=true",
-                "--event-receipts.schema-version.default=" + defaultVersion,
                 "--event-receipts.operators.ada.role=admin",
                 "--event-receipts.operators.ada.password=" + BCrypt.hashpw("secret", BCrypt.gensalt(4))));
         for (String producer : PRODUCERS) { // Its name is its token.
@@ -172,16 +179,47 @@ final class Scenario implements AutoCloseable {
     }
 
     private void deliver() {
-        Event event = randomEvent();
+        deliver(randomEvent());
+    }
+
+    private void deliver(Event event) {
         history.add("deliver " + event);
 
         Response response = producerOf(event).post("/events", headers(event), data(event));
 
+        int status = model.deliver(event);
         assertThat(response.status())
                 .as(response.text())
-                .isIn(model.deliver(event).stream()
-                        .map(status -> isAcknowledged(event) && status >= 400 ? 200 : status)
-                        .toList());
+                .isEqualTo(isAcknowledged(event) && status >= 400 ? 200 : status);
+    }
+
+    /** A contract gains or renames the field for the amount. Then a recorded id comes with another amount. */
+    private void deliverOtherAmountAfterFieldChange() {
+        List<String> consumers = model.contracts.keySet().stream()
+                .filter(consumer -> !model.findReadEvents(consumer).isEmpty())
+                .toList();
+        if (consumers.isEmpty()) {
+            return;
+        }
+        String consumer = pick(consumers);
+        Event recorded = pick(model.findReadEvents(consumer));
+        Contract contract = model.contracts.get(consumer);
+        finishMessages();
+        activate(consumer, contract.withAmountField(pickOther(AMOUNT_FIELDS, contract.amountField())));
+
+        deliver(recorded);
+        deliver(new Event(
+                recorded.id(), recorded.type(), recorded.version(), recorded.status(), recorded.amount() + 1));
+    }
+
+    /** An unrelated event has the id of a rejected one, and must not count as its correction. */
+    private void reuseRejectedIdForOtherType() {
+        pickOpenRejection().ifPresent(rejection -> {
+            String id = Collections.min(rejection.ids());
+            deliver(randomEvent(number(id), pickOther(TYPES, rejection.type())));
+            check();
+            resolve();
+        });
     }
 
     private void deliverBatch() {
@@ -192,7 +230,8 @@ final class Scenario implements AutoCloseable {
                 postBatch(events.get(0), events.stream().map(event -> json(event, Target.keyOf(event.id()))));
 
         for (int i = 0; i < events.size(); i++) {
-            assertThat(response.body().at("/items/" + i + "/status").intValue()).isIn(model.deliver(events.get(i)));
+            assertThat(response.body().at("/items/" + i + "/status").intValue())
+                    .isEqualTo(model.deliver(events.get(i)));
         }
     }
 
@@ -224,7 +263,7 @@ final class Scenario implements AutoCloseable {
                     assertThat(item.path("reason").asString()).isEqualTo("missing-subject");
                     model.storeInvalid(invalid);
                 } else {
-                    assertThat(item.path("status").intValue()).isIn(model.deliver(events.get(i)));
+                    assertThat(item.path("status").intValue()).isEqualTo(model.deliver(events.get(i)));
                 }
             }
             return;
@@ -246,17 +285,23 @@ final class Scenario implements AutoCloseable {
             history.add("remove " + consumer);
             model.contracts.remove(consumer);
             contracts.delete(consumer);
+            ContractDirectory.reload(running.bean(ContractRegistry.class));
         } else {
             Contract contract = new Contract(
                     random.nextInt(3) == 0 ? Set.of(pick(PRODUCERS)) : Set.of(),
                     pickSome(TYPES),
                     random.nextInt(3) == 0 ? pick(STATUSES) : null,
                     pickSome(List.of("1", "2", "3", "*")),
+                    random.nextBoolean() ? pick(AMOUNT_FIELDS) : null,
                     random.nextInt(4) > 0);
-            history.add("give %s the %s".formatted(consumer, contract));
-            model.contracts.put(consumer, contract);
-            contracts.write(consumer, yaml(consumer, contract));
+            activate(consumer, contract);
         }
+    }
+
+    private void activate(String consumer, Contract contract) {
+        history.add("give %s the %s".formatted(consumer, contract));
+        model.contracts.put(consumer, contract);
+        contracts.write(consumer, yaml(consumer, contract));
         ContractDirectory.reload(running.bean(ContractRegistry.class));
     }
 
@@ -347,7 +392,12 @@ final class Scenario implements AutoCloseable {
 
     private void resolve() {
         history.add("look for settled rejections");
+        List<Rejection> resolved = openRejections();
+
         running.bean(RejectionResolver.class).run();
+
+        resolved.removeAll(openRejections());
+        resolved.forEach(model::checkResolved);
     }
 
     private void removeOldData() {
@@ -366,24 +416,27 @@ final class Scenario implements AutoCloseable {
     /** One of the latest few ids, so that duplicates, conflicts and corrections are frequent. */
     private Event randomEvent() {
         int number = deliveries++ / 4 + random.nextInt(6);
-        String type = TYPES.get(number % TYPES.size());
-        int assumed = model.requiresVersion(type, "event-" + number) ? defaultVersion : 1;
-        int version = namesVersion(number) ? pick(VERSIONS) : assumed;
+        return randomEvent(number, TYPES.get(number % TYPES.size()));
+    }
+
+    private Event randomEvent(int number, String type) {
+        int version = namesVersion(number) ? pick(VERSIONS) : 1;
         String status = random.nextInt(6) == 0 ? "changed" : "first";
-        return new Event("event-" + number, type, version, status);
+        int amount = random.nextInt(6) == 0 ? 9999 : 10;
+        return new Event("event-" + number, type, version, status, amount);
     }
 
     private List<Event> randomBatch() {
         String producer = Model.producerOf(randomEvent().id());
         return Stream.generate(this::randomEvent)
                 .filter(event -> Model.producerOf(event.id()).equals(producer))
-                .filter(event -> !isDeep(number(event)))
+                .filter(event -> !isDeep(number(event.id())))
                 .limit(2 + random.nextInt(2))
                 .toList();
     }
 
-    private static int number(Event event) {
-        return Integer.parseInt(event.id().substring("event-".length()));
+    private static int number(String id) {
+        return Integer.parseInt(id.substring("event-".length()));
     }
 
     private static boolean namesVersion(int number) {
@@ -395,9 +448,10 @@ final class Scenario implements AutoCloseable {
     }
 
     private static String data(Event event) {
-        String version = namesVersion(number(event)) ? "\"schemaVersion\":%d,".formatted(event.version()) : "";
-        String items = isDeep(number(event)) ? DEEPEST : "[]";
-        return "{%s\"status\":\"%s\",\"items\":%s}".formatted(version, event.status(), items);
+        String version = namesVersion(number(event.id())) ? "\"schemaVersion\":%d,".formatted(event.version()) : "";
+        String items = isDeep(number(event.id())) ? DEEPEST : "[]";
+        return "{%s\"status\":\"%s\",\"amount\":%d,\"items\":%s}"
+                .formatted(version, event.status(), event.amount(), items);
     }
 
     private static Map<String, String> headers(Event event) {
@@ -419,6 +473,9 @@ final class Scenario implements AutoCloseable {
         List<String> versions =
                 contract.versions().stream().map("'%s'"::formatted).toList();
         String when = contract.status() == null ? "" : "/status=" + contract.status();
+        String amount = contract.amountField() == null
+                ? ""
+                : ", { field: %s, type: integer, pointer: /amount }".formatted(contract.amountField());
         String order = contract.isOrdered()
                 ? "deliver-to: %s\norder: { key: subject, mode: %s }".formatted(consumer, Target.MODES.get(consumer))
                 : "";
@@ -428,9 +485,9 @@ final class Scenario implements AutoCloseable {
                 types: %s
                 when: [%s]
                 versions: %s
-                reads: [{ field: status, type: string }]
+                reads: [{ field: status, type: string }%s]
                 %s
-                """.formatted(consumer, contract.from(), contract.types(), when, versions, order);
+                """.formatted(consumer, contract.from(), contract.types(), when, versions, amount, order);
     }
 
     private static boolean isAcknowledged(Event event) {
@@ -469,15 +526,31 @@ final class Scenario implements AutoCloseable {
         return receipt.at("/filteredBy").stringValue().equals("/status=first") ? "changed" : "first";
     }
 
+    /** By receipt id, for the events that still have their data. A projection may lack the amount. */
+    private Map<String, Integer> readAmounts() {
+        Map<String, Integer> amounts = new HashMap<>();
+        String query = """
+                select r.id, e.data from event_receipts_receipt r join event_receipts_event e on e.id = r.event
+                where e.data is not null""";
+        running.bean(JdbcTemplate.class).query(query, row -> {
+            JsonNode data = JsonMapper.shared().readTree(row.getBytes("data"));
+            amounts.put(row.getString("id"), data.required("amount").intValue());
+        });
+        return amounts;
+    }
+
     private Map<Debt, Event> receipts() {
+        Map<String, Integer> amounts = readAmounts();
         Map<Debt, Event> receipts = new HashMap<>();
         for (JsonNode receipt : readAll("/receipts?limit=200")) {
             Debt debt = toDebt(receipt);
+            Integer amount = amounts.get(receipt.at("/id").stringValue());
             Event event = new Event(
                     debt.id(),
                     receipt.at("/event/type").stringValue(),
                     receipt.at("/inputSchemaVersion").intValue(),
-                    statusOf(debt, receipt));
+                    statusOf(debt, receipt),
+                    amount == null ? model.amountOf(debt) : amount);
             receipts.put(debt, event);
         }
         return receipts;
@@ -518,6 +591,10 @@ final class Scenario implements AutoCloseable {
 
     private <T> T pick(List<T> choices) {
         return choices.get(random.nextInt(choices.size()));
+    }
+
+    private String pickOther(List<String> choices, @Nullable String excluded) {
+        return pick(choices.stream().filter(choice -> !choice.equals(excluded)).toList());
     }
 
     /** One or two. */

@@ -42,7 +42,6 @@ import org.springframework.test.context.jdbc.Sql;
             "spring.config.name=none",
             "spring.jpa.open-in-view=false",
             "logging.level.root=warn",
-            "event-receipts.schema-version.default=1",
             "event-receipts.producers.stripe.secrets[0]=${STRIPE_WEBHOOK_SECRET}",
             "event-receipts.producers.stripe.secrets[1]=${STRIPE_THIN_SECRET}",
             "event-receipts.producers.connect.webhook=stripe",

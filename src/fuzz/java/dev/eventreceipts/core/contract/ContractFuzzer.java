@@ -3,7 +3,6 @@ package dev.eventreceipts.core.contract;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.eventreceipts.Corpus;
-import dev.eventreceipts.core.cloudevent.KnownVersions;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +13,7 @@ import java.util.List;
 public final class ContractFuzzer {
 
     private static final ValidEvent EVENT = EventFuzzer.READER
-            .read(Corpus.toRequest(EventFuzzer.STRUCTURED.getBytes(UTF_8)), new KnownVersions() {})
+            .read(Corpus.toRequest(EventFuzzer.STRUCTURED.getBytes(UTF_8)))
             .events()
             .get(0)
             .event();

@@ -62,7 +62,8 @@ public final class EventFuzzer {
             new EventRules(
                     new EventRules.Boundary("all", List.of("*")),
                     false,
-                    new EventRules.SchemaVersion(JsonPointer.compile("/v"), 1L)),
+                    false,
+                    new EventRules.SchemaVersion(JsonPointer.compile("/v"))),
             Map.of());
 
     private static final String DATA = """
@@ -100,7 +101,7 @@ public final class EventFuzzer {
 
     public static void fuzzerTestOneInput(byte[] input) {
         Delivery delivery = Corpus.toRequest(input);
-        process(delivery, READER.read(delivery, CONTRACTS));
+        process(delivery, READER.read(delivery));
     }
 
     /** Does what the receiver does with a delivery before and after it is stored. */
@@ -111,10 +112,9 @@ public final class EventFuzzer {
         for (ReadResult.Item item : read.events()) {
             ValidEvent event = item.event();
             for (Verdict verdict :
-                    new Candidate.Valid(event, delivery, CONTRACTS.verdicts(event, null), CONTRACTS).verdicts()) {
+                    new Candidate.Valid(event, delivery, CONTRACTS.verdicts(event, null), CONTRACTS, null).verdicts()) {
                 if (verdict instanceof Verdict.Accepted accepted) {
                     JsonValues.sameContent(accepted.projection(), "{\"amount\":1,\"tags\":[1]}");
-                    JsonValues.sameContentInAvroAndJson(accepted.projection(), "{\"id\":\"10:00\"}");
                 }
             }
             ReceiptKind.shapeOf(event);

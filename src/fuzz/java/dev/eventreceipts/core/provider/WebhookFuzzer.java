@@ -8,7 +8,6 @@ import dev.eventreceipts.core.cloudevent.CloudEventReader;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.EventRules;
 import dev.eventreceipts.core.cloudevent.Header;
-import dev.eventreceipts.core.cloudevent.KnownVersions;
 import dev.eventreceipts.core.contract.EventFuzzer;
 import dev.eventreceipts.core.provider.KnownProvidersTests.Sample;
 import java.io.IOException;
@@ -34,7 +33,8 @@ public final class WebhookFuzzer {
     private static final EventRules RULES = new EventRules(
             new EventRules.Boundary("all", List.of("*")),
             false,
-            new EventRules.SchemaVersion(JsonPointer.compile("/v"), null));
+            false,
+            new EventRules.SchemaVersion(JsonPointer.compile("/v")));
 
     private static final List<Sample> SAMPLES = new ArrayList<>();
     private static final Map<String, ProviderDefinition> PROVIDERS = new HashMap<>();
@@ -72,7 +72,7 @@ public final class WebhookFuzzer {
         var reader = new CloudEventReader(RULES, Map.of("provider", event -> webhook.attributes("urn:a", event)));
         List<String> names = sent.headers().stream().map(Header::name).toList();
         for (Delivery event : webhook.splitter().toDeliveries("provider", request, names)) {
-            EventFuzzer.process(event, reader.read(event, new KnownVersions() {}));
+            EventFuzzer.process(event, reader.read(event));
         }
     }
 }

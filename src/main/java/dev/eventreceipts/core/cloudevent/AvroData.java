@@ -31,7 +31,7 @@ public final class AvroData {
                 : ByteBuffer.wrap(data).getInt(1);
     }
 
-    /** The {@link ValidEvent#schemaVersion} of data that begins with this schema id. */
+    /** The name of the schema version of data that begins with this schema id. */
     public static @Nullable String label(@Nullable Integer schemaId) {
         return schemaId == null ? null : "avro-id " + schemaId;
     }

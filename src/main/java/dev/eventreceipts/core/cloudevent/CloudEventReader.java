@@ -34,18 +34,10 @@ public final class CloudEventReader {
 
     private final EventRules rules;
     private final Map<String, Function<Delivery, Map<String, Object>>> webhooks;
-    private final @Nullable Long storedVersion;
 
     /** @param webhooks for each provider's producer name, the function that finds the attributes in its webhooks */
     public CloudEventReader(EventRules rules, Map<String, Function<Delivery, Map<String, Object>>> webhooks) {
-        this(rules, webhooks, null);
-    }
 
-    private CloudEventReader(
-            EventRules rules,
-            Map<String, Function<Delivery, Map<String, Object>>> webhooks,
-            @Nullable Long storedVersion) {
-        this.storedVersion = storedVersion;
         this.rules = rules;
         this.webhooks = webhooks;
     }
@@ -57,11 +49,6 @@ public final class CloudEventReader {
     /** Where an event's data has its schema version. */
     public JsonPointer schemaVersion() {
         return rules.schemaVersion().pointer();
-    }
-
-    /** A reader that gives this schema version to data that names none, whatever the settings and contracts say now. */
-    public CloudEventReader withStoredVersion(long version) {
-        return new CloudEventReader(rules, webhooks, version);
     }
 
     /**
@@ -88,7 +75,7 @@ public final class CloudEventReader {
      * Validates the attributes and finds the schema version; the package's documentation lists the steps. Invalid input
      * is a result, never an exception.
      */
-    public ReadResult read(Delivery delivery, KnownVersions versions) {
+    public ReadResult read(Delivery delivery) {
         if (delivery.isTooLarge()) {
             return new Invalid(List.of(TOO_LARGE), UNREADABLE);
         }
@@ -102,14 +89,14 @@ public final class CloudEventReader {
             return new Invalid(Reason.UNSUPPORTED_CONTENT_TYPE, "The Content-Type must be given once.", UNREADABLE);
         }
         if (contentType == null || !isEventFormat(contentType)) {
-            return readBinaryMode(delivery, contentType, versions);
+            return readBinaryMode(delivery, contentType);
         }
         String format = AttributeSyntax.parseMediaType(contentType);
         if ("application/cloudevents+json".equals(format)) {
-            return readStructuredMode(delivery, versions);
+            return readStructuredMode(delivery);
         }
         if ("application/cloudevents-batch+json".equals(format)) {
-            return readBatchedMode(delivery, versions);
+            return readBatchedMode(delivery);
         }
         return new Invalid(
                 Reason.UNSUPPORTED_CONTENT_TYPE,
@@ -133,7 +120,7 @@ public final class CloudEventReader {
                 Reason.UNSUPPORTED_CONTENT_ENCODING, "The body must be sent without a content encoding.", event);
     }
 
-    private ReadResult readBinaryMode(Delivery delivery, @Nullable String contentType, KnownVersions versions) {
+    private ReadResult readBinaryMode(Delivery delivery, @Nullable String contentType) {
         RawEvent event = readHeaders(delivery, contentType);
         if (event.isMissing("specversion") && event.isMissing("id")) {
             Invalid undeclared = findUndeclaredFormat(delivery);
@@ -141,23 +128,23 @@ public final class CloudEventReader {
                 return undeclared;
             }
         }
-        return readSingle(event, delivery, versions);
+        return readSingle(event, delivery);
     }
 
-    private ReadResult readStructuredMode(Delivery delivery, KnownVersions versions) {
+    private ReadResult readStructuredMode(Delivery delivery) {
         RawEvent event = StrictJson.parseCloudEvent(delivery.body(), CloudEventReader::readObject);
         if (event == null) {
             return malformedBody("one JSON object");
         }
-        return readSingle(event, delivery, versions);
+        return readSingle(event, delivery);
     }
 
-    private ReadResult readBatchedMode(Delivery delivery, KnownVersions versions) {
+    private ReadResult readBatchedMode(Delivery delivery) {
         List<BatchItem> events = StrictJson.parseCloudEvent(delivery.body(), CloudEventReader::readArray);
         if (events == null) {
             return malformedBody("one JSON array of objects");
         }
-        return readBatch(events, delivery, versions);
+        return readBatch(events, delivery);
     }
 
     private static Invalid malformedBody(String expected) {
@@ -197,11 +184,8 @@ public final class CloudEventReader {
         return new Invalid(List.of(violation), event.summary());
     }
 
-    private ReadResult readSingle(RawEvent raw, Delivery delivery, KnownVersions versions) {
-        String producer = delivery.producer();
-        var validator =
-                new EventValidator(rules, versions.forProducer(producer), raw, originOf(producer), storedVersion);
-        return validator.validate(delivery);
+    private ReadResult readSingle(RawEvent raw, Delivery delivery) {
+        return new EventValidator(rules, raw, originOf(delivery.producer())).validate(delivery);
     }
 
     private Origin originOf(@Nullable String producer) {
@@ -210,7 +194,7 @@ public final class CloudEventReader {
     }
 
     /** One invalid event rejects the whole batch; the location of each violation is its event's index. */
-    private ReadResult readBatch(List<BatchItem> batch, Delivery delivery, KnownVersions versions) {
+    private ReadResult readBatch(List<BatchItem> batch, Delivery delivery) {
         List<Item> items = new ArrayList<>();
         List<Violation> violations = new ArrayList<>();
         EventSummary firstInvalid = UNREADABLE;
@@ -219,7 +203,7 @@ public final class CloudEventReader {
             BatchItem item = batch.get(i);
             Delivery single =
                     Delivery.structured(delivery.producer(), item.json()).withTrace(trace);
-            ReadResult read = readSingle(item.event(), single, versions);
+            ReadResult read = readSingle(item.event(), single);
             items.addAll(read.events());
             if (read instanceof Invalid invalid) {
                 if (violations.isEmpty()) {

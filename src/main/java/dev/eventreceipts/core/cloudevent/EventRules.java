@@ -2,10 +2,8 @@ package dev.eventreceipts.core.cloudevent;
 
 import java.util.List;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
-import org.springframework.boot.context.properties.bind.Name;
 import tools.jackson.core.JsonPointer;
 
 /**
@@ -13,12 +11,14 @@ import tools.jackson.core.JsonPointer;
  *
  * @param boundary the events that belong to this receiver
  * @param requireSubject whether an event without a subject is rejected
+ * @param requireSchemaVersion whether an event is rejected unless its data is JSON with an integer schema version
  * @param schemaVersion where events name the schema version of their data
  */
 @ConfigurationProperties("event-receipts")
 public record EventRules(
         @DefaultValue Boundary boundary,
         @DefaultValue("false") boolean requireSubject,
+        @DefaultValue("false") boolean requireSchemaVersion,
         @DefaultValue SchemaVersion schemaVersion) {
 
     /**
@@ -46,17 +46,13 @@ public record EventRules(
      * Where events name the schema version of their data.
      *
      * @param pointer a JSON Pointer into the data
-     * @param defaultVersion the version of data that names none, if a consumer of its type lists specific versions.
-     *     Without it, such events are rejected
      */
     public record SchemaVersion(
-            @DefaultValue("/schemaVersion") JsonPointer pointer,
-            @Nullable @Name("default") Long defaultVersion) {}
+            @DefaultValue("/schemaVersion") JsonPointer pointer) {}
 
-    /** A provider's webhook is always inside the boundary, needs no subject, and has schema version 1 by default. */
+    /** A provider's webhook is always inside the boundary, and needs neither a subject nor a schema version. */
     EventRules forWebhooks() {
-        return new EventRules(
-                new Boundary(boundary.name, List.of("*")), false, new SchemaVersion(schemaVersion.pointer, 1L));
+        return new EventRules(new Boundary(boundary.name, List.of("*")), false, false, schemaVersion);
     }
 
     /**

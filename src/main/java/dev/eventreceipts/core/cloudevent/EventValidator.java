@@ -8,10 +8,12 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
+import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.MissingNode;
@@ -45,19 +47,13 @@ final class EventValidator {
     }
 
     private final EventRules rules;
-    private final KnownVersions versions;
     private final RawEvent raw;
     private final boolean isWebhook;
-    private final @Nullable Long storedVersion;
     private final List<Violation> violations = new ArrayList<>(0);
 
-    /** @param storedVersion in a replay, the version that the event got when it arrived */
-    EventValidator(
-            EventRules rules, KnownVersions versions, RawEvent raw, Origin origin, @Nullable Long storedVersion) {
+    EventValidator(EventRules rules, RawEvent raw, Origin origin) {
         this.isWebhook = origin == Origin.WEBHOOK;
         this.rules = isWebhook ? rules.forWebhooks() : rules;
-        this.storedVersion = storedVersion;
-        this.versions = versions;
         this.raw = raw;
     }
 
@@ -78,17 +74,14 @@ final class EventValidator {
         checkAttributeNames();
         checkBoundary(source);
 
-        Data data = readData(datacontenttype, type);
+        Data data = readData(datacontenttype);
         if (data == null) {
             if (isWebhook) {
                 putUnreadableBodyFirst();
             }
             return new ReadResult.Invalid(violations, raw.summary());
         }
-        JsonNode schemaVersion = isAvro(datacontenttype, type)
-                ? readAvroVersion(data, type, dataschema)
-                : readSchemaVersion(data.json(), type, dataschema);
-
+        JsonNode schemaVersion = isWebhook ? readProviderVersion() : readSchemaVersion(data.json());
         if (!violations.isEmpty() || id == null || source == null || type == null) {
             return new ReadResult.Invalid(violations, raw.summary());
         }
@@ -103,8 +96,7 @@ final class EventValidator {
                 extensions,
                 data.bytes(),
                 data.json(),
-                schemaVersion,
-                findDefaultVersion(type));
+                schemaVersion);
         return ReadResult.Valid.ofSingleEvent(new ReadResult.Item(event, delivery));
     }
 
@@ -224,7 +216,7 @@ final class EventValidator {
     }
 
     /** The data, or null if it cannot be read. */
-    private @Nullable Data readData(@Nullable String datacontenttype, @Nullable String type) {
+    private @Nullable Data readData(@Nullable String datacontenttype) {
         if (raw.dataProblem() != null) {
             add(Reason.MALFORMED_EVENT, raw.dataProblem());
             return null;
@@ -232,21 +224,22 @@ final class EventValidator {
         String mediaType = datacontenttype == null ? null : AttributeSyntax.parseMediaType(datacontenttype);
         if (mediaType == null) {
             // If a media type is declared, it is invalid, and readMediaType has added the violation.
-            return raw.declaresMediaType() ? null : readJsonData(type);
+            return raw.declaresMediaType() ? null : readJsonData();
         }
         boolean isJson = mediaType.endsWith("/json") || mediaType.endsWith("+json");
-        return isJson ? readJsonData(type) : readOtherData(datacontenttype, type);
+        return isJson ? readJsonData() : readOtherData();
     }
 
     /** Reads data that is declared as JSON, or that has no media type and may be JSON. */
-    private @Nullable Data readJsonData(@Nullable String type) {
+    private @Nullable Data readJsonData() {
         byte[] bytes = raw.data();
         boolean isParsed = raw.json() != null;
         if (isParsed || bytes == null || bytes.length == 0) {
             return Data.of(bytes, raw.json());
         }
         JsonNode json = isWebhook ? StrictJson.parse(bytes) : StrictJson.parseCloudEvent(bytes);
-        if (json == null && mustBeJson(type)) {
+        boolean mustBeJson = raw.declaresMediaType() || rules.requireSchemaVersion();
+        if (json == null && mustBeJson) {
             String limits = isWebhook ? StrictJson.RULES : StrictJson.RULES_OF_CLOUD_EVENTS;
             add(Reason.MALFORMED_EVENT, "The data must be one JSON value" + limits);
             return null;
@@ -254,17 +247,12 @@ final class EventValidator {
         return Data.of(bytes, json);
     }
 
-    private boolean mustBeJson(@Nullable String type) {
-        return raw.declaresMediaType() || !allowsAnyMediaType(type);
-    }
-
     /** Reads data whose declared media type is not JSON. */
-    private @Nullable Data readOtherData(@Nullable String datacontenttype, @Nullable String type) {
-        boolean isSupported = allowsAnyMediaType(type) || isAvro(datacontenttype, type);
-        if (raw.data() != null && !isSupported) {
+    private @Nullable Data readOtherData() {
+        if (raw.data() != null && rules.requireSchemaVersion()) {
             add(
                     Reason.UNSUPPORTED_CONTENT_TYPE,
-                    "The media type of the data must be JSON, because a consumer reads its fields or its schema version.");
+                    "The media type of the data must be JSON, because event-receipts.require-schema-version is set.");
             return null;
         }
         JsonNode member = raw.json();
@@ -279,98 +267,36 @@ final class EventValidator {
         return Data.of(member.stringValue().getBytes(StandardCharsets.UTF_8), null);
     }
 
-    /** An event without a valid type is rejected anyway, and no contract says that it needs a version. */
-    private boolean requiresVersion(@Nullable String type) {
-        return type != null && versions.requiresVersion(type);
-    }
-
-    /** The version of an event that names none; null if it must name one. */
-    private @Nullable Long findDefaultVersion(@Nullable String type) {
-        if (storedVersion != null) {
-            return storedVersion;
-        }
-        return requiresVersion(type) ? rules.schemaVersion().defaultVersion() : Long.valueOf(1);
-    }
-
-    private boolean allowsAnyMediaType(@Nullable String type) {
-        if (!isWebhook && !requiresVersion(type)) {
-            return true;
-        }
-        boolean isRead = type != null && versions.readsData(type);
-        return !isRead && findDefaultVersion(type) != null;
-    }
-
-    private boolean isAvro(@Nullable String datacontenttype, @Nullable String type) {
-        return AvroData.isAvro(datacontenttype) && type != null && versions.readsAvro(type);
-    }
-
-    private boolean isKnownDataschema(@Nullable String type, @Nullable String dataschema) {
-        return type != null && dataschema != null && versions.knowsDataschema(type, dataschema);
-    }
-
-    /** Only identifies the schema. The contracts decide whether they accept it, and decode the data. */
-    private @Nullable JsonNode readAvroVersion(Data data, @Nullable String type, @Nullable String dataschema) {
-        Integer id = AvroData.schemaId(data.bytes());
-        if (id != null && !isKnownDataschema(type, dataschema)) {
-            return JsonNodeFactory.instance.stringNode(AvroData.label(id));
-        }
-        if (dataschema == null) {
-            add(
-                    Reason.MISSING_SCHEMA_VERSION,
-                    "Avro data must come with a dataschema, or begin with the id of their schema.");
-        }
-        return null;
-    }
-
-    private @Nullable JsonNode readSchemaVersion(JsonNode json, @Nullable String type, @Nullable String dataschema) {
-        if (isWebhook) {
-            String version = raw.attributes()
-                    .getOrDefault(ValidEvent.SCHEMA_VERSION, "1")
-                    .toString();
-            return ValidEvent.isVersionNumber(version)
-                    ? JsonNodeFactory.instance.numberNode(Long.parseLong(version))
-                    : JsonNodeFactory.instance.stringNode(version);
-        }
-        JsonNode named = json.at(rules.schemaVersion().pointer());
-        boolean isAbsent = named.isMissingNode() || named.isNull();
-        return isAbsent ? assumeVersion(type, dataschema) : readNamedVersion(named, type);
-    }
-
-    /** Null if the {@code dataschema} identifies the version, or if the event is invalid without one. */
-    private @Nullable JsonNode assumeVersion(@Nullable String type, @Nullable String dataschema) {
-        if (isKnownDataschema(type, dataschema)) {
-            return null;
-        }
-        Long version = findDefaultVersion(type);
+    /** The version that the provider's definition has found in the webhook; null if it names none. */
+    private @Nullable JsonNode readProviderVersion() {
+        String version = Objects.toString(raw.attributes().get(ValidEvent.SCHEMA_VERSION), null);
         if (version == null) {
-            addMissingVersion("For data without one, set event-receipts.schema-version.default.");
             return null;
         }
-        return JsonNodeFactory.instance.numberNode(version);
+        return ValidEvent.isVersionNumber(version)
+                ? JsonNodeFactory.instance.numberNode(Long.parseLong(version))
+                : JsonNodeFactory.instance.stringNode(version);
     }
 
-    private @Nullable JsonNode readNamedVersion(JsonNode named, @Nullable String type) {
+    /** The version that the data names: an integer, or any other value as a string. Null if it names none. */
+    private @Nullable JsonNode readSchemaVersion(JsonNode json) {
+        JsonPointer pointer = rules.schemaVersion().pointer();
+        JsonNode named = json.at(pointer);
         JsonNode integer = named.isNumber() ? toInteger(named) : null;
         if (integer != null) {
             return integer;
         }
-        if (type == null || !requiresVersion(type)) {
-            // The contracts decide about any other value. A version is logged, so it must not quote nested data.
-            return JsonNodeFactory.instance.stringNode(named.isContainer() ? "(not a single value)" : named.asString());
+        if (rules.requireSchemaVersion()) {
+            add(
+                    Reason.MISSING_SCHEMA_VERSION,
+                    "The data must be JSON with its schema version as an integer at " + pointer
+                            + " (event-receipts.schema-version.pointer). To make it optional, set event-receipts.require-schema-version=false.");
         }
-        if (named.isString() && versions.namesVersions(type)) {
-            return named;
+        if (named.isMissingNode() || named.isNull()) {
+            return null;
         }
-        addMissingVersion("To accept a version that is a string, add it to the consumer's versions.");
-        return null;
-    }
-
-    private void addMissingVersion(String fix) {
-        String detail =
-                "A consumer of this type lists versions, so the data must be JSON with its schema version as an integer at %s (event-receipts.schema-version.pointer). %s";
-        add(
-                Reason.MISSING_SCHEMA_VERSION,
-                detail.formatted(rules.schemaVersion().pointer(), fix));
+        // A version is logged, so it must not quote nested data.
+        return JsonNodeFactory.instance.stringNode(named.isContainer() ? "(not a single value)" : named.asString());
     }
 
     /** A LongNode for {@code 1}, {@code 1.0} and {@code 1e0}; null for a fraction. */

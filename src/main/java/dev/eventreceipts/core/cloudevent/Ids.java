@@ -41,7 +41,7 @@ public final class Ids {
 
     /**
      * The id of an event with this content: type, subject, schema version and data, compared by value. Time, extensions
-     * and HTTP mode do not count.
+     * and HTTP mode do not count. Only what was sent is hashed, so no contract can change the id.
      */
     public static UUID contentId(ValidEvent event) {
         return id(event.source(), event.id(), parts -> addContent(event, event.json(), parts));
@@ -155,6 +155,28 @@ public final class Ids {
         return contentHash(id(event.source(), event.id(), parts -> addContent(event, data, parts)));
     }
 
+    /** A hash of the event's source, id, type and subject, and of a projection. It differs from that of equal data. */
+    public static long fingerprintOfProjection(ValidEvent event, JsonNode projection) {
+        return contentHash(id(
+                event.source(),
+                event.id(),
+                parts -> parts.text(event.type()).text(event.subject()).json(projection)));
+    }
+
+    /**
+     * A hash of the event's source, id, type and subject, and of its whole data.
+     *
+     * @param contentId the event's {@link #contentId}, which saves hashing its whole data a second time
+     * @param values the data, decoded if it is Avro; a missing node stands for the bytes of other data that is not JSON
+     */
+    @SuppressWarnings("ReferenceEquality") // Comparing the trees would cost as much as hashing them.
+    public static long fingerprintOfData(ValidEvent event, UUID contentId, JsonNode values) {
+        if (values == event.json() && findVersionBesideData(event) == null) {
+            return contentHash(contentId);
+        }
+        return contentHash(id(event.source(), event.id(), parts -> addValues(event, values, parts.text(null))));
+    }
+
     /**
      * The key of an event's row. Unlike the ids above, its first half is the time in microseconds, so that new rows are
      * adjacent in the index, and so are the old rows that retention deletes. Unlike a sequence, it is known before the
@@ -182,13 +204,16 @@ public final class Ids {
     }
 
     private static void addContent(ValidEvent event, JsonNode data, Fingerprint parts) {
+        addValues(event, data, parts.text(findVersionBesideData(event)));
+    }
+
+    /** What identifies the schema version outside the data: a provider's version, or else the {@code dataschema}. */
+    private static @Nullable String findVersionBesideData(ValidEvent event) {
+        return event.schemaVersion() == null ? event.dataschema() : event.attribute(ValidEvent.SCHEMA_VERSION);
+    }
+
+    private static void addValues(ValidEvent event, JsonNode data, Fingerprint parts) {
         parts.text(event.type()).text(event.subject());
-        if (event.schemaVersion() == null) {
-            // without a named version, the dataschema identifies the version
-            parts.text(event.dataschema());
-        } else {
-            parts.json(event.schemaVersion());
-        }
         addJson(data.isMissingNode() ? null : data, event.data(), parts);
     }
 

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.LongNode;
 
 /**
  * An event that has passed validation. No contract has been applied yet. All strings are as the producer wrote them.
@@ -16,10 +17,9 @@ import tools.jackson.databind.JsonNode;
  * @param extensions String, Integer or Boolean by name, in the producer's order
  * @param data the bytes of the data as received; null where the event has none
  * @param json the data as JSON; a missing node where it is not JSON or absent
- * @param schemaVersion what the data names as its schema version: an integer, or a string where a consumer of the type
- *     declares names or none lists versions; {@code avro-id 17} where Avro data begins with that schema id; null where
- *     {@code dataschema} alone identifies the version
- * @param defaultVersion the version for consumers that do not declare this {@code dataschema}; null if there is none
+ * @param schemaVersion the schema version that the event names: an integer, or any other value as a string. Null if it
+ *     names none. It then has the {@link #FIRST_VERSION}, unless a contract identifies its version by the
+ *     {@code dataschema} or an Avro id
  */
 public record ValidEvent(
         String id,
@@ -32,8 +32,10 @@ public record ValidEvent(
         Map<String, Object> extensions,
         byte @Nullable [] data,
         JsonNode json,
-        @Nullable JsonNode schemaVersion,
-        @Nullable Long defaultVersion) {
+        @Nullable JsonNode schemaVersion) {
+
+    /** The schema version of an event that names none, because few producers number their first version. */
+    public static final JsonNode FIRST_VERSION = LongNode.valueOf(1);
 
     /** The extension that holds the provider's API version in a webhook's event. */
     public static final String SCHEMA_VERSION = "schemaversion";
@@ -79,48 +81,31 @@ public record ValidEvent(
                 BEYOND_NANOSECONDS.matcher(withoutLeapSecond).replaceFirst(""));
     }
 
-    /** The schema version if the producer sent it as a string; otherwise null. */
-    public @Nullable String versionName() {
-        return versionName(schemaVersion, datacontenttype);
+    /** The schema version that the event names, or else the {@link #FIRST_VERSION}. */
+    public JsonNode versionOrFirst() {
+        return schemaVersion == null ? FIRST_VERSION : schemaVersion;
     }
 
-    /** Like {@link #versionName()}, for an event with these components. */
-    public static @Nullable String versionName(@Nullable JsonNode schemaVersion, @Nullable String datacontenttype) {
-        return schemaVersion == null || AvroData.isAvro(datacontenttype) ? null : schemaVersion.stringValue(null);
+    /** The schema version if the event names one that is not an integer; otherwise null. */
+    public @Nullable String versionName() {
+        return versionName(schemaVersion);
+    }
+
+    /** Like {@link #versionName()}, for an event with this {@link #schemaVersion}. */
+    public static @Nullable String versionName(@Nullable JsonNode schemaVersion) {
+        return schemaVersion == null ? null : schemaVersion.stringValue(null);
     }
 
     /** This event with other data, as bytes and as JSON. */
     public ValidEvent withData(byte[] bytes, JsonNode value) {
         return new ValidEvent(
-                id,
-                source,
-                type,
-                subject,
-                time,
-                dataschema,
-                datacontenttype,
-                extensions,
-                bytes,
-                value,
-                schemaVersion,
-                defaultVersion);
+                id, source, type, subject, time, dataschema, datacontenttype, extensions, bytes, value, schemaVersion);
     }
 
     /** This event with another id. */
     public ValidEvent withId(String id) {
         return new ValidEvent(
-                id,
-                source,
-                type,
-                subject,
-                time,
-                dataschema,
-                datacontenttype,
-                extensions,
-                data,
-                json,
-                schemaVersion,
-                defaultVersion);
+                id, source, type, subject, time, dataschema, datacontenttype, extensions, data, json, schemaVersion);
     }
 
     public EventSummary summary() {

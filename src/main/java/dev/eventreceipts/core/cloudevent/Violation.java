@@ -1,6 +1,7 @@
 package dev.eventreceipts.core.cloudevent;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Violation(
         String reason, String detail, @Nullable String location) {
+
+    private static final Pattern APPLICATION_CHECK =
+            Pattern.compile("(?s)(the constructor of \\S+ rejects|violates @\\S+):.*");
 
     public Violation(Reason reason, String detail) {
         this(reason.code(), detail, null);
@@ -31,5 +35,17 @@ public record Violation(
     /** This violation at a location in the body. */
     public Violation at(String pointer) {
         return new Violation(reason, detail, pointer);
+    }
+
+    /**
+     * Whether a listener's own code has rejected a value: a constraint of Bean Validation, or a record's constructor.
+     */
+    public boolean comesFromApplication() {
+        return APPLICATION_CHECK.matcher(detail).find();
+    }
+
+    /** The detail for the log, without the message of a constraint or a constructor, which may quote the payload. */
+    public String detailForLog() {
+        return APPLICATION_CHECK.matcher(detail).replaceFirst("$1.");
     }
 }

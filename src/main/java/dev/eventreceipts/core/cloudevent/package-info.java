@@ -9,10 +9,11 @@
  *   <li>{@code specversion} is {@code 1.0}.
  *   <li>All attributes are well-formed.
  *   <li>{@code source} is inside the boundary.
- *   <li>The data is readable. If a consumer of the type lists specific versions, the data names its schema version.
+ *   <li>The data is readable. With {@code require-schema-version}, it is JSON that names an integer version.
  * </ol>
  *
- * <p>After that, the contracts give their verdicts, and the ledger detects duplicates.
+ * <p>These steps depend only on the event and the settings, never on a contract. After them, the contracts give their
+ * verdicts, and the ledger detects duplicates.
  */
 @NullMarked
 package dev.eventreceipts.core.cloudevent;

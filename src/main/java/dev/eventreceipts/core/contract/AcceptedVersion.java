@@ -126,6 +126,30 @@ public record AcceptedVersion(
         return isNamed(schemaVersion) || matches(schemaVersion);
     }
 
+    /** Whether some event could have both this version and the other one. */
+    public boolean overlaps(AcceptedVersion other) {
+        String own = nameOrNumber();
+        String others = other.nameOrNumber();
+        if (!isPattern() || !other.isPattern()) {
+            return PatternMatchUtils.simpleMatch(own, others) || PatternMatchUtils.simpleMatch(others, own);
+        }
+        // A star can stand for the whole middle of the other pattern, so only the two ends can contradict each other.
+        String ownEnd = own.substring(own.lastIndexOf('*') + 1);
+        String otherEnd = others.substring(others.lastIndexOf('*') + 1);
+        int commonStart = Math.min(own.indexOf('*'), others.indexOf('*'));
+        return own.regionMatches(0, others, 0, commonStart) && (ownEnd.endsWith(otherEnd) || otherEnd.endsWith(ownEnd));
+    }
+
+    /** The version as producers name it, and as a listener lists it. */
+    public String nameOrNumber() {
+        return name == null ? Long.toString(version) : name;
+    }
+
+    /** Whether an event has a {@code dataschema}, and this version declares another one. */
+    public boolean contradicts(@Nullable String givenDataschema) {
+        return givenDataschema != null && dataschema != null && !givenDataschema.equals(dataschema);
+    }
+
     /** Whether the name is a pattern. */
     @JsonIgnore
     public boolean isPattern() {
@@ -138,8 +162,8 @@ public record AcceptedVersion(
     }
 
     /**
-     * Whether an event's schema version is exactly this version: its integer, its name, or the label that
-     * {@link ValidEvent#schemaVersion} gives its Avro schema.
+     * Whether an event's schema version is exactly this version: its integer, its name, or the
+     * {@linkplain AvroData#label label} of its Avro schema.
      */
     public boolean isNamed(JsonNode schemaVersion) {
         if (isPattern()) {

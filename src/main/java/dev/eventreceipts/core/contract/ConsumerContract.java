@@ -9,19 +9,25 @@ import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.AcceptedVersion.Adapter;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.LongNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * What one consumer accepts and reads. A YAML file, a listener and {@code forward-to} all yield this type.
+ *
+ * <p>A listener with several methods has one of the {@link #parts} for each method. Such a contract has the types and
+ * versions of all its parts, but no conditions and fields of its own; {@link #partFor} finds those for an event.
  *
  * @param id the consumer's id, part of every receipt's key
  * @param from the producers that it subscribes to; empty for all
@@ -29,10 +35,12 @@ import tools.jackson.databind.node.JsonNodeFactory;
  * @param when the conditions that an event must meet to be read and delivered; other events are filtered
  * @param resultVersion the version of the projection, at least 1
  * @param accepts the schema versions that it lists; see {@link #acceptedVersions}
- * @param reads the fields that it reads, in the order of the projection; see also {@link Contracts#comparesWholeData}
+ * @param reads the fields that it reads, in the order of the projection
  * @param order how the events of a key reach the target; null if they may overtake each other
  * @param deliverTo the name of the target that gets each recorded event; null if there is none
  * @param binding builds the record of a listener; null for other consumers
+ * @param readsBody whether a listener takes the whole body, whatever fields it declares
+ * @param parts the contract of each method of a listener that has several; otherwise empty
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ConsumerContract(
@@ -45,13 +53,17 @@ public record ConsumerContract(
         List<Field> reads,
         @Nullable Ordering order,
         @Nullable String deliverTo,
-        @JsonIgnore @Nullable Binding binding) {
+        @JsonIgnore @Nullable Binding binding,
+        @JsonIgnore boolean readsBody,
+        @JsonIgnore List<ConsumerContract> parts) {
 
     /** Followed by a producer's name, this is the name of the target that {@code forward-to} declares. */
     public static final String FORWARD_PREFIX = "forward-";
 
     private static final List<AcceptedVersion> ONLY_VERSION_1 = AcceptedVersion.fromNames(List.of("1"));
 
+    private static final String HOW_TO_ACCEPT_ALL =
+            " To accept any version, write versions: [\"*\"] in its contract, or versions = \"*\" on its listener.";
     private static final Pattern TYPE_OR_PREFIX = Pattern.compile("[^*]*+\\*?");
 
     /** @throws InvalidContractException if the contract contradicts itself */
@@ -75,7 +87,7 @@ public record ConsumerContract(
         Checks.distinct("/accepts", accepts, "/version", each -> each.hasNumber() ? each.version() : null);
         Checks.distinct("/accepts", accepts, "/name", AcceptedVersion::name);
         Checks.distinct("/reads", reads, "/field", Field::name);
-        if (order != null) {
+        if (order != null && parts.isEmpty()) {
             order.check(reads);
         }
         for (int i = 0; i < accepts.size(); i++) {
@@ -120,22 +132,113 @@ public record ConsumerContract(
                 reads,
                 order,
                 deliverTo,
-                null);
+                null,
+                false,
+                List.of());
     }
 
-    /** The listed versions. A contract that lists none accepts version 1, which its events need not name. */
+    /**
+     * The contract of a listener with these methods.
+     *
+     * @param parts at least one. They must not {@linkplain #overlaps overlap}, and must be equal in {@code id},
+     *     {@code from} and {@code order}
+     */
+    public static ConsumerContract ofParts(List<ConsumerContract> parts) {
+        ConsumerContract first = parts.get(0);
+        if (parts.size() == 1) {
+            return first;
+        }
+        List<String> types =
+                parts.stream().flatMap(part -> part.types.stream()).distinct().toList();
+        return new ConsumerContract(
+                first.id,
+                first.from,
+                types,
+                List.of(),
+                first.resultVersion,
+                versionsOf(parts),
+                List.of(),
+                first.order,
+                first.deliverTo,
+                null,
+                false,
+                List.copyOf(parts));
+    }
+
+    private static List<AcceptedVersion> versionsOf(List<ConsumerContract> parts) {
+        return parts.stream()
+                .flatMap(part -> part.acceptedVersions().stream())
+                .distinct()
+                .toList();
+    }
+
+    /** The {@link #parts}, or this contract if it has none. */
+    public List<ConsumerContract> partsOrSelf() {
+        return parts.isEmpty() ? List.of(this) : parts;
+    }
+
+    /**
+     * The part that reads an event, or this contract if it has no parts. If no part accepts the event's version, this
+     * is the last part for its type.
+     */
+    public ConsumerContract partFor(ValidEvent event) {
+        ConsumerContract found = this;
+        for (ConsumerContract part : partsFor(event.type())) {
+            found = part;
+            if (part.findVersion(event) != null) {
+                break;
+            }
+        }
+        return found;
+    }
+
+    private List<ConsumerContract> partsFor(String type) {
+        return partsOrSelf().stream().filter(part -> part.subscribesTo(type)).toList();
+    }
+
+    /** Whether both contracts subscribe to some event type, from any producers. */
+    private boolean sharesTypeWith(ConsumerContract other) {
+        return types.stream().anyMatch(other::subscribesTo)
+                || other.types.stream().anyMatch(this::subscribesTo);
+    }
+
+    /** Whether both contracts subscribe to some event type, and accept the same version of it. */
+    public boolean overlaps(ConsumerContract other) {
+        return sharesTypeWith(other) && haveCommonVersion(acceptedVersions(), other.acceptedVersions());
+    }
+
+    /**
+     * Whether both consumers get the events of some type, but accept no common version of it, so that one of them
+     * rejects each event.
+     */
+    public boolean splitsVersionsWith(ConsumerContract other) {
+        boolean sharesProducer = from.isEmpty() || other.from.isEmpty() || !Collections.disjoint(from, other.from);
+        return sharesProducer
+                && Stream.concat(types.stream(), other.types.stream())
+                        .filter(type -> subscribesTo(type) && other.subscribesTo(type))
+                        .anyMatch(type ->
+                                !haveCommonVersion(versionsOf(partsFor(type)), versionsOf(other.partsFor(type))));
+    }
+
+    private static boolean haveCommonVersion(List<AcceptedVersion> some, List<AcceptedVersion> others) {
+        return some.stream().anyMatch(version -> others.stream().anyMatch(version::overlaps));
+    }
+
+    /** The listed versions. A contract that lists none accepts version 1. */
     public List<AcceptedVersion> acceptedVersions() {
         return accepts.isEmpty() ? ONLY_VERSION_1 : accepts;
     }
 
-    /** Whether it lists specific versions, so that its events must name one. The pattern {@code *} is not specific. */
-    public boolean listsVersions() {
-        return accepts.stream().anyMatch(version -> !"*".equals(version.name()));
-    }
-
     /** This contract with other accepted versions. */
     public ConsumerContract withAccepts(List<AcceptedVersion> versions) {
-        return new ConsumerContract(id, from, types, when, resultVersion, versions, reads, order, deliverTo, binding);
+        return new ConsumerContract(
+                id, from, types, when, resultVersion, versions, reads, order, deliverTo, binding, readsBody, parts);
+    }
+
+    /** This contract, for a listener that takes the whole body. */
+    public ConsumerContract withReadsBody() {
+        return new ConsumerContract(
+                id, from, types, when, resultVersion, accepts, reads, order, deliverTo, binding, true, parts);
     }
 
     private static void checkAdapter(String place, AcceptedVersion version, Adapter adapter, List<Field> reads) {
@@ -166,7 +269,7 @@ public record ConsumerContract(
         return subscribesTo(type) && subscribesToProducer(producer);
     }
 
-    boolean subscribesToProducer(@Nullable String producer) {
+    private boolean subscribesToProducer(@Nullable String producer) {
         return from.isEmpty() || (producer != null && from.contains(producer));
     }
 
@@ -192,10 +295,15 @@ public record ConsumerContract(
     }
 
     /** Whether a verdict depends on the data. */
-    boolean readsData() {
+    private boolean readsData() {
         return !reads.isEmpty()
                 || when.stream().anyMatch(Condition::readsData)
                 || accepts.stream().anyMatch(version -> version.schema() != null);
+    }
+
+    /** Whether the consumer may use any part of the data, so that equal projections do not prove a duplicate. */
+    boolean readsWholeData() {
+        return readsBody || reads.isEmpty();
     }
 
     /**
@@ -206,7 +314,21 @@ public record ConsumerContract(
      * Schema.
      */
     public Verdict verdict(ValidEvent event) {
-        return verdict(event, when);
+        if (parts.isEmpty()) {
+            return verdict(event, when);
+        }
+        List<ConsumerContract> ofType = partsFor(event.type());
+        if (ofType.size() == 1 || findVersion(event) != null) {
+            return partFor(event).verdict(event);
+        }
+        // Any of the methods could become the model for the new version, so the event is filtered only if all of them
+        // filter it.
+        List<Verdict> filtered = ofType.stream()
+                .flatMap(part -> part.filterUnknownVersion(event, part.when).stream())
+                .toList();
+        return !filtered.isEmpty() && filtered.size() == ofType.size()
+                ? filtered.get(0)
+                : rejectVersion(event, versionsOf(ofType));
     }
 
     /** The verdict with these conditions in place of the contract's own. */
@@ -216,14 +338,22 @@ public record ConsumerContract(
         if (incompatibility != null && incompatibility.kind() == Reason.SCHEMA_VERSION_NOT_ACCEPTED) {
             return filterUnknownVersion(event, conditions).orElseGet(() -> rejected(incompatibility));
         }
-        if (accepted == null || lacksAvroSchema(accepted, event)) {
+        if (accepted == null) {
+            return filterUnknownVersion(event, conditions).orElseGet(() -> rejectVersion(event, acceptedVersions()));
+        }
+        if (event.schemaVersion() == null && accepted.contradicts(event.dataschema())) {
+            // The event counts as version 1, but its dataschema shows that it has another, unknown version.
+            return filterUnknownVersion(event, conditions).orElseGet(() -> rejected(dataschemaMismatch(accepted)));
+        }
+        if (lacksAvroSchema(accepted, event)) {
+            String detail = "%s has no Avro schema for version %s.".formatted(id, accepted.label());
             return filterUnknownVersion(event, conditions)
-                    .orElseGet(() -> rejected(Reason.SCHEMA_VERSION_NOT_ACCEPTED, explainVersions(event)));
+                    .orElseGet(() -> rejected(Reason.SCHEMA_VERSION_NOT_ACCEPTED, detail));
         }
         JsonNode data = accepted.read(event);
         if (data == null) {
             String detail = "The data do not match the Avro schema of version " + accepted.label() + ".";
-            return rejected(Reason.MALFORMED_EVENT, detail);
+            return rejected(Reason.DATA_VIOLATES_SCHEMA, detail);
         }
         long version = accepted.isPattern() ? numberOf(event, accepted.version()) : accepted.version();
         for (Condition condition : conditions) {
@@ -231,7 +361,8 @@ public record ConsumerContract(
                 String detail =
                         "%s has the condition %s, which needs JSON data with a media type such as application/json."
                                 .formatted(id, condition);
-                return rejected(Reason.MALFORMED_EVENT, detail);
+                return rejected(new Violation(
+                        Reason.MISSING_DATA_FIELD, condition.place().substring(1), detail));
             }
             if (!condition.holds(event, data)) {
                 return filtered(version, condition);
@@ -257,27 +388,41 @@ public record ConsumerContract(
                 .map(unmet -> filtered(numberOf(event, AcceptedVersion.NO_NUMBER), unmet));
     }
 
-    private String explainVersions(ValidEvent event) {
-        List<String> labels =
-                acceptedVersions().stream().map(AcceptedVersion::label).toList();
+    private Verdict rejectVersion(ValidEvent event, List<AcceptedVersion> versions) {
+        List<String> labels = versions.stream().map(AcceptedVersion::label).toList();
         String accepted = "%s accepts only schema version%s %s."
                 .formatted(id, labels.size() == 1 ? "" : "s", String.join(", ", labels));
-        JsonNode named = event.schemaVersion();
-        if (named == null || AvroData.isAvro(event.datacontenttype())) {
-            return accepted;
+        return rejected(
+                Reason.SCHEMA_VERSION_NOT_ACCEPTED,
+                accepted + " " + explainVersionOf(event) + (accepts.isEmpty() ? HOW_TO_ACCEPT_ALL : ""));
+    }
+
+    private String explainVersionOf(ValidEvent event) {
+        JsonNode version = identifyVersion(event);
+        String shown = StringUtils.truncate(version.toString());
+        if (event.schemaVersion() == null) {
+            return version.isNumber()
+                    ? "An event that names no version is version 1."
+                    : "The data has " + version.asString() + ".";
         }
-        String version = StringUtils.truncate(named.toString());
-        if (accepts.isEmpty()) {
-            return accepted
-                    + " To accept %s and any other version, write versions: [\"*\"] in its contract, or versions = \"*\" on its listener."
-                            .formatted(version);
+        if (version.isString() && ValidEvent.isVersionNumber(version.asString())) {
+            return "This event's version is the string %1$s, not a number. To accept it, write name: %1$s in a contract file, or the pattern \"%2$s*\" in a listener's versions."
+                    .formatted(shown, version.asString());
         }
-        return accepted + " To accept this event, add %s to its versions.".formatted(version);
+        return "To accept %s, add that version to its contract file, or a method for that version to its listener."
+                .formatted(shown);
+    }
+
+    Violation dataschemaMismatch(AcceptedVersion version) {
+        String detail = "For schema version %s, %s accepts only the dataschema %s."
+                .formatted(version.label(), id, version.dataschema());
+        return new Violation(Reason.DATASCHEMA_MISMATCH, detail);
     }
 
     /** See {@link Binding#findIncompatibility}. No change of this contract can make such an event readable. */
     public @Nullable Violation findIncompatibility(ValidEvent event) {
-        return binding == null ? null : binding.findIncompatibility(event.json());
+        Binding ofPart = partFor(event).binding;
+        return ofPart == null ? null : ofPart.findIncompatibility(event.json());
     }
 
     /** The value by which this contract orders an event; empty if it has no order, or does not read the event. */
@@ -297,13 +442,13 @@ public record ConsumerContract(
     }
 
     private Verdict filtered(long version, Condition unmet) {
-        return new Verdict.Accepted(id, version, resultVersion, "{}", null, null, null, unmet.toString(), null);
+        return new Verdict.Accepted(id, version, resultVersion, "{}", null, null, null, unmet.toString(), null, null);
     }
 
     /** The version of an event if it is a number. */
-    private static long numberOf(ValidEvent event, long otherwise) {
-        JsonNode named = event.schemaVersion();
-        return named != null && named.isNumber() && named.canConvertToLong() ? named.longValue() : otherwise;
+    private long numberOf(ValidEvent event, long otherwise) {
+        JsonNode version = identifyVersion(event);
+        return version.isNumber() && version.canConvertToLong() ? version.longValue() : otherwise;
     }
 
     /**
@@ -313,12 +458,15 @@ public record ConsumerContract(
      * @return null if the contract does not accept the event's version
      */
     public @Nullable AcceptedVersion findVersion(ValidEvent event) {
-        JsonNode named = event.schemaVersion();
-        if (named != null) {
-            return findVersionNamed(named);
+        if (!parts.isEmpty()) {
+            return partsFor(event.type()).stream()
+                    .map(part -> part.findVersion(event))
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .orElse(null);
         }
-        AcceptedVersion declared = event.dataschema() == null ? null : findByDataschema(event.dataschema());
-        return declared != null ? declared : findVersionNamed(assumeVersion(event));
+        AcceptedVersion declared = findByDataschema(event);
+        return declared != null ? declared : findVersionNamed(identifyVersion(event));
     }
 
     private @Nullable AcceptedVersion findVersionNamed(JsonNode version) {
@@ -329,21 +477,32 @@ public record ConsumerContract(
                 .orElse(null);
     }
 
-    /** The version of an event that names none, and whose dataschema, if any, only other consumers declare. */
-    private JsonNode assumeVersion(ValidEvent event) {
-        if (AvroData.isAvro(event.datacontenttype())) {
-            String avroId = AvroData.label(AvroData.schemaId(event.data()));
-            if (avroId != null) {
-                return JsonNodeFactory.instance.stringNode(avroId);
-            }
+    /**
+     * An event's schema version, whether or not this contract accepts it. An event that names none is version 1, unless
+     * this contract identifies versions by their {@code dataschema} or their Avro id.
+     *
+     * @return an integer, or a name as a string
+     */
+    public JsonNode identifyVersion(ValidEvent event) {
+        if (event.schemaVersion() != null) {
+            return event.schemaVersion();
         }
-        Long assumed = listsVersions() ? event.defaultVersion() : Long.valueOf(1);
-        return JsonNodeFactory.instance.numberNode(assumed);
+        AcceptedVersion declared = findByDataschema(event);
+        if (declared != null) {
+            return declared.name() == null ? LongNode.valueOf(declared.version()) : StringNode.valueOf(declared.name());
+        }
+        boolean readsAvro = AvroData.isAvro(event.datacontenttype())
+                && accepts.stream().anyMatch(version -> version.avroId() != null);
+        String avroId = readsAvro ? AvroData.label(AvroData.schemaId(event.data())) : null;
+        return avroId == null ? ValidEvent.FIRST_VERSION : StringNode.valueOf(avroId);
     }
 
-    /** The only version that declares this dataschema; null if none does, or several do. */
-    @Nullable
-    AcceptedVersion findByDataschema(String dataschema) {
+    /** The only version that declares the {@code dataschema} of an event that names no version; otherwise null. */
+    private @Nullable AcceptedVersion findByDataschema(ValidEvent event) {
+        String dataschema = event.dataschema();
+        if (dataschema == null || event.schemaVersion() != null) {
+            return null;
+        }
         List<AcceptedVersion> found = accepts.stream()
                 .filter(version -> dataschema.equals(version.dataschema()))
                 .toList();
@@ -366,7 +525,7 @@ public record ConsumerContract(
         return texts;
     }
 
-    /** The contract as the text of a YAML file. */
+    /** The contract as the text of a YAML file. A listener's contract has one YAML document for each method. */
     public String toYaml() {
         return ContractYaml.write(this);
     }

@@ -1,49 +1,22 @@
 package dev.eventreceipts.core.contract;
 
-import dev.eventreceipts.core.cloudevent.KnownVersions;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.StringJoiner;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One snapshot of all consumer contracts. A delivery, or a page of a replay, uses one snapshot throughout.
- *
- * @param bodyReaders the ids of the listeners that take the whole body, whatever fields they declare
- */
-public record Contracts(List<ConsumerContract> all, Set<String> bodyReaders) implements KnownVersions {
+/** One snapshot of all consumer contracts. A delivery, or a page of a replay, uses one snapshot throughout. */
+public record Contracts(List<ConsumerContract> all) {
 
     public Contracts {
         all = List.copyOf(all);
-        bodyReaders = Set.copyOf(bodyReaders);
-    }
-
-    public Contracts(List<ConsumerContract> all) {
-        this(all, Set.of());
-    }
-
-    /** Whether the consumer may use any part of the data, so that equal projections do not prove a duplicate. */
-    public boolean comparesWholeData(String consumer) {
-        boolean declaresNoFields =
-                find(consumer).filter(contract -> contract.reads().isEmpty()).isPresent();
-        return declaresNoFields || bodyReaders.contains(consumer);
     }
 
     /** The contract of a consumer. */
     public Optional<ConsumerContract> find(String consumer) {
         return all.stream().filter(contract -> contract.id().equals(consumer)).findFirst();
-    }
-
-    /** These contracts, with one replaced or added. */
-    public Contracts with(ConsumerContract contract) {
-        Stream<ConsumerContract> others =
-                all.stream().filter(other -> !other.id().equals(contract.id()));
-        return new Contracts(Stream.concat(others, Stream.of(contract)).toList(), bodyReaders);
     }
 
     /**
@@ -93,42 +66,5 @@ public record Contracts(List<ConsumerContract> all, Set<String> bodyReaders) imp
             }
         }
         return changes.toString();
-    }
-
-    @Override
-    public Contracts forProducer(@Nullable String producer) {
-        return new Contracts(all.stream()
-                .filter(contract -> contract.subscribesToProducer(producer))
-                .toList());
-    }
-
-    @Override
-    public boolean requiresVersion(String type) {
-        return anyOf(type, ConsumerContract::listsVersions);
-    }
-
-    @Override
-    public boolean readsData(String type) {
-        return anyOf(type, ConsumerContract::readsData);
-    }
-
-    @Override
-    public boolean namesVersions(String type) {
-        return anyOf(type, contract -> contract.accepts().stream().anyMatch(version -> version.name() != null));
-    }
-
-    @Override
-    public boolean knowsDataschema(String type, String dataschema) {
-        return anyOf(type, contract -> contract.findByDataschema(dataschema) != null);
-    }
-
-    @Override
-    public boolean readsAvro(String type) {
-        return anyOf(type, contract -> contract.accepts().stream().anyMatch(version -> version.avro() != null));
-    }
-
-    private boolean anyOf(String type, Predicate<ConsumerContract> condition) {
-        return all.stream()
-                .anyMatch(contract -> contract.subscribesTo(type) && condition.test(contract) && !contract.forwards());
     }
 }

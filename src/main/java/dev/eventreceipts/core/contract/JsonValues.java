@@ -2,17 +2,7 @@ package dev.eventreceipts.core.contract;
 
 import dev.eventreceipts.core.cloudevent.AttributeSyntax;
 import dev.eventreceipts.core.cloudevent.StrictJson;
-import java.time.Instant;
-import java.time.LocalDateTime;
-import java.time.LocalTime;
-import java.time.format.DateTimeParseException;
 import java.util.Arrays;
-import java.util.Collection;
-import java.util.List;
-import java.util.function.BiPredicate;
-import java.util.function.Function;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -23,10 +13,6 @@ public final class JsonValues {
     /** A number that was received with up to 1,000 digits may be stored with a longer exponent. */
     private static final JsonMapper MAPPER = StrictJson.mapper(
             StreamReadConstraints.builder().maxNumberLength(2_000).build());
-
-    /** The ISO 8601 forms that {@link AvroSchema} gives to times. */
-    private static final List<Function<String, Object>> TIMES =
-            List.of(Instant::parse, LocalDateTime::parse, LocalTime::parse);
 
     private JsonValues() {}
 
@@ -40,42 +26,11 @@ public final class JsonValues {
     }
 
     /**
-     * Whether two projections of one consumer agree in every field that both contain. A field in only one of them was
-     * added to or removed from the contract in between, and says nothing about the event.
+     * Whether two projections agree in every field that both contain.
      *
      * @param one the text of a JSON object, as in {@link Verdict.Accepted#projection}
      */
     public static boolean sameContent(String one, String other) {
-        return sameFields(one, other, JsonValues::same);
-    }
-
-    /**
-     * Like {@link #sameContent}, where one projection was read from Avro and the other from JSON. Avro does not
-     * preserve how a time was written, and a field that is null there counts as absent.
-     */
-    public static boolean sameContentInAvroAndJson(String one, String other) {
-        return sameFields(one, other, JsonValues::sameInAvro);
-    }
-
-    /**
-     * Whether two projections have common fields, and one has all fields of the other. They then count as read by the
-     * same contract.
-     */
-    public static boolean areComparable(String one, String other) {
-        if (one.equals(other)) {
-            return true;
-        }
-        try {
-            Collection<String> names = parse(one).propertyNames();
-            Collection<String> others = parse(other).propertyNames();
-            boolean bothHaveFields = !names.isEmpty() && !others.isEmpty();
-            return bothHaveFields && (names.containsAll(others) || others.containsAll(names));
-        } catch (NumberFormatException e) { // See sameFields.
-            return false;
-        }
-    }
-
-    private static boolean sameFields(String one, String other, BiPredicate<JsonNode, JsonNode> same) {
         if (one.equals(other)) {
             return true;
         }
@@ -84,37 +39,10 @@ public final class JsonValues {
             return parse(one)
                     .propertyStream()
                     .filter(field -> others.has(field.getKey()))
-                    .allMatch(field -> same.test(field.getValue(), others.get(field.getKey())));
+                    .allMatch(field -> same(field.getValue(), others.get(field.getKey())));
         } catch (NumberFormatException e) { // Java 17 writes 12e2147483647 with an exponent that it cannot read
             return false;
         }
-    }
-
-    static boolean sameInAvro(JsonNode one, JsonNode other) {
-        if (one.isObject() && other.isObject()) {
-            return Stream.concat(one.propertyNames().stream(), other.propertyNames().stream())
-                    .distinct()
-                    .allMatch(name -> one.hasNonNull(name)
-                            ? sameInAvro(one.path(name), other.path(name))
-                            : !other.hasNonNull(name));
-        }
-        if (one.isArray() && other.isArray()) {
-            return one.size() == other.size()
-                    && IntStream.range(0, one.size()).allMatch(i -> sameInAvro(one.path(i), other.path(i)));
-        }
-        return same(one, other)
-                || (one.isString() && other.isString() && sameTime(one.stringValue(), other.stringValue()));
-    }
-
-    private static boolean sameTime(String one, String other) {
-        for (Function<String, Object> form : TIMES) {
-            try {
-                return form.apply(one).equals(form.apply(other));
-            } catch (DateTimeParseException e) {
-                // Try the next form.
-            }
-        }
-        return false;
     }
 
     /** Whether two values have the same content: {@code 10}, {@code 10.0} and {@code 1e1} do. */

@@ -49,7 +49,8 @@ public record Ordering(
         Checks.require(
                 names.contains(key) || ATTRIBUTE_NAME.matcher(key).matches(),
                 "/order/key",
-                "must be subject, the name of an extension, or one of the fields that the consumer reads: " + names);
+                "must be subject, the name of an extension, or one of the fields that the consumer reads: " + names
+                        + ". For a nested value, add such a field with its pointer (in a record, a component with @At)");
         Checks.require(
                 by == null || names.contains(by),
                 "/order/by",

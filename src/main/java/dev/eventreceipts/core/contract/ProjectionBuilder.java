@@ -40,7 +40,10 @@ final class ProjectionBuilder {
 
     Verdict build(ValidEvent event) {
         String consumer = contract.id();
-        checkDataschema(event.dataschema());
+        if (accepted.contradicts(event.dataschema())) {
+            violations.add(contract.dataschemaMismatch(accepted));
+        }
+
         if (AcceptedVersion.hasOtherMediaType(event, data)) {
             contract.reads().forEach(this::rejectAsNotJson);
         } else {
@@ -67,16 +70,9 @@ final class ProjectionBuilder {
                 contract.deliverTo(),
                 key,
                 null,
+                new Verdict.ReadValues(
+                        contract.readsWholeData() ? data : result.projection(), contract.readsWholeData()),
                 result.value());
-    }
-
-    private void checkDataschema(@Nullable String given) {
-        String expected = accepted.dataschema();
-        if (given != null && expected != null && !given.equals(expected)) {
-            String detail = "For schema version %s, %s accepts only the dataschema %s."
-                    .formatted(accepted.label(), contract.id(), expected);
-            violations.add(new Violation(Reason.DATASCHEMA_MISMATCH, detail));
-        }
     }
 
     /** Null if the contract has no order, or if there are violations, because a key may need any of the fields. */

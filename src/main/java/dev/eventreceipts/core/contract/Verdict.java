@@ -3,6 +3,7 @@ package dev.eventreceipts.core.contract;
 import dev.eventreceipts.core.cloudevent.Violation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** What one consumer's contract says about an event. */
 public sealed interface Verdict {
@@ -22,6 +23,7 @@ public sealed interface Verdict {
      * @param key the event's ordering key; null if the contract has no order
      * @param filteredBy the condition of the contract's {@code when} that the event does not meet; null if it meets
      *     all. A filtered event gets a receipt with an empty projection, and no message
+     * @param readValues what the receipt's fingerprint covers; null if the event is filtered
      * @param value the listener's record; null if the consumer has none
      */
     record Accepted(
@@ -33,6 +35,7 @@ public sealed interface Verdict {
             @Nullable String deliverTo,
             Ordering.@Nullable Key key,
             @Nullable String filteredBy,
+            @Nullable ReadValues readValues,
             @Nullable Object value)
             implements Verdict {
 
@@ -40,6 +43,14 @@ public sealed interface Verdict {
             return filteredBy != null;
         }
     }
+
+    /**
+     * All that a consumer can read of an event's data.
+     *
+     * @param values the projection, or the whole data
+     * @param isWholeData whether the consumer declares no fields, or takes the body
+     */
+    record ReadValues(JsonNode values, boolean isWholeData) {}
 
     /**
      * The contract does not cover the event.

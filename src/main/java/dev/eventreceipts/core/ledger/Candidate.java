@@ -1,6 +1,7 @@
 package dev.eventreceipts.core.ledger;
 
 import dev.eventreceipts.core.cloudevent.Delivery;
+import dev.eventreceipts.core.cloudevent.Fingerprint;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.TraceContext;
@@ -11,13 +12,16 @@ import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.rejection.NewRejection;
 import dev.eventreceipts.core.rejection.RejectionDetails;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event, or an invalid delivery, that waits to be recorded. The constructors compute the {@link Ids}, so that the
- * request threads do the hashing instead of the writer thread.
+ * An event, or an invalid delivery, that waits to be recorded. The constructors compute the {@link Ids} and the
+ * fingerprints, so that the request threads do the hashing instead of the writer thread.
  */
 public sealed interface Candidate {
 
@@ -33,19 +37,17 @@ public sealed interface Candidate {
     /** If a tombstone with any of these ids exists, the candidate was erased and must not be stored again. */
     List<UUID> tombstoneIds();
 
-    /**
-     * The rejection that stores this candidate's delivery.
-     *
-     * @param provider null unless the producer is a provider
-     */
-    NewRejection toRejection(RejectionDetails details, Instant seenAt, @Nullable ProviderDefinition provider);
+    /** The rejection that stores this candidate's delivery. */
+    NewRejection toRejection(RejectionDetails details, Instant seenAt);
 
     /**
      * A valid event.
      *
      * @param verdicts the verdict of each consumer that subscribes to the event's type; empty if none does
      * @param contracts the snapshot that has given the verdicts
+     * @param provider the definition of the event's producer; null unless that is a provider
      * @param receiptIds for each verdict, the id that its consumer's receipt has or would have
+     * @param fingerprints see {@link DuplicateRule}
      * @param arrivedAt in a replay, when the event was first delivered; null for a delivery
      */
     record Valid(
@@ -53,37 +55,93 @@ public sealed interface Candidate {
             Delivery delivery,
             List<Verdict> verdicts,
             Contracts contracts,
+            @Nullable ProviderDefinition provider,
             UUID contentId,
             List<UUID> receiptIds,
+            DuplicateRule.Fingerprints fingerprints,
             @Nullable Instant arrivedAt)
             implements Candidate {
 
-        public Valid(ValidEvent event, Delivery delivery, List<Verdict> verdicts, Contracts contracts) {
+        public Valid(
+                ValidEvent event,
+                Delivery delivery,
+                List<Verdict> verdicts,
+                Contracts contracts,
+                @Nullable ProviderDefinition provider) {
+            this(event, delivery, List.copyOf(verdicts), contracts, provider, Ids.contentId(event), null);
+        }
+
+        private Valid(
+                ValidEvent event,
+                Delivery delivery,
+                List<Verdict> verdicts,
+                Contracts contracts,
+                @Nullable ProviderDefinition provider,
+                UUID contentId,
+                @Nullable Instant arrivedAt) {
             this(
                     event,
                     delivery,
-                    List.copyOf(verdicts),
+                    verdicts,
                     contracts,
-                    Ids.contentId(event),
+                    provider,
+                    contentId,
                     receiptIds(event, verdicts),
-                    null);
+                    DuplicateRule.computeFingerprints(event, contentId, verdicts, provider),
+                    arrivedAt);
         }
 
         @Override
         public Valid withTrace(@Nullable TraceContext trace) {
-            return new Valid(event, delivery.withTrace(trace), verdicts, contracts, contentId, receiptIds, arrivedAt);
+            return new Valid(
+                    event,
+                    delivery.withTrace(trace),
+                    verdicts,
+                    contracts,
+                    provider,
+                    contentId,
+                    receiptIds,
+                    fingerprints,
+                    arrivedAt);
         }
 
         /** This event for a replay. A consumer that orders events by arrival sorts it by its first delivery. */
         public Valid withArrival(Instant firstDelivered) {
-            return new Valid(event, delivery, verdicts, contracts, contentId, receiptIds, firstDelivered);
+            return new Valid(
+                    event,
+                    delivery,
+                    verdicts,
+                    contracts,
+                    provider,
+                    contentId,
+                    receiptIds,
+                    fingerprints,
+                    firstDelivered);
         }
 
-        /** This event with another {@code id} attribute, and therefore with other receipt ids. */
-        Valid withId(String id) {
+        /**
+         * Gives a webhook a unique id, so that an identity conflict can be recorded as a new event: the provider's id,
+         * a tilde, and a hash that is the same in all retries.
+         */
+        public Valid withUniqueId() {
+            Fingerprint parts = new Fingerprint().text(String.valueOf(fingerprints.ofWebhook()));
+            Objects.requireNonNull(provider).stableExtensions().forEach(name -> parts.text(event.attribute(name)));
+            return withId(event.id() + "~" + HexFormat.of().formatHex(parts.digest(), 0, 8));
+        }
+
+        /** The reverse of {@link #withUniqueId}. Returns any other event unchanged. */
+        public Valid withOriginalId() {
+            int tilde = event.id().lastIndexOf('~');
+            if (tilde < 1 || provider == null) {
+                return this;
+            }
+            Valid original = withId(event.id().substring(0, tilde));
+            return original.withUniqueId().event.id().equals(event.id()) ? original : this;
+        }
+
+        private Valid withId(String id) {
             ValidEvent other = event.withId(id);
-            return new Valid(
-                    other, delivery, verdicts, contracts, Ids.contentId(other), receiptIds(other, verdicts), arrivedAt);
+            return new Valid(other, delivery, verdicts, contracts, provider, Ids.contentId(other), arrivedAt);
         }
 
         private static List<UUID> receiptIds(ValidEvent event, List<Verdict> verdicts) {
@@ -106,9 +164,30 @@ public sealed interface Candidate {
         }
 
         @Override
+        public NewRejection toRejection(RejectionDetails details, Instant seenAt) {
+            return toRejection(details, seenAt, delivery, consumers());
+        }
+
+        /**
+         * The rejection of this event in a replay.
+         *
+         * @param input the delivery to store
+         * @param offeredTo see {@link NewRejection#offeredTo}
+         */
         public NewRejection toRejection(
-                RejectionDetails details, Instant seenAt, @Nullable ProviderDefinition provider) {
-            return NewRejection.fromValid(event, delivery, details, consumers(), seenAt, provider);
+                RejectionDetails details, Instant seenAt, Delivery input, List<String> offeredTo) {
+            UUID id = NewRejection.idOf(event, input.producer(), details, provider);
+            return new NewRejection(
+                    id, details, event.summary(), versionFor(details.consumer()), input, offeredTo, seenAt);
+        }
+
+        /** The event's schema version, as a consumer's contract identifies it. */
+        String versionFor(@Nullable String consumer) {
+            return Optional.ofNullable(consumer)
+                    .flatMap(contracts::find)
+                    .map(contract -> contract.identifyVersion(event))
+                    .orElse(event.versionOrFirst())
+                    .asString();
         }
 
         /** The consumers that have given a verdict. */
@@ -166,8 +245,7 @@ public sealed interface Candidate {
         }
 
         @Override
-        public NewRejection toRejection(
-                RejectionDetails details, Instant seenAt, @Nullable ProviderDefinition provider) {
+        public NewRejection toRejection(RejectionDetails details, Instant seenAt) {
             return new NewRejection(rejectionId, details, result.event(), null, delivery, List.of(), seenAt);
         }
 

@@ -94,7 +94,8 @@ final class Decisions {
             } else if (receipt != null && countsAsDuplicate(event, receipt, verdict)) {
                 entries.add(duplicate(event, receipt));
             } else if (verdict instanceof Verdict.Rejected rejected) {
-                rejections.add(toRejection(rejected));
+                rejections.add(new RejectionDetails(
+                        DeliveryState.CONTRACT_UPDATE_REQUIRED, verdict.consumer(), rejected.violations()));
             } else {
                 rejections.add(new RejectionDetails(DeliveryState.REJECTED, verdict.consumer(), List.of(CONFLICT)));
             }
@@ -111,12 +112,6 @@ final class Decisions {
     private boolean isNowRejected(Candidate.Valid event, KnownReceipt receipt, Verdict verdict) {
         boolean isReplay = deliveredAt == null;
         return isReplay && receipt.hasFiltered(event) && verdict instanceof Verdict.Rejected;
-    }
-
-    private static RejectionDetails toRejection(Verdict.Rejected verdict) {
-        boolean isMalformed = verdict.violations().get(0).kind() == Reason.MALFORMED_EVENT;
-        DeliveryState state = isMalformed ? DeliveryState.REJECTED : DeliveryState.CONTRACT_UPDATE_REQUIRED;
-        return new RejectionDetails(state, verdict.consumer(), verdict.violations());
     }
 
     /** A recorded event stays a duplicate, even if no consumer subscribes to its type any more. */

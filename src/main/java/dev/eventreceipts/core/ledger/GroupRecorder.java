@@ -3,7 +3,6 @@ package dev.eventreceipts.core.ledger;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.ReceiptTable.Filtered;
-import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.rejection.NewRejection;
 import dev.eventreceipts.core.rejection.RejectionDetails;
 import dev.eventreceipts.core.rejection.RejectionStore;
@@ -50,7 +49,6 @@ final class GroupRecorder {
     private final RejectionStore rejections;
     private final MessageTable messages;
     private final TrafficCounter traffic;
-    private final WebhookRetries webhookRetries;
 
     /**
      * The candidate whose claim has won, by receipt id. This outlives a failed call, whose claims may have been
@@ -70,15 +68,13 @@ final class GroupRecorder {
             ReceiptTable receipts,
             RejectionStore rejections,
             MessageTable messages,
-            TrafficCounter traffic,
-            WebhookRetries webhookRetries) {
+            TrafficCounter traffic) {
         this.writer = writer;
         this.now = now;
         this.receipts = receipts;
         this.rejections = rejections;
         this.messages = messages;
         this.traffic = traffic;
-        this.webhookRetries = webhookRetries;
     }
 
     /** Records what producers have sent, and returns the outcome of each candidate, in the same order. */
@@ -113,9 +109,7 @@ final class GroupRecorder {
         KnownReceipts known = findForReplay(events);
         Map<UUID, NewReceipt> missing = proposeForReplay(events, known);
         missing.putAll(proposeReplacements(events, known));
-        missing.values()
-                .forEach(receipt ->
-                        known.addNew(receipt.asRecorded(timeOf(receipt.candidate()), null), receipt.event()));
+        missing.values().forEach(receipt -> known.add(receipt.asRecorded(timeOf(receipt.candidate()), null)));
 
         Decisions decisions = Decisions.forReplay(known, Map.of());
         return events.stream()
@@ -145,7 +139,7 @@ final class GroupRecorder {
                 .filter(Candidate.Valid.class::isInstance)
                 .map(Candidate.Valid.class::cast)
                 .toList();
-        KnownReceipts known = newKnownReceipts(events);
+        KnownReceipts known = new KnownReceipts(events);
         boolean areAllValid = events.size() == group.size();
         if (areAllValid && events.stream().allMatch(Candidate.Valid::isAcceptedByOnlyConsumer)) {
             claimWithoutSearch(events, known);
@@ -169,7 +163,7 @@ final class GroupRecorder {
         proposed.keySet().removeIf(known::exists);
         if (!proposed.isEmpty()) {
             findForDeliveries(events, events, known);
-            receipts.forEach(writer, proposed.keySet(), known::addStored);
+            receipts.forEach(writer, proposed.keySet(), known::add);
         }
     }
 
@@ -181,7 +175,7 @@ final class GroupRecorder {
             }
             claim(proposed.values(), List.of(), known);
             proposed.keySet().removeIf(known::exists);
-            receipts.forEach(writer, proposed.keySet(), known::addStored);
+            receipts.forEach(writer, proposed.keySet(), known::add);
             proposed.keySet().removeIf(known::exists);
         }
     }
@@ -202,7 +196,7 @@ final class GroupRecorder {
             if (won.contains(receipt.id())) {
                 winners.put(receipt.id(), receipt.candidate());
                 String messageState = receipt.message() == null ? null : messages.initialState(receipt.message());
-                known.addNew(receipt.asRecorded(timeOf(receipt.candidate()), messageState), receipt.event());
+                known.add(receipt.asRecorded(timeOf(receipt.candidate()), messageState));
             }
         }
     }
@@ -233,7 +227,7 @@ final class GroupRecorder {
         kinds.putAll(traffic.register(writer, actualKinds, now));
         traffic.uncount(writer, locked.stream().map(Filtered::kind).toList());
         receipts.replaceFiltered(writer, won, receipt -> kindOf(receipt.id()).id());
-        receipts.forEach(writer, proposed.keySet(), known::addStored);
+        receipts.forEach(writer, proposed.keySet(), known::add);
     }
 
     /** Stores the rejected inputs. Returns the same outcomes, with the id of each rejection. */
@@ -258,10 +252,8 @@ final class GroupRecorder {
         if (outcome.erased()) {
             return List.of();
         }
-        ProviderDefinition provider =
-                webhookRetries.findDefinition(candidate.delivery().producer());
         return outcome.rejections().stream()
-                .map(details -> candidate.toRejection(details, seenAt, provider))
+                .map(details -> candidate.toRejection(details, seenAt))
                 .toList();
     }
 
@@ -279,7 +271,7 @@ final class GroupRecorder {
     }
 
     private KnownReceipts findForReplay(List<Candidate.Valid> events) {
-        KnownReceipts known = newKnownReceipts(events);
+        KnownReceipts known = new KnownReceipts(events);
         findErased(withConsumers(events), Candidate.Valid::tombstoneIdsForReplay, known);
         findReceipts(events, known);
         return known;
@@ -296,7 +288,7 @@ final class GroupRecorder {
     }
 
     private void findReceipts(List<Candidate.Valid> events, KnownReceipts known) {
-        receipts.forEach(writer, receipts.findReceiptIdsOfEvents(writer, contentIdsOf(events)), known::addStored);
+        receipts.forEach(writer, receipts.findReceiptIdsOfEvents(writer, contentIdsOf(events)), known::add);
     }
 
     private Map<UUID, NewReceipt> proposeForDeliveries(List<Candidate.Valid> events, KnownReceipts known) {
@@ -366,10 +358,6 @@ final class GroupRecorder {
             }
         }
         return Ids.eventKey(timeOf(event), event.contentHash());
-    }
-
-    private KnownReceipts newKnownReceipts(List<Candidate.Valid> events) {
-        return new KnownReceipts(events, eventKey -> receipts.findEvent(writer, eventKey), webhookRetries);
     }
 
     private Map<UUID, RegisteredKind> kindsOfNewReceipts(List<Outcome> outcomes) {

@@ -112,9 +112,11 @@ final class GroupWriter {
             afterCommit(outcomes, recorder);
             return outcomes.get(0);
         } catch (DataIntegrityViolationException e) {
-            return candidate instanceof Candidate.Invalid invalid
-                    ? new Outcome(invalid.result())
-                    : reject((Candidate.Valid) candidate, UNSTORABLE, recorder);
+            if (!(candidate instanceof Candidate.Valid event)) {
+                // Not even the rejection can be stored, so the delivery must not be acknowledged.
+                throw e;
+            }
+            return reject(event, UNSTORABLE, recorder);
         } catch (DataAccessException | TransactionException e) { // This is not the event's fault.
             throw e;
         } catch (RuntimeException | StackOverflowError e) {

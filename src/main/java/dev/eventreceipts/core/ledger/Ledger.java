@@ -46,14 +46,13 @@ public class Ledger implements AutoCloseable {
     private final RejectionStore rejections;
     private final MessageTable messages;
     private final TrafficCounter traffic;
-    private final WebhookRetries webhookRetries;
     private final GroupCommit groupCommit;
 
     /** Published after the commit when new outbox messages of these consumers wait for their targets. */
     public record MessagesRecorded(Set<String> consumers) {}
 
-    /** Which consumer has recorded a receipt, and when. */
-    public record Recording(UUID receipt, String consumer, Instant at) {
+    /** Which consumer has recorded a receipt, for which type of event, and when. */
+    public record Recording(UUID receipt, String consumer, String type, Instant at) {
 
         /**
          * Whether the receipt was recorded after a rejection of the same source and id, and so may correct it.
@@ -72,7 +71,6 @@ public class Ledger implements AutoCloseable {
             RejectionStore rejections,
             MessageTable messages,
             TrafficCounter traffic,
-            WebhookRetries webhookRetries,
             ApplicationEventPublisher publisher,
             VitalThreads threads) {
         this.database = database;
@@ -81,7 +79,6 @@ public class Ledger implements AutoCloseable {
         this.rejections = rejections;
         this.messages = messages;
         this.traffic = traffic;
-        this.webhookRetries = webhookRetries;
         SqlWriter deliveries = database.deliveries();
         GroupWriter writer = new GroupWriter(
                 deliveries,
@@ -180,7 +177,7 @@ public class Ledger implements AutoCloseable {
     }
 
     private GroupRecorder newRecorder(SqlWriter writer) {
-        return new GroupRecorder(writer, clock.instant(), receipts, rejections, messages, traffic, webhookRetries);
+        return new GroupRecorder(writer, clock.instant(), receipts, rejections, messages, traffic);
     }
 
     /** Omits messages whose data has been removed, because they would fail and block their ordering keys. */

@@ -9,15 +9,11 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
@@ -31,23 +27,18 @@ import org.springframework.stereotype.Component;
 @Component
 public class LedgerRetention {
 
-    /** The {@code projection_hash} of an erased receipt. It is null while the receipt has its projection. */
-    private static final long ERASED = 0;
-
     private final SqlWriter writer;
     private final JdbcClient jdbc;
     private final ReceiptTable receipts;
     private final MessageTable messages;
-    private final WebhookRetries webhookRetries;
 
     public record OldReceipt(UUID id, Instant recordedAt, UUID eventKey) {}
 
-    LedgerRetention(Database database, ReceiptTable receipts, MessageTable messages, WebhookRetries webhookRetries) {
+    LedgerRetention(Database database, ReceiptTable receipts, MessageTable messages) {
         this.writer = database.shared();
         this.jdbc = JdbcClient.create(writer.jdbc());
         this.receipts = receipts;
         this.messages = messages;
-        this.webhookRetries = webhookRetries;
     }
 
     /** Events that were recorded up to this time have lost their data, unless an outbox message still needs it. */
@@ -111,52 +102,33 @@ public class LedgerRetention {
                 writer, some.stream().map(OldReceipt::id).toList());
     }
 
+    /** Like {@link #expireData}, but removes the fingerprints too. Tombstones recognize duplicates instead. */
+    public List<UUID> eraseData(List<OldReceipt> some) {
+        List<UUID> all = expireData(some);
+        jdbc.sql("update event_receipts_receipt set fingerprint = null where id = any(?)")
+                .param(SqlValues.ids(all))
+                .update();
+        return all;
+    }
+
     /**
-     * Removes the data of these receipts' events because they have expired. Each receipt gets a hash instead, by which
-     * it still recognises a duplicate.
+     * Removes the data, subject, extensions and request of these receipts' events, and all consumers' projections of
+     * them.
      *
-     * @return the ids of all receipts of these events
+     * @return the ids of all receipts of these events. They keep their hashes, and so still recognize duplicates
      */
     public List<UUID> expireData(List<OldReceipt> some) {
-        return removeData(
-                some,
-                receipt -> receipt.projectionHash() != null
-                        ? Optional.empty()
-                        : webhookRetries
-                                .hashForRetention(receipt, () -> receipts.findEvent(writer, receipt.eventKey()))
-                                .or(receipt::hashForRetention));
-    }
-
-    /** Like {@link #expireData}, but leaves no hash of the projections. Tombstones recognise duplicates instead. */
-    public List<UUID> eraseData(List<OldReceipt> some) {
-        return removeData(some, receipt -> Optional.of(ERASED));
-    }
-
-    /**
-     * Removes the data, subject, extensions and request of the events, and all consumers' projections of them.
-     *
-     * @param newHash returns the hash that replaces a receipt's projection; empty to leave the receipt unchanged
-     */
-    private List<UUID> removeData(List<OldReceipt> some, Function<KnownReceipt, Optional<Long>> newHash) {
         Set<UUID> eventKeys = some.stream().map(OldReceipt::eventKey).collect(Collectors.toSet());
         receipts.lockEventRows(writer, some.stream().map(OldReceipt::id).toList());
-        List<UUID> all = new ArrayList<>();
-        Map<UUID, Long> hashes = new HashMap<>();
-        receipts.forEach(writer, findReceiptsOfSameEvents(some), receipt -> {
-            if (eventKeys.contains(receipt.eventKey())) {
-                all.add(receipt.id());
-                newHash.apply(receipt).ifPresent(hash -> hashes.put(receipt.id(), hash));
-            }
-        });
+        List<UUID> all = findReceiptsOfSameRows(some);
         jdbc.sql("""
                 update event_receipts_event
                 set data = null, subject = null, extensions = null, request = null, traceparent = null, tracestate = null,
                     data_removed = true
                 where id = any(?)""").param(SqlValues.ids(eventKeys)).update();
         writer.update(
-                new Rows<>("event_receipts_receipt", hashes.keySet(), "id", id -> id)
-                        .column("projection_hash", Long.class, hashes::get),
-                "projection = '{}', adaptations = null, projection_hash = %s");
+                new Rows<>("event_receipts_receipt", all, "id", id -> id),
+                "projection = '{}', adaptations = null, projection_removed = true");
         return all;
     }
 

@@ -54,6 +54,11 @@ record NewReceipt(
     }
 
     @Nullable
+    Long fingerprint() {
+        return candidate.fingerprints().of(verdict.consumer());
+    }
+
+    @Nullable
     String extensionsAsJson() {
         return event().extensions().isEmpty() ? null : JsonMapper.shared().writeValueAsString(event().extensions());
     }
@@ -98,6 +103,6 @@ record NewReceipt(
                 null,
                 false);
         boolean hasRequest = candidate.delivery().request() != null;
-        return new KnownReceipt(view, eventKey, event.datacontenttype(), extensionsAsJson(), hasRequest, false, null);
+        return new KnownReceipt(view, eventKey, extensionsAsJson(), hasRequest, false, false, fingerprint());
     }
 }

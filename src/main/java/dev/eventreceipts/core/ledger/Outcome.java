@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
-import tools.jackson.databind.JsonNode;
 
 /**
  * The result of recording one event.
@@ -72,16 +71,16 @@ public record Outcome(EventSummary event, List<Entry> receipts, List<RejectionDe
 
     /** Returns an application event for each stored rejection of this outcome, which must be the candidate's. */
     public List<RejectionStored> storedRejections(Candidate candidate) {
-        JsonNode version =
-                candidate instanceof Candidate.Valid valid ? valid.event().schemaVersion() : null;
         List<RejectionStored> stored = new ArrayList<>();
         for (RejectionDetails details : rejections) {
             if (details.rejectionId() != null) {
+                String version =
+                        candidate instanceof Candidate.Valid valid ? valid.versionFor(details.consumer()) : null;
                 RejectionCause cause = new RejectionCause(
                         details.reason(),
                         details.consumer(),
                         candidate.delivery().producer(),
-                        version == null ? null : version.asString(),
+                        version,
                         event.type());
                 stored.add(new RejectionStored(details.rejectionId(), details, cause));
             }

@@ -20,7 +20,6 @@ import java.time.OffsetDateTime;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -38,8 +37,7 @@ class ReceiptTable {
     /** What {@link #readView} reads of a receipt {@code r} and its event {@code e}, except {@code message_state}. */
     static final String VIEW_COLUMNS = """
             r.id, r.consumer, r.schema_version, r.result_version, r.projection, r.adaptations, r.filtered_by, r.recorded_at,
-            r.duplicates, r.last_duplicate_at, r.input_differed, e.source, e.event_id, e.type, e.subject, e.datacontenttype,
-            e.producer, coalesce(e.arrived_at, e.received_at) as arrived_at, e.schema_version as named_version""";
+            r.duplicates, r.last_duplicate_at, r.input_differed, e.source, e.event_id, e.type, e.subject, e.producer, coalesce(e.arrived_at, e.received_at) as arrived_at, e.schema_version as named_version""";
 
     private static final String RECEIPTS = "event_receipts_receipt";
     private static final String EVENTS = "event_receipts_event";
@@ -56,7 +54,7 @@ class ReceiptTable {
         this.messages = messages;
         this.selectByIds =
                 """
-                select %s, r.event, r.projection_hash, e.data_removed, e.extensions, %s as message_state,
+                select %s, r.event, r.fingerprint, r.projection_removed, e.data_removed, e.extensions, %s as message_state,
                        e.request is not null as has_request
                 from event_receipts_receipt r join %s e on e.id = r.event
                 where r.id = any(?)""".formatted(VIEW_COLUMNS, messages.stateSql("r.id"), dialect.tableForJoin(EVENTS, "r.event"));
@@ -138,7 +136,8 @@ class ReceiptTable {
                 .column("result_version", Integer.class, row -> row.verdict().resultVersion())
                 .column("projection", String.class, row -> row.verdict().projection())
                 .column("adaptations", String.class, row -> row.verdict().adaptations())
-                .column("filtered_by", String.class, row -> row.verdict().filteredBy());
+                .column("filtered_by", String.class, row -> row.verdict().filteredBy())
+                .column("fingerprint", Long.class, NewReceipt::fingerprint);
     }
 
     /** A receipt of a filtered event that the caller's transaction has locked. */
@@ -157,7 +156,7 @@ class ReceiptTable {
         writer.update(
                 withVerdicts(receipts, kind),
                 "kind = %s, schema_version = %s, result_version = %s, projection = %s, adaptations = %s, filtered_by = %s,"
-                        + " projection_hash = null");
+                        + " fingerprint = %s, projection_removed = false");
     }
 
     /** Restores data that retention has removed. The receipt gets a new time, so that the data expire again. */
@@ -216,16 +215,6 @@ class ReceiptTable {
         writer.jdbc().queryForList(lock, UUID.class, SqlValues.ids(eventKeys));
     }
 
-    /** The event with this key; empty if retention has removed it or its data. */
-    Optional<ValidEvent> findEvent(SqlWriter writer, UUID eventKey) {
-        String select = """
-                select event_id, source, type, subject, event_time, dataschema, datacontenttype, extensions,
-                    data, data_is_json, schema_version
-                from event_receipts_event where id = ? and not data_removed""";
-        return writer.jdbc().query(select, (row, number) -> readEvent(row), eventKey).stream()
-                .findFirst();
-    }
-
     void countDuplicates(SqlWriter writer, Collection<DuplicateCount> counts, Instant now) {
         Rows<DuplicateCount> rows = new Rows<>(RECEIPTS, counts, "id", DuplicateCount::receiptId)
                 .time("last_duplicate_at", now)
@@ -271,31 +260,19 @@ class ReceiptTable {
         if (ids.isEmpty()) {
             return List.of();
         }
+        String select = """
+                select r.id, r.consumer, e.type, r.recorded_at
+                from event_receipts_receipt r join %s e on e.id = r.event
+                where r.id = any(?)""".formatted(dialect.tableForJoin(EVENTS, "r.event"));
         return writer.jdbc()
                 .query(
-                        "select id, consumer, recorded_at from event_receipts_receipt where id = any(?)",
+                        select,
                         (row, number) -> new Recording(
                                 row.getObject("id", UUID.class),
                                 row.getString("consumer"),
+                                row.getString("type"),
                                 SqlValues.readInstant(row, "recorded_at")),
                         SqlValues.ids(ids));
-    }
-
-    private static ValidEvent readEvent(ResultSet row) throws SQLException {
-        byte[] data = row.getBytes("data");
-        return new ValidEvent(
-                row.getString("event_id"),
-                row.getString("source"),
-                row.getString("type"),
-                row.getString("subject"),
-                row.getString("event_time"),
-                row.getString("dataschema"),
-                row.getString("datacontenttype"),
-                RecordedEvent.parseExtensions(row.getString("extensions")),
-                data,
-                RecordedEvent.parseData(data, row.getBoolean("data_is_json")),
-                RecordedEvent.parseVersion(row.getString("schema_version")),
-                null);
     }
 
     static ReceiptView readView(ResultSet row) throws SQLException {
@@ -306,8 +283,7 @@ class ReceiptTable {
                 row.getObject("id", UUID.class),
                 row.getString("consumer"),
                 row.getLong("schema_version"),
-                ValidEvent.versionName(
-                        RecordedEvent.parseVersion(row.getString("named_version")), row.getString("datacontenttype")),
+                ValidEvent.versionName(RecordedEvent.parseVersion(row.getString("named_version"))),
                 row.getInt("result_version"),
                 row.getString("projection"),
                 row.getString("adaptations"),
@@ -326,10 +302,10 @@ class ReceiptTable {
         return new KnownReceipt(
                 readView(row),
                 row.getObject("event", UUID.class),
-                row.getString("datacontenttype"),
                 row.getString("extensions"),
                 row.getBoolean("has_request"),
                 row.getBoolean("data_removed"),
-                row.getObject("projection_hash", Long.class));
+                row.getBoolean("projection_removed"),
+                row.getObject("fingerprint", Long.class));
     }
 }

@@ -181,7 +181,7 @@ public class RecordedEvent implements Sized {
         return extensions == null ? "{}" : extensions;
     }
 
-    /** The schema version in the data, an integer or a string; null if {@code dataschema} determines the version. */
+    /** The schema version that the event names, an integer or a string; null if it names none. */
     @JsonProperty
     @JsonRawValue
     public @Nullable String schemaVersion() {
@@ -190,7 +190,7 @@ public class RecordedEvent implements Sized {
 
     /** See {@link ValidEvent#versionName()}. */
     public @Nullable String versionName() {
-        return ValidEvent.versionName(parseVersion(schemaVersion), datacontenttype);
+        return ValidEvent.versionName(parseVersion(schemaVersion));
     }
 
     /** The data as received; null where the event has none or it was removed. */
@@ -279,15 +279,14 @@ public class RecordedEvent implements Sized {
                 parseExtensions(extensions),
                 data,
                 parseData(data, dataIsJson),
-                parseVersion(schemaVersion),
-                null);
+                parseVersion(schemaVersion));
     }
 
     static Map<String, Object> parseExtensions(@Nullable String column) {
         return column == null ? Map.of() : JSON.convertValue(JsonValues.parse(column), new TypeReference<>() {});
     }
 
-    static JsonNode parseData(byte @Nullable [] column, boolean isJson) {
+    private static JsonNode parseData(byte @Nullable [] column, boolean isJson) {
         return column != null && isJson ? Objects.requireNonNull(StrictJson.parse(column)) : MissingNode.getInstance();
     }
 

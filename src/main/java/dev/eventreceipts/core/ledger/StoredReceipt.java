@@ -44,7 +44,7 @@ public class StoredReceipt implements Sized {
     private String projection;
     private @Nullable String adaptations;
     private @Nullable String filteredBy;
-    private @Nullable Long projectionHash;
+    private boolean projectionRemoved;
 
     /**
      * The state of the message. It begins with {@code retrying-} while the message is on its way after a failed
@@ -117,7 +117,7 @@ public class StoredReceipt implements Sized {
 
     /** Whether retention or an erasure has removed the event's data or the projection. */
     public boolean lacksData() {
-        return projectionHash != null || event.dataRemoved();
+        return projectionRemoved || event.dataRemoved();
     }
 
     public @Nullable String adaptations() {

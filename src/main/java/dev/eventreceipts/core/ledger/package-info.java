@@ -30,9 +30,8 @@
  * <h2>Where a duplicate is decided</h2>
  *
  * <p>The claim decides whether a delivery is the first with its source and id. For a later delivery,
- * {@code KnownReceipts.findDuplicates} compares the content with the recorded event: a match is a duplicate, and
- * anything else that the contract accepts is an identity conflict. For providers' webhooks, it delegates to
- * {@link dev.eventreceipts.core.ledger.WebhookRetries}.
+ * {@code DuplicateRule} compares two hashes with those of the receipt: a match is a duplicate, and anything else that
+ * the contract accepts is an identity conflict.
  *
  * <h2>Reading</h2>
  *

@@ -1,6 +1,7 @@
 package dev.eventreceipts.core.producer;
 
 import dev.eventreceipts.core.cloudevent.OwnEvents;
+import dev.eventreceipts.core.provider.ProviderDefinition;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -61,6 +62,11 @@ public class Producers {
         return byName.get(name) instanceof Provider provider ? Optional.of(provider) : Optional.empty();
     }
 
+    /** How a provider's webhooks look; null unless the producer is a provider. */
+    public @Nullable ProviderDefinition findDefinition(@Nullable String name) {
+        return findProvider(name).map(Provider::definition).orElse(null);
+    }
+
     public boolean isProvider(@Nullable String name) {
         return findProvider(name).isPresent();
     }
@@ -78,16 +84,20 @@ public class Producers {
     }
 
     /**
-     * Whether the current configuration allows a producer to use a source. An unknown producer is not restricted.
+     * Whether the current configuration allows a producer to use a source. A stored input may name a producer that has
+     * been removed. That producer may use only the sources that belong to no other.
      *
      * @param source null if the event's source could not be read
      */
     public boolean maySend(@Nullable String name, @Nullable String source) {
-        Producer producer = byName.get(name);
-        if (producer == null || source == null) {
+        if (name == null || source == null || name.equals(OwnEvents.PRODUCER)) {
             return true;
         }
-        return producer.name().equals(withoutSources) ? !isReserved(source) : producer.maySend(source);
+        Producer producer = byName.get(name);
+        if (producer == null) {
+            return withoutSources == null && !isReserved(source);
+        }
+        return name.equals(withoutSources) ? !isReserved(source) : producer.maySend(source);
     }
 
     /**

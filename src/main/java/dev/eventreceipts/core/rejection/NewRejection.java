@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A rejected input that is about to be stored.
  *
- * @param schemaVersion the schema version in the data; null if the event is invalid or has none
+ * @param schemaVersion see {@link Rejection#schemaVersion}
  * @param offeredTo the consumers that subscribe to the event's type; each gets a receipt or a rejection of its own
  * @param firstSeenAt determines its position in a replay
  */
@@ -27,29 +27,25 @@ public record NewRejection(
         Instant firstSeenAt) {
 
     /**
-     * A valid event that a consumer rejects, or to whose type no consumer subscribes.
+     * The id of the rejection of a valid event that a consumer rejects, or to whose type no consumer subscribes.
      *
      * @param provider null unless the producer is a provider. A provider's retries share one rejection
      */
-    public static NewRejection fromValid(
+    public static UUID idOf(
             ValidEvent event,
-            Delivery delivery,
+            @Nullable String producer,
             RejectionDetails details,
-            List<String> offeredTo,
-            Instant firstSeenAt,
             @Nullable ProviderDefinition provider) {
-        UUID id = provider == null
-                ? Ids.rejectionId(delivery.producer(), event, details.consumer(), details.violations())
-                : Ids.rejectionId(
-                        delivery.producer(),
-                        event,
-                        details.consumer(),
-                        details.violations(),
-                        provider.withoutChanges(event.json()),
-                        provider.stableExtensionsBesideData());
-        String schemaVersion =
-                event.schemaVersion() == null ? null : event.schemaVersion().asString();
-        return new NewRejection(id, details, event.summary(), schemaVersion, delivery, offeredTo, firstSeenAt);
+        if (provider == null) {
+            return Ids.rejectionId(producer, event, details.consumer(), details.violations());
+        }
+        return Ids.rejectionId(
+                producer,
+                event,
+                details.consumer(),
+                details.violations(),
+                provider.withoutChanges(event.json()),
+                provider.stableExtensionsBesideData());
     }
 
     /** The time of this delivery, which must not be before the first delivery. */

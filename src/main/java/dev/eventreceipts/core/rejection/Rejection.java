@@ -7,12 +7,9 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.annotation.JsonRawValue;
-import dev.eventreceipts.core.cloudevent.CloudEventReader;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Header;
-import dev.eventreceipts.core.cloudevent.KnownVersions;
-import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.StrictJson;
 import dev.eventreceipts.core.cloudevent.WebhookContext;
@@ -194,7 +191,7 @@ public class Rejection implements Sized {
         return violations;
     }
 
-    /** The schema version in the data; null if the event is invalid or has none. */
+    /** The event's schema version, as its consumer identifies it; null if the event is invalid. */
     public @Nullable String schemaVersion() {
         return schemaVersion;
     }
@@ -273,13 +270,9 @@ public class Rejection implements Sized {
         return input.delivery();
     }
 
-    /**
-     * Reads the input with the current settings. An event that got its schema version from the default keeps that
-     * version, even if the default has changed since.
-     */
-    public ReadResult read(CloudEventReader reader, KnownVersions versions) {
-        boolean isNumber = schemaVersion != null && schemaVersion.matches("-?\\d{1,18}");
-        return (isNumber ? reader.withStoredVersion(Long.parseLong(schemaVersion)) : reader).read(delivery(), versions);
+    /** Whether the rejected event has this type. Only the beginning of a very long type is compared. */
+    public boolean hasType(String eventType) {
+        return Objects.equals(type, RejectionStore.indexable(eventType));
     }
 
     /**

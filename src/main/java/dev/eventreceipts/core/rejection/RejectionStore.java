@@ -165,7 +165,7 @@ public class RejectionStore {
                 indexable(rejection.event().type()));
     }
 
-    private static @Nullable String indexable(@Nullable String text) {
+    static @Nullable String indexable(@Nullable String text) {
         return storable(
                 text == null || text.length() <= MAX_INDEXED_LENGTH ? text : text.substring(0, MAX_INDEXED_LENGTH));
     }

@@ -49,10 +49,23 @@ class ListenerIds implements SmartInitializingSingleton {
         compare(declared, active);
     }
 
-    /** Both maps have the method of each listener id. Overloaded methods have the same name, and several ids. */
+    /**
+     * Both maps have the origin of each listener id. Overloaded methods have the same name, and may have several ids.
+     */
     static void compare(Map<String, String> declared, Map<String, String> active) {
-        declared.forEach((id, method) -> active.forEach((oldId, oldMethod) -> {
-            if (method.equals(oldMethod) && !method.equals(active.get(id)) && !method.equals(declared.get(oldId))) {
+        declared.forEach(
+                (id, origin) -> Declaration.methodsIn(origin).forEach(method -> checkId(method, id, declared, active)));
+    }
+
+    private static boolean hasMethod(Map<String, String> origins, String id, String method) {
+        return Declaration.methodsIn(origins.getOrDefault(id, "")).contains(method);
+    }
+
+    private static void checkId(String method, String id, Map<String, String> declared, Map<String, String> active) {
+        for (String oldId : active.keySet()) {
+            if (hasMethod(active, oldId, method)
+                    && !hasMethod(active, id, method)
+                    && !hasMethod(declared, oldId, method)) {
                 throw new InvalidSetupException(
                         ("The listener %s has the id %s, but this method belongs to the active consumer %s."
                                         + " With another id, it would handle events twice.")
@@ -61,10 +74,11 @@ class ListenerIds implements SmartInitializingSingleton {
                                         + " If the id must change, keep the listener %1$s, add %2$s as a second"
                                         + " method, and let a cutover time decide which of them handles an event, as"
                                         + " \"Change a listener's id\" in library-reference.md shows."
-                                        + " If %2$s does different work, give its method another name.")
+                                        + " If %2$s does different work, give its method another name."
+                                        + " To merge the listeners for two versions, see \"Merge two listeners\" on the same page.")
                                 .formatted(oldId, id));
             }
-        }));
+        }
     }
 
     /** A renamed method makes no new revision, but later releases must be compared with its present name. */

@@ -41,6 +41,9 @@ class DeliveryConfiguration {
                 .orElseGet(() -> List.of("urn:checkout:"));
         boolean requireSubject =
                 settings.bind("event-receipts.require-subject", Boolean.class).orElseGet(() -> true);
-        return new EventRules(new EventRules.Boundary(name, sources), requireSubject, rules.schemaVersion());
+        boolean requireSchemaVersion = settings.bind("event-receipts.require-schema-version", Boolean.class)
+                .orElseGet(() -> true);
+        return new EventRules(
+                new EventRules.Boundary(name, sources), requireSubject, requireSchemaVersion, rules.schemaVersion());
     }
 }

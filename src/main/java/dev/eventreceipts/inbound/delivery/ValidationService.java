@@ -6,8 +6,10 @@ import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.contract.Contracts;
+import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.Candidate;
 import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.rejection.Rejection;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,13 +37,18 @@ public class ValidationService {
     /**
      * Reads the events of a delivery, or tells why it is invalid. Also checks that the producer may use their sources.
      */
-    public ReadResult validate(Delivery delivery, Contracts snapshot) {
-        return checkSources(delivery, reader.read(delivery, snapshot));
+    public ReadResult validate(Delivery delivery) {
+        return checkSources(delivery, reader.read(delivery));
     }
 
-    /** Validates the stored input of a rejection in the same way. */
-    public ReadResult validate(Rejection rejection, Contracts snapshot) {
-        return checkSources(rejection.delivery(), rejection.read(reader, snapshot));
+    /**
+     * Validates the stored input of a rejection in the same way. If the producer has been removed since, a valid event
+     * keeps its source, because that was checked on arrival.
+     */
+    public ReadResult validate(Rejection rejection) {
+        boolean keepsSource =
+                rejection.isValidEvent() && producers.find(rejection.producer()).isEmpty();
+        return keepsSource ? reader.read(rejection.delivery()) : validate(rejection.delivery());
     }
 
     /**
@@ -72,10 +79,11 @@ public class ValidationService {
         if (read instanceof ReadResult.Invalid invalid) {
             return List.of(new Candidate.Invalid(delivery, invalid));
         }
+        ProviderDefinition provider = producers.findDefinition(delivery.producer());
         List<Candidate> candidates = new ArrayList<>();
         for (ReadResult.Item item : read.events()) {
-            candidates.add(new Candidate.Valid(
-                    item.event(), item.delivery(), snapshot.verdicts(item.event(), delivery.producer()), snapshot));
+            List<Verdict> verdicts = snapshot.verdicts(item.event(), delivery.producer());
+            candidates.add(new Candidate.Valid(item.event(), item.delivery(), verdicts, snapshot, provider));
         }
         return candidates;
     }

@@ -1,6 +1,5 @@
 package dev.eventreceipts.operations.compatibility;
 
-import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
@@ -29,7 +28,6 @@ final class Comparison {
 
     private final ConsumerContract candidate;
     private final @Nullable ConsumerContract current;
-    private final boolean readsAllFields;
 
     private final Events newlyAccepted = new Events();
     private final Events stillRejected = new Events();
@@ -53,7 +51,6 @@ final class Comparison {
     Comparison(ConsumerContract candidate, @Nullable ConsumerContract current) {
         this.candidate = candidate;
         this.current = current;
-        this.readsAllFields = current == null || names(candidate).containsAll(names(current));
     }
 
     private static List<String> names(ConsumerContract contract) {
@@ -86,7 +83,7 @@ final class Comparison {
         if (isRejectedByCandidate(sample)) {
             // This also counts if only other consumers accept it now: one rejection makes the response a rejection.
             newlyRejected.add(sample);
-        } else if (read != null && (isFiltered || !readsSameValues(read, sample))) {
+        } else if (read != null && (isFiltered || !readsSameValues(event, read, sample))) {
             readDifferently.add(sample);
         } else {
             stillAccepted++;
@@ -142,8 +139,7 @@ final class Comparison {
     /**
      * Adds a rejected input.
      *
-     * @param input the input, read as if the candidate were active, because a contract may declare how producers name a
-     *     version
+     * @param input the input, read with the current settings. No contract can make an invalid one acceptable
      * @param producer null if no producers are configured
      * @param href the link to the event in the REST API
      */
@@ -152,13 +148,6 @@ final class Comparison {
             if (isRelevant(item.event().type(), producer)) {
                 Sample sample = sample(item.event(), href, null, verdictOfCandidate(item.event(), producer));
                 (isRejectedByCandidate(sample) ? stillRejected : newlyAccepted).add(sample);
-            }
-        }
-        if (input instanceof ReadResult.Invalid invalid) {
-            EventSummary event = invalid.event();
-            boolean contractCouldNameVersion = invalid.violations().get(0).kind() == Reason.MISSING_SCHEMA_VERSION;
-            if (contractCouldNameVersion && event.type() != null && isRelevant(event.type(), producer)) {
-                stillRejected.add(new Sample(event, href, null, null, invalid.violations()));
             }
         }
     }
@@ -197,7 +186,8 @@ final class Comparison {
         return new Verdict.Rejected(candidate.id(), List.of(new Violation(Reason.TYPE_NOT_IN_CONTRACT, detail)));
     }
 
-    private boolean readsSameValues(String currentProjection, Sample sample) {
+    private boolean readsSameValues(ValidEvent event, String currentProjection, Sample sample) {
+        boolean readsAllFields = current == null || names(candidate).containsAll(names(current.partFor(event)));
         return readsAllFields && JsonValues.sameContent(currentProjection, Objects.requireNonNull(sample.then()));
     }
 

@@ -3,7 +3,6 @@ package dev.eventreceipts.operations.compatibility;
 import dev.eventreceipts.core.cloudevent.CloudEventReader;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.contract.ConsumerContract;
-import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.ledger.LedgerRetention;
 import dev.eventreceipts.core.ledger.ReceiptQueries;
 import dev.eventreceipts.core.ledger.Receipts;
@@ -72,11 +71,10 @@ class CompatibilityCheck {
 
     /** Reports what the candidate would change. */
     CompatibilityReport check(ConsumerContract candidate, Filter filter) {
-        Contracts active = contracts.current();
-        ConsumerContract current = active.find(candidate.id()).orElse(null);
+        ConsumerContract current = contracts.current().find(candidate.id()).orElse(null);
         Comparison comparison = new Comparison(candidate, current);
         addRecorded(filter, comparison);
-        addRejections(filter.rejections().and(solvableBy(current)), active.with(candidate), comparison);
+        addRejections(filter.rejections().and(solvableBy(current)), comparison);
         return comparison.report();
     }
 
@@ -136,13 +134,13 @@ class CompatibilityCheck {
                 && !receiptQueries.findNewestOfKind(row.id(), from, end, 1).isEmpty();
     }
 
-    private void addRejections(Specification<Rejection> solvable, Contracts next, Comparison comparison) {
+    private void addRejections(Specification<Rejection> solvable, Comparison comparison) {
         Iterator<Rejection> newestFirst =
                 rejections.search().where(solvable).where(ofRelevantTypes(comparison)).withPayloads("input").stream()
                         .iterator();
         for (int tried = 0; tried < MAX_REJECTIONS && newestFirst.hasNext(); tried++) {
             Rejection rejection = newestFirst.next();
-            comparison.addRejected(rejection.read(reader, next), rejection.producer(), rejection.href());
+            comparison.addRejected(reader.read(rejection.delivery()), rejection.producer(), rejection.href());
         }
         if (newestFirst.hasNext()) {
             comparison.markRejectionsIncomplete();

@@ -4,6 +4,7 @@ import dev.eventreceipts.core.cloudevent.AttributeSyntax;
 import dev.eventreceipts.core.cloudevent.CloudEventReader;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.AcceptedVersion;
 import dev.eventreceipts.core.contract.AcceptedVersion.Adapter;
 import dev.eventreceipts.core.contract.ConsumerContract;
@@ -105,6 +106,8 @@ public class ContractDraft {
     /**
      * Finds the fields that the contract would not find in any of these events, even if it accepted their schema
      * version. A field with a default is included if it seems to have moved, because the default would hide the move.
+     *
+     * @param contract the {@linkplain ConsumerContract#partFor part} for these events
      */
     public List<MissingField> findMissingFields(ConsumerContract contract, List<ValidEvent> samples) {
         JsonNode before = lastAccepted(contract, samples.get(0).type())
@@ -224,15 +227,24 @@ public class ContractDraft {
                 || withoutStyle(name(pointer)).contains(withoutStyle(field.name()));
     }
 
-    private static String withoutStyle(String name) {
+    static String withoutStyle(String name) {
         return name.replaceAll("[_-]", "").toLowerCase(Locale.ROOT);
     }
 
     private static boolean finds(ConsumerContract contract, ValidEvent event, Field field) {
         return !(contract.verdict(event) instanceof Verdict.Rejected rejected)
-                || rejected.violations().stream()
-                        .noneMatch(violation -> violation.reason().equals(Reason.MISSING_DATA_FIELD.code(field.name()))
-                                || violation.reason().equals(Reason.INVALID_DATA_FIELD.code(field.name())));
+                || rejected.violations().stream().noneMatch(violation -> isAbout(field, violation, event));
+    }
+
+    /** A value that violates the application's own check has been found, so no other location is proposed for it. */
+    private static boolean isAbout(Field field, Violation violation, ValidEvent event) {
+        String location = violation.location();
+        boolean isCheckedValue = violation.comesFromApplication()
+                && location != null
+                && !event.json().at(location).isMissingNode();
+        return !isCheckedValue
+                && List.of(Reason.MISSING_DATA_FIELD.code(field.name()), Reason.INVALID_DATA_FIELD.code(field.name()))
+                        .contains(violation.reason());
     }
 
     /**
@@ -241,7 +253,7 @@ public class ContractDraft {
      * before.
      */
     static ConsumerContract with(ConsumerContract contract, ValidEvent event, Map<String, JsonPointer> pointers) {
-        AcceptedVersion old = contract.findVersion(event);
+        AcceptedVersion old = findVersion(contract, event);
         boolean needsNoChange = old != null && pointers.isEmpty();
         if (needsNoChange || !canBeListed(event.versionName())) {
             return contract;
@@ -253,9 +265,9 @@ public class ContractDraft {
         List<AcceptedVersion> accepts = new ArrayList<>(contract.acceptedVersions());
         AcceptedVersion added;
         if (old == null) {
-            added = newVersion(contract, proposeVersion(event), event, null);
+            added = newVersion(contract, proposeVersion(contract, event), event, null);
         } else if (old.isPattern()) {
-            added = newVersion(contract, event.schemaVersion(), event, old.schema());
+            added = newVersion(contract, event.versionOrFirst(), event, old.schema());
         } else {
             added = old;
             accepts.remove(old);
@@ -269,9 +281,10 @@ public class ContractDraft {
         return contract.withAccepts(accepts);
     }
 
-    /** A producer can send a name that no contract may contain. */
-    private static boolean canBeListed(@Nullable String versionName) {
-        return versionName == null || (!versionName.isBlank() && AttributeSyntax.isText(versionName));
+    /** A producer can send a name that no contract may contain, or that a contract would take for a pattern. */
+    static boolean canBeListed(@Nullable String versionName) {
+        return versionName == null
+                || (!versionName.isBlank() && !versionName.contains("*") && AttributeSyntax.isText(versionName));
     }
 
     private static AcceptedVersion copy(AcceptedVersion old, long number, List<Adapter> adapters) {
@@ -287,13 +300,34 @@ public class ContractDraft {
                 number, name, named == null ? event.dataschema() : null, schema, null, null, List.of());
     }
 
+    /**
+     * The version that the contract accepts the event as. An event that names no version and has a new
+     * {@code dataschema} counts as version 1, but the fix is a new version, so the result is then null too.
+     */
+    static @Nullable AcceptedVersion findVersion(ConsumerContract contract, ValidEvent event) {
+        AcceptedVersion version = contract.findVersion(event);
+        return version != null && event.schemaVersion() == null && version.contradicts(event.dataschema())
+                ? null
+                : version;
+    }
+
+    /**
+     * Like {@link #proposeVersion(ValidEvent)}, but null if the event's {@code dataschema} should identify its version.
+     */
+    static @Nullable JsonNode proposeVersion(ConsumerContract contract, ValidEvent event) {
+        boolean usesDataschemas = contract.accepts().stream().anyMatch(version -> version.dataschema() != null);
+        return usesDataschemas && event.schemaVersion() == null && event.dataschema() != null
+                ? null
+                : proposeVersion(event);
+    }
+
     /** How a contract should name the version of an event: {@code *.basil} for Stripe's, and others as they are. */
-    static @Nullable JsonNode proposeVersion(ValidEvent event) {
-        JsonNode named = event.schemaVersion();
-        return named != null && named.isString()
+    static JsonNode proposeVersion(ValidEvent event) {
+        JsonNode version = event.versionOrFirst();
+        return version.isString()
                 ? StringNode.valueOf(
-                        DATE_BEFORE_NAME.matcher(named.stringValue()).replaceFirst("*"))
-                : named;
+                        DATE_BEFORE_NAME.matcher(version.stringValue()).replaceFirst("*"))
+                : version;
     }
 
     /**

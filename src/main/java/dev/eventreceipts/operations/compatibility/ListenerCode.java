@@ -1,14 +1,13 @@
 package dev.eventreceipts.operations.compatibility;
 
+import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.core.contract.AcceptedVersion;
-import dev.eventreceipts.core.contract.AcceptedVersion.Adapter;
+import dev.eventreceipts.core.contract.Condition;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Field;
+import dev.eventreceipts.core.contract.Ordering;
 import dev.eventreceipts.core.provider.PayloadStyle;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,46 +31,70 @@ final class ListenerCode {
         return id.isEmpty() ? "new-consumer" : id;
     }
 
-    /** The annotation of a new listener for one event type, without the attributes that have no value. */
+    /** The annotation of a new listener for one event type. */
     static String declareNew(String type, @Nullable String producer, List<String> versions) {
-        List<String> from = producer == null ? List.of() : List.of(producer);
-        return Stream.of(
-                        attribute("id", List.of(proposeId(type))),
-                        attribute("from", from),
-                        attribute("type", List.of(type)),
-                        attribute("versions", versions))
+        return annotation(
+                attribute("id", proposeId(type)),
+                attribute("from", producer),
+                attribute("type", type),
+                attribute("versions", versions));
+    }
+
+    /**
+     * The annotation of a further method of a listener. It repeats the producers, conditions and order of an existing
+     * method.
+     */
+    static String declareMethod(ConsumerContract existing, List<String> types, String version) {
+        Ordering order = existing.order();
+
+        return annotation(
+                attribute("id", existing.id()),
+                attribute("from", existing.from()),
+                attribute("type", types),
+                attribute("versions", version),
+                attribute(
+                        "when",
+                        existing.when().stream().map(Condition::toString).toList()),
+                order == null ? "" : attribute("key", order.key()),
+                order == null || order.mode() == EventOrder.ONE_AT_A_TIME
+                        ? ""
+                        : "order = EventOrder." + order.mode().name(),
+                order == null ? "" : attribute("by", order.by()));
+    }
+
+    /** Leaves out the attributes that have no value. */
+    private static String annotation(String... attributes) {
+        return Stream.of(attributes)
                 .filter(attribute -> !attribute.isEmpty())
                 .collect(Collectors.joining(", ", "@WebhookListener(", ")"));
     }
 
     /** Such as {@code versions = {"*.acacia", "*.basil"}}. */
     static String versions(ConsumerContract contract) {
-        return attribute("versions", versionNames(contract));
+        return attribute(
+                "versions",
+                contract.acceptedVersions().stream()
+                        .map(AcceptedVersion::nameOrNumber)
+                        .toList());
     }
 
-    private static List<String> versionNames(ConsumerContract contract) {
-        return contract.acceptedVersions().stream()
-                .map(version -> Objects.toString(version.name(), Long.toString(version.version())))
-                .toList();
+    /** The {@code @At} with a field's new location, followed by its earlier ones. */
+    static String at(Field field, JsonPointer moved) {
+        Stream<JsonPointer> pointers = Stream.concat(Stream.of(moved, field.pointer()), field.otherPointers().stream());
+        return "@At(%s)"
+                .formatted(array(pointers.map(JsonPointer::toString).distinct().toList()));
     }
 
-    /**
-     * The {@code @At} with all locations of a field, that of the newest version first; empty if no adapter moves the
-     * field.
-     */
-    static Optional<String> at(Field field, ConsumerContract contract) {
-        List<JsonPointer> pointers = new ArrayList<>();
-        for (AcceptedVersion version : contract.acceptedVersions()) {
-            version.adapter(field.name()).map(Adapter::pointer).ifPresent(pointer -> pointers.add(0, pointer));
-        }
-        if (pointers.isEmpty()) {
-            return Optional.empty();
-        }
-        pointers.add(field.pointer());
-        pointers.addAll(field.otherPointers());
-        return Optional.of("@At(%s)"
-                .formatted(array(
-                        pointers.stream().map(JsonPointer::toString).distinct().toList())));
+    /** The {@code @JsonAlias} with a field's earlier aliases and its new name. */
+    static String alias(Field field, JsonPointer renamed) {
+        Stream<JsonPointer> pointers = Stream.concat(field.otherPointers().stream(), Stream.of(renamed));
+        return "@JsonAlias(%s)"
+                .formatted(array(pointers.map(pointer -> pointer.last().getMatchingProperty())
+                        .toList()));
+    }
+
+    private static String attribute(String name, @Nullable String value) {
+        return attribute(name, value == null ? List.of() : List.of(value));
     }
 
     private static String attribute(String name, List<String> values) {

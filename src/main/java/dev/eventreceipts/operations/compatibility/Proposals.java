@@ -11,6 +11,7 @@ import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.producer.Producers;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.Declaration;
+import dev.eventreceipts.core.revision.DeployedListener;
 import dev.eventreceipts.operations.compatibility.ContractDraft.MissingField;
 import dev.eventreceipts.support.host.Host;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonPointer;
@@ -31,8 +33,8 @@ import tools.jackson.databind.JsonNode;
 @Component
 public class Proposals {
 
-    /** Allowing a missing value would lose the data of a field whose new name is not similar enough to be found. */
-    private static final String IF_RENAMED = ", or @JsonAlias if the field has a new name";
+    /** Names the package, because JetBrains' annotation of the same name is invisible at run time. */
+    private static final String NULLABLE = "@Nullable (org.jspecify.annotations.Nullable)";
 
     private final ContractRegistry contracts;
     private final ContractDraft draft;
@@ -65,9 +67,9 @@ public class Proposals {
             return new JavaChange(annotation + " on " + component, annotation + " // on the component " + component);
         }
 
-        /** Names the package, because JetBrains' annotation of the same name is invisible at run time. */
-        static JavaChange ofNullable(String component) {
-            return ofAnnotation("@Nullable", component + " (org.jspecify.annotations.Nullable)" + IF_RENAMED);
+        /** Advice that the developer must judge, and that is therefore a comment. */
+        static JavaChange ofAdvice(String advice) {
+            return new JavaChange(advice, "// Write " + advice);
         }
     }
 
@@ -89,6 +91,7 @@ public class Proposals {
 
     /** Proposes a change to the consumer that rejects an event; empty if no change is known to help. */
     public Optional<Fix> proposeChange(ConsumerContract contract, ValidEvent event, List<MissingField> missingFields) {
+        ConsumerContract part = contract.partFor(event);
         return contracts
                 .findDeclaration(contract.id())
                 .map(declared -> {
@@ -96,9 +99,12 @@ public class Proposals {
                             ? changesInJava(contract, event, missingFields).stream()
                                     .map(JavaChange::line)
                                     .toList()
-                            : linesInYaml(contract, event, missingFields);
-                    String warning = findWarning(declared, event).orElse(null);
-                    return new Fix(declared.origin(), declared.isListener(), String.join("\n", lines), warning);
+                            : linesInYaml(part, event, missingFields);
+                    return new Fix(
+                            declared.originOf(part),
+                            declared.isListener(),
+                            String.join("\n", lines),
+                            part.readsBody() ? Declaration.BODY_WARNING : null);
                 })
                 .filter(fix -> !fix.lines().isEmpty());
     }
@@ -119,40 +125,32 @@ public class Proposals {
         if (declaration == null) {
             return consumer == null ? describeNewConsumer(event, producer) : "";
         }
-        ConsumerContract contract = declaration.contract();
+        ConsumerContract contract = declaration.contract().partFor(event);
         if (contract.findIncompatibility(event) != null) {
             return ""; // The violation names the fix.
         }
         List<MissingField> missingFields = draft.findMissingFields(contract, List.of(event));
         List<String> changes = declaration.isListener()
-                ? changesInJava(contract, event, missingFields).stream()
+                ? changesInJava(declaration.contract(), event, missingFields).stream()
                         .map(JavaChange::phrase)
                         .toList()
                 : changesInYaml(contract, event, missingFields);
-        return changes.isEmpty()
-                ? ""
-                : "In %s, write %s.".formatted(declaration.origin(), String.join(" and ", changes))
-                        + findWarning(declaration, event).map(" "::concat).orElse("");
+        if (changes.isEmpty()) {
+            return "";
+        }
+        boolean needsMethod = declaration.isListener() && contract.findVersion(event) == null;
+        String fix = "%s %s, write %s."
+                .formatted(
+                        needsMethod ? "Beside" : "In", declaration.originOf(contract), String.join(" and ", changes));
+        return contract.readsBody() ? fix + " " + Declaration.BODY_WARNING : fix;
     }
 
-    private static Optional<String> findWarning(Declaration declaration, ValidEvent event) {
-        List<String> warnings = new ArrayList<>();
-        ConsumerContract contract = declaration.contract();
-        if (!contract.listsVersions() && contract.findVersion(event) == null) {
-            warnings.add(
-                    "Once the consumer lists versions, CloudEvents without a version are rejected. If you get such events, set event-receipts.schema-version.default=1.");
-        }
-        if (declaration.readsBody()) {
-            warnings.add(Declaration.BODY_WARNING);
-        }
-        return warnings.stream().reduce((first, second) -> first + " " + second);
-    }
-
-    /** Listing version 1 would reject the events that count as version 1 because they name none. */
+    /** Empty for version 1, which is the default. */
     private static Optional<String> acceptsOfNewConsumer(ValidEvent event) {
-        JsonNode version = event.schemaVersion();
-        boolean isDefault = version == null || version.toString().equals("1");
-        return isDefault ? Optional.empty() : Optional.of("accepts: [%s]".formatted(YamlCode.version(event, 1)));
+        JsonNode version = ContractDraft.proposeVersion(event);
+        return version.equals(ValidEvent.FIRST_VERSION)
+                ? Optional.empty()
+                : Optional.of("accepts: [%s]".formatted(YamlCode.version(event, version, 1)));
     }
 
     private String describeNewConsumer(ValidEvent event, @Nullable String producer) {
@@ -166,8 +164,7 @@ public class Proposals {
     }
 
     private String annotationForNewListener(ValidEvent event, @Nullable String producer) {
-        JsonNode version = ContractDraft.proposeVersion(event);
-        List<String> versions = List.of(version == null ? "1" : version.asString());
+        List<String> versions = List.of(ContractDraft.proposeVersion(event).asString());
         boolean isDefault = versions.equals(List.of("1")) && !sendsApiVersion(producer);
         return ListenerCode.declareNew(event.type(), producer, isDefault ? List.of() : versions);
     }
@@ -190,42 +187,145 @@ public class Proposals {
         return ContractDraft.with(contract, event, pointers);
     }
 
-    private static List<JavaChange> changesInJava(
-            ConsumerContract contract, ValidEvent event, List<MissingField> missingFields) {
-        ConsumerContract proposed = propose(contract, event, missingFields);
+    private List<JavaChange> changesInJava(
+            ConsumerContract listener, ValidEvent event, List<MissingField> missingFields) {
+        Optional<ConsumerContract> other = findListenerOfOtherVersion(listener, event);
+        if (other.isPresent()) {
+            // A method for this version, or a replay after it, would handle the events a second time.
+            return List.of(JavaChange.ofAdvice(
+                    "no method for this version, because the listener %s has one. Give both methods the same id, as \"Merge two listeners\" in library-reference.md explains"
+                            .formatted(other.get().id())));
+        }
+        ConsumerContract contract = listener.partFor(event);
+        Map<String, JsonPointer> moved = new LinkedHashMap<>();
         List<JavaChange> changes = new ArrayList<>();
-        if (contract.findVersion(event) == null) {
-            String versions = ListenerCode.versions(proposed);
-            changes.add(new JavaChange(versions, versions + " // in @WebhookListener"));
+        for (MissingField missing : missingFields) {
+            Field field = missing.field();
+            missing.likelyLocation()
+                    .or(() -> findOnlyNewSibling(contract, missing))
+                    .ifPresent(pointer -> {
+                        moved.put(field.name(), pointer);
+                        String annotation = canHaveAlias(contract, field, pointer)
+                                ? ListenerCode.alias(field, pointer)
+                                : ListenerCode.at(field, pointer);
+                        changes.add(JavaChange.ofAnnotation(annotation, field.name()));
+                    });
         }
-        for (Field field : proposed.reads()) {
-            ListenerCode.at(field, proposed).ifPresent(at -> changes.add(JavaChange.ofAnnotation(at, field.name())));
-        }
-        List<String> nullFields = findNullFields(proposed, event);
-        nullFields.forEach(field -> changes.add(JavaChange.ofNullable(field)));
+        ConsumerContract proposed = ContractDraft.with(contract, event, moved);
         for (Violation violation : findViolations(proposed, event)) {
-            String field = Reason.nameIn(violation.reason());
-            if (violation.kind() == Reason.INVALID_DATA_FIELD && !nullFields.contains(field)) {
-                String jsonType = findValue(proposed, violation, event)
-                        .getNodeType()
-                        .name()
-                        .toLowerCase(Locale.ROOT);
-                String value = jsonType.equals("missing") ? "a missing value" + IF_RENAMED : "this " + jsonType;
-                String advice = "a type or a check for %s that allows %s".formatted(field, value);
-                changes.add(new JavaChange(advice, "// Write " + advice));
-            }
+            proposeForValue(violation, findValue(proposed, violation, event)).ifPresent(changes::add);
         }
+        if (contract.findVersion(event) != null) {
+            return changes;
+        }
+        JsonNode version = event.versionOrFirst();
+        if (version.isNumber() != ValidEvent.isVersionNumber(version.asString())
+                || !ContractDraft.canBeListed(event.versionName())) {
+            return List
+                    .of(); // No entry of versions stands for exactly this version, such as -1, "*" or the string "2".
+        }
+        boolean fitsRecord = changes.isEmpty() && proposed.verdict(event) instanceof Verdict.Accepted;
+        changes.add(
+                0, proposeMethod(declareMethod(listener, event), fitsRecord ? ListenerCode.versions(proposed) : null));
         return changes;
     }
 
-    /** The required components, also nested ones, whose values are absent or null. */
-    private static List<String> findNullFields(ConsumerContract contract, ValidEvent event) {
-        return findViolations(contract, event).stream()
-                .filter(violation -> violation.kind() == Reason.MISSING_DATA_FIELD
-                        || (violation.kind() == Reason.INVALID_DATA_FIELD
-                                && findValue(contract, violation, event).isNull()))
-                .map(violation -> Reason.nameIn(violation.reason()))
+    /**
+     * A new version gets its own method and record, because it may mean something else even if its fields are the same.
+     *
+     * @param sharedVersions the attribute with which the existing method would accept the event too; null if that is
+     *     not enough
+     */
+    private static JavaChange proposeMethod(String annotation, @Nullable String sharedVersions) {
+        String phrase = "a new method and record with " + annotation;
+        String line = annotation + " // on a new method, with a record for this version";
+        if (sharedVersions == null) {
+            return new JavaChange(phrase, line);
+        }
+        String alternative = "if the fields mean the same in this version, write %s on the existing method"
+                .formatted(sharedVersions);
+        return new JavaChange(phrase + ". Or, " + alternative, line + "\n// Or, " + alternative);
+    }
+
+    /** Another listener that accepts the event's version, and none of the versions that this listener accepts. */
+    private Optional<ConsumerContract> findListenerOfOtherVersion(ConsumerContract listener, ValidEvent event) {
+        if (listener.findVersion(event) != null) {
+            return Optional.empty();
+        }
+        return contracts.listeners().stream()
+                .map(DeployedListener::declared)
+                .filter(other -> other.subscribesTo(event.type())
+                        && other.findVersion(event) != null
+                        && other.splitsVersionsWith(listener))
+                .findFirst();
+    }
+
+    /**
+     * The new method gets the types of an existing one and a pattern such as {@code *.basil}, unless it would then
+     * overlap another method.
+     */
+    private static String declareMethod(ConsumerContract listener, ValidEvent event) {
+        ConsumerContract existing = listener.partFor(event);
+        String version = ContractDraft.proposeVersion(event).asString();
+        ConsumerContract added = existing.withAccepts(AcceptedVersion.fromNames(List.of(version)));
+        return listener.partsOrSelf().stream().anyMatch(added::overlaps)
+                ? ListenerCode.declareMethod(
+                        existing, List.of(event.type()), event.versionOrFirst().asString())
+                : ListenerCode.declareMethod(existing, existing.types(), version);
+    }
+
+    /**
+     * Recognizes a rename to a dissimilar name: the field's object has only one new member that fits, and no other
+     * field reads it.
+     */
+    private static Optional<JsonPointer> findOnlyNewSibling(ConsumerContract contract, MissingField missing) {
+        List<JsonPointer> siblings = missing.candidates().stream()
+                .filter(pointer ->
+                        pointer.head().equals(missing.field().pointer().head()))
+                .filter(pointer -> contract.reads().stream()
+                        .noneMatch(other -> other.pointer().equals(pointer)
+                                || other.otherPointers().contains(pointer)))
                 .toList();
+        return siblings.size() == 1 ? Optional.of(siblings.get(0)) : Optional.empty();
+    }
+
+    /**
+     * Whether the field has only been renamed, and seems to have no {@code @At}, with which {@code @JsonAlias} cannot
+     * be combined.
+     */
+    private boolean canHaveAlias(ConsumerContract contract, Field field, JsonPointer renamed) {
+        JsonPointer object = producers.providers().stream()
+                .filter(provider -> contract.from().isEmpty() || contract.from().contains(provider.name()))
+                .map(provider ->
+                        JsonPointer.compile(provider.definition().payload().object()))
+                .findFirst()
+                .orElse(JsonPointer.empty());
+        boolean areAllInObject = Stream.concat(Stream.of(field.pointer(), renamed), field.otherPointers().stream())
+                .allMatch(pointer -> object.equals(pointer.head()));
+        return areAllInObject
+                && ContractDraft.withoutStyle(field.pointer().last().getMatchingProperty())
+                        .equals(ContractDraft.withoutStyle(field.name()));
+    }
+
+    /** Empty for a violated constraint or constructor check, because the team has written it to reject such a value. */
+    private static Optional<JavaChange> proposeForValue(Violation violation, JsonNode value) {
+        String field = Reason.nameIn(violation.reason());
+        boolean isAboutField =
+                violation.kind() == Reason.MISSING_DATA_FIELD || violation.kind() == Reason.INVALID_DATA_FIELD;
+        if (!isAboutField || violation.comesFromApplication()) {
+            return Optional.empty();
+        }
+        if (value.isNull()) {
+            return Optional.of(JavaChange.ofAnnotation(NULLABLE, field));
+        }
+        if (value.isMissingNode()) {
+            // Allowing an absent value would lose the data of a field whose new name was not recognized.
+            return Optional.of(JavaChange.ofAdvice(
+                    "@JsonAlias on %s if the field has a new name, or %s only if the field is optional"
+                            .formatted(field, NULLABLE)));
+        }
+        String jsonType = value.getNodeType().name().toLowerCase(Locale.ROOT);
+        return Optional.of(JavaChange.ofAdvice("a type for %s that allows this %s".formatted(field, jsonType)));
     }
 
     /**
@@ -261,10 +361,11 @@ public class Proposals {
     private static List<String> changesInYaml(
             ConsumerContract contract, ValidEvent event, List<MissingField> missingFields) {
         List<String> changes = new ArrayList<>();
-        if (contract.findVersion(event) == null) {
+        if (ContractDraft.findVersion(contract, event) == null) {
             long number = ContractDraft.nextNumber(contract);
             String key = number == 0 ? "accepts (the long form of versions)" : "accepts";
-            changes.add(YamlCode.version(event, number) + " under " + key);
+            changes.add(
+                    YamlCode.version(event, ContractDraft.proposeVersion(contract, event), number) + " under " + key);
         }
         for (MissingField missing : missingFields) {
             String field = missing.field().name();
@@ -331,7 +432,7 @@ public class Proposals {
 
     /** In that case, an adapter would reject the events of the same version that have the field at its old location. */
     private static boolean hasMovedWithinVersion(ConsumerContract contract, ValidEvent event, MissingField missing) {
-        AcceptedVersion version = contract.findVersion(event);
+        AcceptedVersion version = ContractDraft.findVersion(contract, event);
         Field field = missing.field();
         return version != null
                 && version.adapter(field.name()).isEmpty()

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.StringNode;
@@ -31,10 +32,11 @@ final class YamlCode {
     /**
      * The entry of {@code accepts} for an event's version.
      *
+     * @param named see {@link ContractDraft#proposeVersion}; null if the event's {@code dataschema} identifies the
+     *     version
      * @param number used unless the event's version is a number itself
      */
-    static String version(ValidEvent event, long number) {
-        JsonNode named = ContractDraft.proposeVersion(event);
+    static String version(ValidEvent event, @Nullable JsonNode named, long number) {
         if (named == null) {
             return "{ version: %s, dataschema: %s }".formatted(number, quote(String.valueOf(event.dataschema())));
         }

@@ -1,7 +1,6 @@
 package dev.eventreceipts.operations.incident;
 
 import dev.eventreceipts.core.cloudevent.CloudEventReader;
-import dev.eventreceipts.core.cloudevent.KnownVersions;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.InvalidContractException;
@@ -50,10 +49,6 @@ class IncidentLog {
     private static final int MAX_NAME_LENGTH = 100;
     private static final int MAX_LINE_LENGTH = 2_000;
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
-
-    /** A record's constructor or constraint may quote the payload, so only the console shows its message. */
-    private static final Pattern CONSTRUCTOR_MESSAGE =
-            Pattern.compile("(?s)(the constructor of \\S+ rejects|violates @\\S+):.*");
 
     private static final Logger log = LoggerFactory.getLogger(IncidentLog.class);
 
@@ -143,7 +138,7 @@ class IncidentLog {
         if (why.kind() == Reason.TYPE_NOT_IN_CONTRACT) {
             what = "No consumer subscribes to " + event + ".";
         } else {
-            String detail = CONSTRUCTOR_MESSAGE.matcher(why.detail()).replaceFirst("$1.");
+            String detail = why.detailForLog();
             what = "%s rejects %s: %s".formatted(Objects.toString(rejection.consumer(), "The receiver"), event, detail);
         }
         return Stream.of(what, proposeFix(rejection), "Such events are stored, and not logged again.")
@@ -153,7 +148,7 @@ class IncidentLog {
 
     private String proposeFix(Rejection rejection) {
         try {
-            return rejection.read(reader, new KnownVersions() {}).events().stream()
+            return reader.read(rejection.delivery()).events().stream()
                     .findFirst()
                     .filter(item -> Reason.fromCode(rejection.reason()) != Reason.IDENTITY_CONFLICT)
                     .map(item -> proposals.describe(item.event(), rejection.producer(), rejection.consumer()))

@@ -7,7 +7,6 @@ import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.ledger.Candidate;
 import dev.eventreceipts.core.ledger.Ledger.Recording;
 import dev.eventreceipts.core.ledger.Outcome;
-import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.rejection.NewRejection;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionDetails;
@@ -32,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>The consumer has recorded the event.
- *   <li>The event is rejected, but the consumer has since recorded a correction: an event with the same source and id.
- *       Providers send no corrections, so this does not apply to their valid events.
+ *   <li>The event is rejected, but the consumer has since recorded a correction: an event with the same source, id and
+ *       type. Providers send no corrections, so this does not apply to their valid events.
  *   <li>The consumer rejects the event, and has another rejection for it, which is open or was dismissed.
  * </ul>
  */
@@ -41,7 +40,6 @@ public final class DryRun {
 
     private final StoredInput input;
     private final Rejection rejection;
-    private final @Nullable ProviderDefinition provider;
     private final List<Outcome> ledgerOutcomes;
     private final Map<UUID, List<Recording>> recordings;
 
@@ -59,22 +57,19 @@ public final class DryRun {
     /**
      * @param ledgerOutcomes the ledger's outcome for each valid event
      * @param recordings of the input's events, by {@link Ids#lowest(UUID)}
-     * @param provider null unless the input is a provider's webhook
      * @param findStored tells which of the given rejections are already stored, as open or dismissed
      */
     DryRun(
             StoredInput input,
             List<Outcome> ledgerOutcomes,
             Map<UUID, List<Recording>> recordings,
-            @Nullable ProviderDefinition provider,
             Function<List<NewRejection>, Set<UUID>> findStored) {
         this.input = input;
         this.rejection = input.rejection();
-        this.provider = provider;
         this.ledgerOutcomes = ledgerOutcomes;
         this.recordings = recordings;
-        ledgerOutcomes.forEach(
-                outcome -> outcomes.add(provider != null ? outcome : withoutCorrectedRejections(outcome)));
+        boolean isWebhook = input.validEvents().stream().anyMatch(event -> event.provider() != null);
+        ledgerOutcomes.forEach(outcome -> outcomes.add(isWebhook ? outcome : withoutCorrectedRejections(outcome)));
         this.areInvalidEventsCorrected =
                 input.invalidEvents().stream().allMatch(event -> addCorrections(event, rejection.consumer()));
         this.otherRejections = findStored.apply(rejectedByOthers());
@@ -89,7 +84,7 @@ public final class DryRun {
 
     /** This dry run after the rejections of other consumers have been stored. It does not read the ledger again. */
     DryRun withOtherRejections(Function<List<NewRejection>, Set<UUID>> findStored) {
-        return new DryRun(input, ledgerOutcomes, recordings, provider, findStored);
+        return new DryRun(input, ledgerOutcomes, recordings, findStored);
     }
 
     /** Whether closing the rejection loses nothing. */
@@ -186,7 +181,7 @@ public final class DryRun {
         List<String> offeredTo = Stream.concat(rejection.offeredTo().stream(), event.consumers().stream())
                 .distinct()
                 .toList();
-        return NewRejection.fromValid(event.event(), event.delivery(), rejected, offeredTo, firstSeenAt, provider);
+        return event.toRejection(rejected, firstSeenAt, event.delivery(), offeredTo);
     }
 
     /** An identity conflict is never corrected: only a person can tell which of the two events is right. */
@@ -202,8 +197,8 @@ public final class DryRun {
     }
 
     /**
-     * Adds to {@link #corrections} the receipts with this source and id that were recorded after the input was last
-     * rejected.
+     * Adds to {@link #corrections} the receipts with this source, id and type that were recorded after the input was
+     * last rejected. If the input has no readable type, a correction may have any.
      *
      * @param consumer null for any consumer
      * @return whether there are any
@@ -214,6 +209,7 @@ public final class DryRun {
         }
         return corrections.addAll(recordings.getOrDefault(Ids.lowest(event.source(), event.id()), List.of()).stream()
                 .filter(recording -> recording.follows(consumer, rejection.lastSeenAt()))
+                .filter(recording -> event.type() == null || event.type().equals(recording.type()))
                 .map(Recording::receipt)
                 .toList());
     }

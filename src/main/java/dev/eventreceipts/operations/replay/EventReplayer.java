@@ -14,7 +14,7 @@ import dev.eventreceipts.core.ledger.Ledger;
 import dev.eventreceipts.core.ledger.Outcome;
 import dev.eventreceipts.core.ledger.ReceiptView;
 import dev.eventreceipts.core.ledger.RecordedEvent;
-import dev.eventreceipts.core.ledger.WebhookRetries;
+import dev.eventreceipts.core.producer.Producers;
 import dev.eventreceipts.core.rejection.NewRejection;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionStore;
@@ -53,7 +53,7 @@ class EventReplayer {
     private final Ledger ledger;
     private final Rejections rejections;
     private final RejectionStore rejectionStore;
-    private final WebhookRetries webhookRetries;
+    private final Producers producers;
     private final DryRuns dryRuns;
     private final RejectionResolver resolver;
 
@@ -61,13 +61,13 @@ class EventReplayer {
             Ledger ledger,
             Rejections rejections,
             RejectionStore rejectionStore,
-            WebhookRetries webhookRetries,
+            Producers producers,
             DryRuns dryRuns,
             RejectionResolver resolver) {
         this.ledger = ledger;
         this.rejections = rejections;
         this.rejectionStore = rejectionStore;
-        this.webhookRetries = webhookRetries;
+        this.producers = producers;
         this.dryRuns = dryRuns;
         this.resolver = resolver;
     }
@@ -185,30 +185,32 @@ class EventReplayer {
     /**
      * Whether a person has dismissed the event, or the consumer rejects it and has rejected it before. That rejection
      * is either open, or was resolved by a correction. An identity conflict says nothing about the event that had the
-     * id first.
+     * id first, and a rejection says nothing about an event of another type.
      */
     private boolean isCovered(Item item, Map<UUID, List<Rejection>> earlier) {
         UUID key = Ids.lowest(item.receiptId());
-        List<Resolution> resolutions = findResolutions(earlier, key, isConflict(item.result()));
+        String type = item.event.event().type();
+        List<Resolution> resolutions = findResolutions(earlier, key, type, isConflict(item.result()));
         if (item.isRejected() && !resolutions.isEmpty()) {
             return true;
         }
         UUID originalKey = originalKey(item);
         boolean isDismissedAsConflict = !originalKey.equals(key)
-                && findResolutions(earlier, originalKey, true).contains(Resolution.DISMISSED);
+                && findResolutions(earlier, originalKey, type, true).contains(Resolution.DISMISSED);
         return isDismissedAsConflict || resolutions.contains(Resolution.DISMISSED);
     }
 
-    private static List<Resolution> findResolutions(Map<UUID, List<Rejection>> earlier, UUID key, boolean ofConflicts) {
+    private static List<Resolution> findResolutions(
+            Map<UUID, List<Rejection>> earlier, UUID key, String type, boolean ofConflicts) {
         return earlier.getOrDefault(key, List.of()).stream()
-                .filter(rejection -> isConflict(rejection.reason()) == ofConflicts)
+                .filter(rejection -> rejection.hasType(type) && isConflict(rejection.reason()) == ofConflicts)
                 .map(Rejection::resolution)
                 .toList();
     }
 
     /** The key of the provider's id, if the event was recorded as new for another consumer; otherwise its own key. */
     private UUID originalKey(Item item) {
-        return Ids.lowest(webhookRetries.withOriginalId(item.event).contentId());
+        return Ids.lowest(item.event.withOriginalId().contentId());
     }
 
     private static boolean isConflict(String reason) {
@@ -250,7 +252,7 @@ class EventReplayer {
      */
     private List<Candidate.Valid> withKnownIds(List<Candidate.Valid> events) {
         List<Candidate.Valid> originals =
-                events.stream().map(webhookRetries::withOriginalId).toList();
+                events.stream().map(Candidate.Valid::withOriginalId).toList();
         List<UUID> ids = events.stream().map(Candidate.Valid::contentId).toList();
         if (originals.stream().map(Candidate.Valid::contentId).toList().equals(ids)) {
             return events;
@@ -267,12 +269,17 @@ class EventReplayer {
     }
 
     /** Recording needs neither the headers nor the body of a delivery, so they stay empty. */
-    private static Candidate.Valid toCandidate(RecordedEvent recorded, ConsumerContract consumer, Contracts snapshot) {
+    private Candidate.Valid toCandidate(RecordedEvent recorded, ConsumerContract consumer, Contracts snapshot) {
         ValidEvent event = recorded.toCloudEvent();
         Delivery empty = new Delivery(recorded.producer(), List.of(), new byte[0])
                 .withTrace(recorded.trace())
                 .withRequest(recorded.request());
-        return new Candidate.Valid(event, empty, List.of(consumer.verdict(event)), snapshot)
+        return new Candidate.Valid(
+                        event,
+                        empty,
+                        List.of(consumer.verdict(event)),
+                        snapshot,
+                        producers.findDefinition(recorded.producer()))
                 .withArrival(recorded.arrivedAt());
     }
 
@@ -287,13 +294,11 @@ class EventReplayer {
                 .filter(contract -> contract.subscribesTo(rejected.event().type(), producer))
                 .map(ConsumerContract::id)
                 .toList();
-        return NewRejection.fromValid(
-                rejected.event(),
-                toInput(rejected),
+        return rejected.toRejection(
                 item.outcome().rejections().get(0),
-                subscribers,
                 arrivalOf(rejected).minus(1, ChronoUnit.MICROS),
-                webhookRetries.findDefinition(producer));
+                toInput(rejected),
+                subscribers);
     }
 
     /** A rejection stores a delivery, so a recorded event is converted back into one. */

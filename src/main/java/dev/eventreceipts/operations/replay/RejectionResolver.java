@@ -4,7 +4,7 @@ import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.ledger.Ledger;
 import dev.eventreceipts.core.ledger.Ledger.Recording;
-import dev.eventreceipts.core.ledger.WebhookRetries;
+import dev.eventreceipts.core.producer.Producers;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.rejection.OpenRejections;
 import dev.eventreceipts.core.rejection.OpenRejections.LastRejection;
@@ -45,7 +45,7 @@ public class RejectionResolver {
     private final Ledger ledger;
     private final DryRuns dryRuns;
     private final Database database;
-    private final WebhookRetries webhookRetries;
+    private final Producers producers;
     private final DatabaseClock clock;
 
     private UUID lastChecked = START;
@@ -56,14 +56,14 @@ public class RejectionResolver {
             Ledger ledger,
             DryRuns dryRuns,
             Database database,
-            WebhookRetries webhookRetries,
+            Producers producers,
             DatabaseClock clock) {
         this.openRejections = openRejections;
         this.rejections = rejections;
         this.ledger = ledger;
         this.dryRuns = dryRuns;
         this.database = database;
-        this.webhookRetries = webhookRetries;
+        this.producers = producers;
         this.clock = clock;
     }
 
@@ -118,7 +118,7 @@ public class RejectionResolver {
      * after the other's receipt got its time, but before that receipt was committed.
      */
     private Instant earliestResolvingTime(LastRejection last) {
-        ProviderDefinition provider = webhookRetries.findDefinition(last.producer());
+        ProviderDefinition provider = producers.findDefinition(last.producer());
         boolean mayBeCopy = provider != null
                 && provider.sameIdInAllVersions()
                 && last.consumer() != null

@@ -1,7 +1,10 @@
 package dev.eventreceipts.operations.replay;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.contract.AcceptedVersion;
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.operations.search.RejectionFilter;
 import dev.eventreceipts.support.web.Conditions;
@@ -46,7 +49,7 @@ public record Selection(
      * recorded only for other consumers.
      *
      * @param consumer the id of an active contract
-     * @param schemaVersion the schema version in the event's data
+     * @param schemaVersion the event's schema version
      * @param from first delivered at this time or later
      * @param to first delivered before this time
      */
@@ -82,21 +85,41 @@ public record Selection(
             return Position.END.before(to).notBefore(Instant.EPOCH);
         }
 
-        /** All conditions except the period, for recorded events and for rejections. */
-        <T> Specification<T> matches(ConsumerContract contract) {
-            return Specification.allOf(
-                    isSubscribedBy(contract),
-                    Conditions.equal("source", source),
-                    Conditions.equal("type", type),
-                    hasVersion());
+        /** All conditions except the period, for rejections. */
+        Specification<Rejection> rejections(ConsumerContract contract) {
+            return this.<Rejection>hasSourceAndType(contract).and(Conditions.equal("schemaVersion", schemaVersion));
         }
 
-        /** A recorded event stores its version as JSON, in which a name is quoted. */
-        private <T> Specification<T> hasVersion() {
+        /** All conditions except the period, for recorded events. */
+        Specification<RecordedEvent> recordedEvents(ConsumerContract contract) {
+            return this.<RecordedEvent>hasSourceAndType(contract).and(hasVersion(contract));
+        }
+
+        private <T> Specification<T> hasSourceAndType(ConsumerContract contract) {
+            return Specification.allOf(
+                    isSubscribedBy(contract), Conditions.equal("source", source), Conditions.equal("type", type));
+        }
+
+        /**
+         * A recorded event stores the version that it names as JSON, in which a name is quoted. If it names none, it
+         * has the version for which the contract declares its {@code dataschema}, and otherwise the first one.
+         */
+        private Specification<RecordedEvent> hasVersion(ConsumerContract contract) {
             if (schemaVersion == null) {
                 return Specification.unrestricted();
             }
-            return (row, query, criteria) -> row.get("schemaVersion").in(schemaVersion, '"' + schemaVersion + '"');
+            return (row, query, criteria) -> {
+                var version = criteria.<String>selectCase()
+                        .when(row.get("schemaVersion").isNotNull(), row.<String>get("schemaVersion"));
+                for (AcceptedVersion accepted : contract.accepts()) {
+                    if (accepted.dataschema() != null) {
+                        version.when(
+                                criteria.equal(row.get("dataschema"), accepted.dataschema()), accepted.nameOrNumber());
+                    }
+                }
+                return version.otherwise(ValidEvent.FIRST_VERSION.asString())
+                        .in(schemaVersion, '"' + schemaVersion + '"');
+            };
         }
 
         private static <T> Specification<T> isSubscribedBy(ConsumerContract contract) {

@@ -170,7 +170,7 @@ class StoredEvents {
                 .search()
                 .between(null, until)
                 .where(Conditions.equal("resolution", Resolution.OPEN))
-                .where(filter.matches(consumer))
+                .where(filter.rejections(consumer))
                 .where(isAvailableTo(consumer))
                 .oldestFirst()
                 .withPayloads("input");
@@ -218,7 +218,7 @@ class StoredEvents {
     private static Specification<RecordedEvent> mayBeUnprocessed(EventFilter filter, ConsumerContract consumer) {
         return Specification.allOf(
                 Conditions.equal("dataRemoved", false),
-                filter.matches(consumer),
+                filter.recordedEvents(consumer),
                 wasNotProcessedWhenRecorded(consumer));
     }
 

@@ -17,7 +17,6 @@ import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionRetention;
 import dev.eventreceipts.core.rejection.Rejections;
 import dev.eventreceipts.core.rejection.Resolution;
-import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.outbound.outbox.MessageRetention;
 import dev.eventreceipts.support.audit.AuditRetention;
 import dev.eventreceipts.support.database.DatabaseClock;
@@ -108,7 +107,6 @@ class Eraser {
     private final AuditRetention audit;
     private final JobRetention jobs;
     private final CloudEventReader reader;
-    private final ContractRegistry contracts;
     private final Producers producers;
     private final DatabaseClock clock;
     private final EntityManager entities;
@@ -123,7 +121,6 @@ class Eraser {
             AuditRetention audit,
             JobRetention jobs,
             CloudEventReader reader,
-            ContractRegistry contracts,
             Producers producers,
             DatabaseClock clock,
             EntityManager entities) {
@@ -136,7 +133,6 @@ class Eraser {
         this.audit = audit;
         this.jobs = jobs;
         this.reader = reader;
-        this.contracts = contracts;
         this.producers = producers;
         this.clock = clock;
         this.entities = entities;
@@ -278,10 +274,10 @@ class Eraser {
             boolean matches = found.criterion.matches(rejection.delivery(), rejection.event());
             List<Delivery> batch = rejection.isValidEvent() ? List.of() : reader.splitBatch(rejection.delivery());
             if (matches && batch.isEmpty()) {
-                addRejected(rejection, rejection.read(reader, contracts.current()), rejection.event(), found);
+                addRejected(rejection, reader.read(rejection.delivery()), rejection.event(), found);
             }
             for (Delivery item : batch) {
-                ReadResult read = reader.read(item, contracts.current());
+                ReadResult read = reader.read(item);
                 EventSummary event = read instanceof ReadResult.Invalid invalid
                         ? invalid.event()
                         : read.events().get(0).event().summary();
@@ -299,7 +295,7 @@ class Eraser {
 
     private void addRejected(Rejection rejection, ReadResult read, EventSummary event, Findings found) {
         // Otherwise a producer could cause tombstones that turn another producer's future events into duplicates.
-        if (!producers.maySend(rejection.delivery().producer(), event.source())) {
+        if (!rejection.isValidEvent() && !producers.maySend(rejection.producer(), event.source())) {
             return;
         }
         read.events().forEach(item -> found.tombstones.add(Ids.contentId(item.event())));

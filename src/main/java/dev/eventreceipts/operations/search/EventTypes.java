@@ -22,7 +22,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -165,13 +164,9 @@ public class EventTypes {
         return contracts.current().find(row.kind().consumer()).stream()
                 .flatMap(contract -> contract.acceptedVersions().stream())
                 .filter(version -> version.isNamed(LongNode.valueOf(row.kind().schemaVersion())))
-                .map(EventTypes::name)
+                .map(AcceptedVersion::nameOrNumber)
                 .findFirst()
                 .orElse(row.kind().version());
-    }
-
-    private static String name(AcceptedVersion version) {
-        return Objects.toString(version.name(), Long.toString(version.version()));
     }
 
     private Object sender(Row row) {

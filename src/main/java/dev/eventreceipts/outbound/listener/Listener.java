@@ -1,244 +1,149 @@
 package dev.eventreceipts.outbound.listener;
 
-import dev.eventreceipts.At;
 import dev.eventreceipts.NonRetryableEventException;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.WebhookListener;
-import dev.eventreceipts.core.cloudevent.CloudEventWriter;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.contract.AcceptedVersion;
 import dev.eventreceipts.core.contract.ConsumerContract;
-import dev.eventreceipts.core.contract.Contracts;
-import dev.eventreceipts.core.contract.InvalidContractException;
-import dev.eventreceipts.core.contract.JsonValues;
+import dev.eventreceipts.core.contract.Ordering;
 import dev.eventreceipts.core.contract.Verdict;
-import dev.eventreceipts.core.producer.Producers;
 import dev.eventreceipts.core.revision.Declaration;
 import dev.eventreceipts.outbound.sender.Handler;
-import dev.eventreceipts.outbound.sender.HandlerAnnotations;
-import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
-import io.cloudevents.CloudEvent;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
-import java.lang.reflect.Type;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.aop.support.AopUtils;
-import org.springframework.beans.BeanUtils;
-import org.springframework.beans.factory.config.ConfigurableBeanFactory;
-import org.springframework.core.GenericTypeResolver;
-import org.springframework.core.KotlinDetector;
-import org.springframework.core.MethodParameter;
-import org.springframework.core.ReactiveAdapterRegistry;
-import org.springframework.core.ResolvableType;
-import org.springframework.core.annotation.AnnotatedMethod;
-import org.springframework.util.Assert;
-import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
-import tools.jackson.databind.JsonNode;
 
-/** One {@link WebhookListener} method: the contract that it declares, and how it is called. */
+/**
+ * The {@link WebhookListener} methods with one id. They are one consumer, and an event's type and version choose among
+ * them.
+ */
 final class Listener implements Handler {
 
-    /** The parameter types that a method may have in addition to the one that Jackson reads. */
-    private static final Set<Class<?>> OTHER_PARAMETERS =
-            Set.of(Receipt.class, CloudEvent.class, JsonNode.class, String.class);
+    /** By type and then by version. The methods' names do not count, so that renaming one makes no new revision. */
+    private static final Comparator<ConsumerContract> ORDER_OF_PARTS = Comparator.comparing(
+                    (ConsumerContract part) -> part.types().toString())
+            .thenComparing(
+                    part -> part.acceptedVersions().get(0),
+                    Comparator.comparingLong(AcceptedVersion::version).thenComparing(AcceptedVersion::nameOrNumber));
 
-    private final Object bean;
-    private final Method method;
+    /** In the order of the contract's parts. */
+    private final List<ListenerMethod> methods;
 
-    /** The corresponding method of the bean's proxy. */
-    private final Method invocable;
-
-    private final ConsumerContract declared;
+    private final ConsumerContract contract;
 
     /**
-     * @param bean with its proxies, so that {@code @Transactional} and other advice apply
-     * @throws InvalidSetupException if the listener is misconfigured
+     * @throws InvalidSetupException if two of the methods overlap, or differ in an attribute that belongs to the
+     *     consumer
      */
-    Listener(Object bean, Method method, WebhookListener written, Producers producers, Host host) {
-        this.bean = bean;
-        this.method = method;
-        try {
-            this.invocable = findInvocable();
-            checkParameterAnnotations();
-            HandlerAnnotations.check(this, host.context());
-            var beans = (ConfigurableBeanFactory) host.context().getAutowireCapableBeanFactory();
-            WebhookListener annotation = new Placeholders(beans).resolve(written);
-            this.declared =
-                    ListenerContracts.declare(annotation, findPayloadType(), findStripeTypes(), producers, host);
-        } catch (IllegalArgumentException | InvalidContractException e) {
-            throw new InvalidSetupException("The listener %s is misconfigured: %s.".formatted(this, e.getMessage()));
-        }
-    }
-
-    private Method findInvocable() {
-        int modifiers = method.getModifiers();
-        Assert.isTrue(
-                !Modifier.isPrivate(modifiers) && !Modifier.isStatic(modifiers),
-                "it is private or static, so it cannot be called through the bean's proxy. Remove that modifier");
-        Assert.isTrue(
-                !Modifier.isFinal(modifiers) || !AopUtils.isCglibProxy(bean),
-                "it is final, so it cannot be called through the bean's proxy. Remove final, or in Kotlin declare it open");
-        Assert.isTrue(
-                !KotlinDetector.isSuspendingFunction(method), "it may return before its work is done. Remove suspend");
-        Class<?> result = method.getReturnType();
-        Assert.isTrue(
-                !Future.class.isAssignableFrom(result)
-                        && !CompletionStage.class.isAssignableFrom(result)
-                        && ReactiveAdapterRegistry.getSharedInstance().getAdapter(result) == null,
-                "it returns before its work is done. Wait for the result in the method, and return nothing");
-        try {
-            Method found = AopUtils.selectInvocableMethod(method, bean.getClass());
-            ReflectionUtils.makeAccessible(found); // Like an @EventListener, it need not be public.
-            return found;
-        } catch (IllegalStateException e) {
-            throw new IllegalArgumentException(
-                    "the bean's proxy has only the methods of its interfaces. Declare the method in one of them", e);
-        }
-    }
-
-    private void checkParameterAnnotations() {
-        for (MethodParameter parameter : new AnnotatedMethod(method).getMethodParameters()) {
-            Assert.isTrue(
-                    !parameter.hasParameterAnnotation(At.class),
-                    "@At on its parameter %d is not supported. Put it on a component of a record"
-                            .formatted(parameter.getParameterIndex() + 1));
-        }
-    }
-
-    private @Nullable Type findPayloadType() {
-        List<Type> payloads = new ArrayList<>();
-        for (int i = 0; i < method.getParameterCount(); i++) {
-            ResolvableType type = ResolvableType.forMethodParameter(method, i, beanClass());
-            Class<?> raw = method.getParameterTypes()[i];
-            if (!OTHER_PARAMETERS.contains(raw) && !isOfStripe(raw)) {
-                Assert.isTrue(
-                        !BeanUtils.isSimpleValueType(type.toClass()) && raw != byte[].class,
-                        "it has a parameter of the type %s. Use a record or another class with properties, Receipt, CloudEvent, String, Jackson 3's JsonNode or a class of stripe-java"
-                                .formatted(type));
-                payloads.add(GenericTypeResolver.resolveType(method.getGenericParameterTypes()[i], beanClass()));
+    Listener(List<ListenerMethod> methods) {
+        this.methods = methods.stream()
+                .sorted(Comparator.comparing(ListenerMethod::contract, ORDER_OF_PARTS))
+                .toList();
+        for (int i = 0; i < methods.size(); i++) {
+            for (ListenerMethod earlier : this.methods.subList(0, i)) {
+                checkTogether(earlier, this.methods.get(i));
             }
         }
-        Assert.isTrue(payloads.size() <= 1, "it has several parameters for Jackson to read. Nest them in one record");
-        return payloads.isEmpty() ? null : payloads.get(0);
+        this.contract = ConsumerContract.ofParts(
+                this.methods.stream().map(ListenerMethod::contract).toList());
     }
 
-    private List<Class<?>> findStripeTypes() {
-        return Stream.of(method.getParameterTypes())
-                .filter(Listener::isOfStripe)
-                .toList();
+    private static void checkTogether(ListenerMethod first, ListenerMethod second) {
+        ConsumerContract one = first.contract();
+        ConsumerContract other = second.contract();
+        String both = "The methods %s and %s have the same id, %s, "
+                .formatted(first.beanMethod(), second.beanMethod(), one.id());
+        if (one.overlaps(other)) {
+            throw new InvalidSetupException(
+                    both
+                            + "and some event matches both: %s, and %s."
+                                    .formatted(describeEvents(one), describeEvents(other)),
+                    "Give them different types or versions; a different when is not enough. Use another id only for other work on the same events, never for another version.");
+        }
+        String attribute = findDifferentAttribute(one, other);
+        if (attribute != null) {
+            throw new InvalidSetupException(
+                    both + "but differ in " + attribute + ".",
+                    "Methods with one id are one consumer, so only their type, versions and when may differ. Give both the same "
+                            + attribute + ".");
+        }
+        Ordering order = one.order();
+        if (order != null && readsField(one, order.key()) != readsField(other, order.key())) {
+            throw new InvalidSetupException(
+                    both + "but only one of them has a record with the key " + order.key() + ".",
+                    "Give each record a component " + order.key()
+                            + ". If the field has another name in the event, add @JsonAlias or @At to that component.");
+        }
     }
 
-    /** Decides by the name, because stripe-java may be absent. */
-    private static boolean isOfStripe(Class<?> type) {
-        return type.getName().startsWith("com.stripe.");
+    /** For example, {@code [com.acme.counted] in versions [1, 2]}. */
+    private static String describeEvents(ConsumerContract part) {
+        return part.types() + " in versions "
+                + part.acceptedVersions().stream()
+                        .map(AcceptedVersion::nameOrNumber)
+                        .toList();
+    }
+
+    private static @Nullable String findDifferentAttribute(ConsumerContract one, ConsumerContract other) {
+        if (!Set.copyOf(one.from()).equals(Set.copyOf(other.from()))) {
+            return "from";
+        }
+        Ordering order = one.order();
+        Ordering otherOrder = other.order();
+        if (Objects.equals(order, otherOrder)) {
+            return null;
+        }
+        if (order == null || otherOrder == null || !order.key().equals(otherOrder.key())) {
+            return "key";
+        }
+        return order.mode() == otherOrder.mode() ? "by" : "order";
+    }
+
+    private static boolean readsField(ConsumerContract part, String name) {
+        return part.reads().stream().anyMatch(field -> field.name().equals(name));
+    }
+
+    ConsumerContract contract() {
+        return contract;
     }
 
     Declaration declaration() {
-        boolean readsBody = Stream.of(method.getParameterTypes())
-                .anyMatch(type -> type != Receipt.class && OTHER_PARAMETERS.contains(type));
-        return Declaration.ofListener(declared, toString(), readsBody);
+        return Declaration.ofListener(
+                contract, methods.stream().map(ListenerMethod::toString).toList());
     }
 
     @Override
     public String name() {
-        return declared.id();
+        return contract.id();
     }
 
     @Override
-    public Class<?> beanClass() {
-        return AopProxyUtils.ultimateTargetClass(bean);
+    public List<BeanMethod> methods() {
+        return methods.stream().map(ListenerMethod::beanMethod).toList();
     }
 
+    /**
+     * Validates the event again, against this instance's own code. The event may have been recorded before a record
+     * changed, or for a method that only another release has.
+     */
     @Override
-    public Method method() {
-        return method;
-    }
-
-    /** Validates the event again, because the listener's record may have changed since the event was recorded. */
-    @Override
-    public Call prepare(Receipt receipt, ValidEvent event, Contracts contracts) {
-        ConsumerContract contract = contracts
-                .find(name())
-                .filter(active -> Objects.equals(active.binding(), declared.binding())) // not another instance's record
-                .orElse(declared);
-        Verdict.Accepted verdict = read(contract, event, receipt.producer());
-        Object[] arguments = Stream.of(method.getParameterTypes())
-                .map(type -> argument(type, receipt, event, verdict))
-                .toArray();
-        return () -> {
-            try {
-                invocable.invoke(bean, arguments);
-            } catch (InvocationTargetException e) {
-                ReflectionUtils.rethrowException(e.getTargetException());
-            }
-        };
-    }
-
-    private static Verdict.Accepted read(ConsumerContract contract, ValidEvent event, @Nullable String producer) {
-        if (!contract.subscribesTo(event.type(), producer)) {
-            throw new NonRetryableEventException(
-                    contract.id() + " no longer subscribes to this type from this producer.");
+    public Call prepare(Receipt receipt, ValidEvent event) {
+        if (!contract.subscribesTo(event.type(), receipt.producer())) {
+            throw new NonRetryableEventException(name() + " no longer subscribes to this type from this producer.");
         }
         Verdict verdict = contract.verdict(event);
         if (verdict instanceof Verdict.Rejected rejected) {
             throw new NonRetryableEventException(rejected.violations().get(0).detail());
         }
         Verdict.Accepted accepted = (Verdict.Accepted) verdict;
-        if (accepted.filteredBy() != null) {
-            throw new NonRetryableEventException(
-                    contract.id() + " now handles only events with " + accepted.filteredBy());
+        if (accepted.isFiltered()) {
+            throw new NonRetryableEventException(name() + " now handles only events with " + accepted.filteredBy());
         }
-        return accepted;
-    }
-
-    private static Object argument(Class<?> type, Receipt receipt, ValidEvent event, Verdict.Accepted verdict) {
-        if (type == Receipt.class) {
-            return withProjection(receipt, JsonValues.parse(verdict.projection()));
-        }
-        if (type == CloudEvent.class) {
-            return CloudEventWriter.toSdkEvent(event);
-        }
-        if (type == JsonNode.class) {
-            return event.json();
-        }
-        if (type == String.class) {
-            return event.data() == null ? "" : new String(event.data(), StandardCharsets.UTF_8);
-        }
-        if (isOfStripe(type)) {
-            return StripeBinding.read(type, event.json());
-        }
-        return Objects.requireNonNull(verdict.value());
-    }
-
-    private static Receipt withProjection(Receipt stored, JsonNode projection) {
-        return new Receipt(
-                stored.id(),
-                stored.consumer(),
-                stored.source(),
-                stored.eventId(),
-                stored.producer(),
-                stored.schemaVersion(),
-                stored.schemaVersionName(),
-                stored.resultVersion(),
-                projection,
-                stored.recordedAt(),
-                stored.overtaken());
-    }
-
-    /** The class and the name of the method. */
-    @Override
-    public String toString() {
-        return ClassUtils.getQualifiedMethodName(method, beanClass());
+        int part = contract.partsOrSelf().indexOf(contract.partFor(event));
+        return methods.get(part).prepare(receipt, event, accepted);
     }
 }

@@ -67,7 +67,9 @@ final class ListenerContracts {
                 fields,
                 findOrdering(annotation, fields),
                 annotation.id(),
-                stripeTypes.isEmpty() ? binding : new StripeBinding(annotation, stripeTypes, binding, producers));
+                stripeTypes.isEmpty() ? binding : new StripeBinding(annotation, stripeTypes, binding, producers),
+                false,
+                List.of());
     }
 
     private static @Nullable Ordering findOrdering(WebhookListener annotation, List<Field> fields) {

@@ -44,6 +44,7 @@ class Listeners implements ContractSource, Handler.Source {
     /** @throws InvalidSetupException with all listeners that are misconfigured */
     Listeners(Host host, Producers producers) {
         var beans = (ConfigurableListableBeanFactory) host.context().getAutowireCapableBeanFactory();
+        Map<String, List<ListenerMethod>> methodsById = new TreeMap<>();
         List<InvalidSetupException> failures = new ArrayList<>();
         for (String name : beans.getBeanNamesForType(Object.class)) {
             if (hidesItsClass(beans, name)) {
@@ -53,11 +54,22 @@ class Listeners implements ContractSource, Handler.Source {
             if (type != null && !ScopedProxyUtils.isScopedTarget(name)) {
                 findAnnotations(type).forEach((method, annotation) -> {
                     try {
-                        add(new Listener(beans.getBean(name), method, annotation, producers, host));
+                        var found = new ListenerMethod(beans.getBean(name), method, annotation, producers, host);
+                        methodsById
+                                .computeIfAbsent(found.contract().id(), id -> new ArrayList<>())
+                                .add(found);
+                        warnIfReadsBody(found);
                     } catch (InvalidSetupException e) {
                         failures.add(e);
                     }
                 });
+            }
+        }
+        for (List<ListenerMethod> methods : methodsById.values()) {
+            try {
+                add(new Listener(methods));
+            } catch (InvalidSetupException e) {
+                failures.add(e);
             }
         }
         if (!failures.isEmpty()) {
@@ -151,17 +163,25 @@ class Listeners implements ContractSource, Handler.Source {
     }
 
     private void add(Listener listener) {
-        Listener other = byId.put(listener.name(), listener);
-        if (other != null) {
-            throw new InvalidSetupException(
-                    "The listeners %s and %s have the same id, %s.".formatted(other, listener, listener.name()),
-                    "Give the newer listener a different id.");
+        for (Listener other : byId.values()) {
+            if (other.contract().splitsVersionsWith(listener.contract())) {
+                log.warn(
+                        "The listeners {} and {} accept different versions of the same type, so every such event is rejected by one of them, and gets 422."
+                                + " One consumer needs one id: give their methods the same id. Each listener holds rejections of events that the other has handled."
+                                + " Dismiss those before you merge the listeners, or the deployment replays them, and they are handled twice."
+                                + " Stop all old instances before the merged release starts. See \"Merge two listeners\" in library-reference.md",
+                        other.name(),
+                        listener.name());
+            }
         }
-        Declaration declaration = listener.declaration();
-        if (declaration.readsBody()) {
+        byId.put(listener.name(), listener);
+    }
+
+    private static void warnIfReadsBody(ListenerMethod method) {
+        if (method.contract().readsBody()) {
             // Beside a record, a CloudEvent or the body is often taken only for an attribute or for an archive.
-            log.atLevel(declaration.contract().binding() == null ? Level.WARN : Level.INFO)
-                    .log("The listener {}: {}", listener, Declaration.BODY_WARNING);
+            log.atLevel(method.contract().binding() == null ? Level.WARN : Level.INFO)
+                    .log("The listener {}: {}", method, Declaration.BODY_WARNING);
         }
     }
 

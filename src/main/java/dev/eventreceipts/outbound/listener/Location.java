@@ -95,13 +95,13 @@ final class Location {
 
     /**
      * Reports that the record's constructor has thrown an exception. The exception's message may quote the payload, so
-     * {@code IncidentLog} recognizes this wording and keeps the message out of the log.
+     * {@link Violation#detailForLog} recognizes this wording and keeps the message out of the log.
      */
     void reportConstructorFailure(String recordName, String message) {
         reportCheck(recordName, "the constructor of %s rejects".formatted(recordName), message);
     }
 
-    /** Reports a constraint of Bean Validation. {@code IncidentLog} keeps this message out of the log too. */
+    /** Reports a constraint of Bean Validation. This message is kept out of the log too. */
     void reportViolation(String recordName, String constraint, String message) {
         reportCheck(recordName, "violates @" + constraint, message);
     }

@@ -4,10 +4,8 @@ import dev.eventreceipts.EventHandler;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.core.cloudevent.CloudEventWriter;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
-import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.support.host.Host;
 import io.cloudevents.CloudEvent;
-import java.lang.reflect.Method;
 import java.util.List;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.stereotype.Component;
@@ -33,17 +31,13 @@ class EventHandlers implements Handler.Source {
     record Bean(String name, EventHandler handler) implements Handler {
 
         @Override
-        public Class<?> beanClass() {
-            return AopProxyUtils.ultimateTargetClass(handler);
+        public List<BeanMethod> methods() {
+            Class<?> type = AopProxyUtils.ultimateTargetClass(handler);
+            return List.of(new BeanMethod(type, ClassUtils.getMethod(type, "handle", Receipt.class, CloudEvent.class)));
         }
 
         @Override
-        public Method method() {
-            return ClassUtils.getMethod(beanClass(), "handle", Receipt.class, CloudEvent.class);
-        }
-
-        @Override
-        public Call prepare(Receipt receipt, ValidEvent event, Contracts contracts) {
+        public Call prepare(Receipt receipt, ValidEvent event) {
             return () -> handler.handle(receipt, CloudEventWriter.toSdkEvent(event));
         }
     }

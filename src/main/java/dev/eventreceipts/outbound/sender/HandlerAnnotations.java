@@ -49,7 +49,7 @@ public final class HandlerAnnotations {
      * @return what {@code @Transactional} declares; null without that annotation
      * @throws IllegalArgumentException if an annotation breaks exactly-once; the message explains the fix
      */
-    public static @Nullable TransactionAttribute check(Handler handler, ApplicationContext application) {
+    public static @Nullable TransactionAttribute check(Handler.BeanMethod handler, ApplicationContext application) {
         checkAdvice(handler.beanClass(), "its class");
         checkAdvice(handler.method(), "its method");
         var source = new AnnotationTransactionAttributeSource(false);

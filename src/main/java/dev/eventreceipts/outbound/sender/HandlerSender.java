@@ -137,7 +137,7 @@ final class HandlerSender implements Sender {
         ValidEvent event = handler instanceof EventHandlers.Bean
                 ? target.eventOf(message, active)
                 : message.receipt().event().toCloudEvent();
-        return new PreparedCall(item, event, handler.prepare(toReceipt(message), event, active));
+        return new PreparedCall(item, event, handler.prepare(toReceipt(message), event));
     }
 
     private Attempt fail(AttemptResult result, Batch batch, NonRetryableEventException cause) {

@@ -25,7 +25,6 @@ import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.util.Assert;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
@@ -123,22 +122,35 @@ final class HandlerTransactions {
      * joins a transaction, so they are applied here.
      *
      * @param timeout after which the transaction's statements fail
-     * @throws InvalidSetupException if an annotation of the method or its class cannot be obeyed
+     * @throws InvalidSetupException if an annotation of the method or its class cannot be obeyed, or the methods of a
+     *     listener ask for different transactions
      */
     TransactionDefinition define(Handler handler, Duration timeout) {
-        Class<?> type = handler.beanClass();
+        Handler.BeanMethod first = handler.methods().get(0);
+        TransactionDefinition definition = define(handler.name(), first, timeout);
+        for (Handler.BeanMethod other : handler.methods()) {
+            if (!define(handler.name(), other, timeout).equals(definition)) {
+                throw new InvalidSetupException(
+                        "The methods %s and %s have the same id, %s, but differ in the isolation or the timeout of @Transactional."
+                                .formatted(first, other, handler.name()),
+                        "Give both the same @Transactional.");
+            }
+        }
+        return definition;
+    }
+
+    private TransactionDefinition define(String name, Handler.BeanMethod method, Duration timeout) {
         var definition = new DefaultTransactionDefinition();
         definition.setTimeout(Math.max(1, Math.toIntExact(timeout.toSeconds())));
         try {
-            TransactionAttribute declared = HandlerAnnotations.check(handler, application);
+            TransactionAttribute declared = HandlerAnnotations.check(method, application);
             if (declared != null) {
-                apply(declared, definition, handler.name());
+                apply(declared, definition, name);
             }
             return definition;
         } catch (IllegalArgumentException e) {
-            throw new InvalidSetupException("The handler %s (%s) is misconfigured: %s."
-                    .formatted(
-                            handler.name(), ClassUtils.getQualifiedMethodName(handler.method(), type), e.getMessage()));
+            throw new InvalidSetupException(
+                    "The handler %s (%s) is misconfigured: %s.".formatted(name, method.name(), e.getMessage()));
         }
     }
 

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,19 +52,18 @@ class CloudEventReaderTests {
                         Map.of("correlationid", "c+1", "empty", ""),
                         null,
                         event.json(),
-                        null,
                         null));
         assertThat(event.data()).asString().isEqualTo(Deliveries.DATA);
         assertThat(event.schemaVersion()).hasToString("1");
     }
 
     @Test
-    void missingSchemaVersionNamesTheSettingForADefault() {
+    void missingSchemaVersionNamesTheSettingThatRequiresIt() {
         assertThat(((ReadResult.Invalid) read(binary(Deliveries.headers(), "{}")))
                         .violations()
                         .get(0)
                         .detail())
-                .endsWith("set event-receipts.schema-version.default.");
+                .endsWith("set event-receipts.require-schema-version=false.");
     }
 
     @Test
@@ -185,7 +185,12 @@ class CloudEventReaderTests {
                         "malformed-event");
         assertThat(reasons(read(binary(Map.of(), ""))))
                 .containsExactly(
-                        "missing-id", "missing-source", "missing-type", "missing-subject", "missing-specversion");
+                        "missing-id",
+                        "missing-source",
+                        "missing-type",
+                        "missing-subject",
+                        "missing-specversion",
+                        "missing-schema-version");
     }
 
     @Test
@@ -238,32 +243,38 @@ class CloudEventReaderTests {
         }
     }
 
-    @Test
-    void contractMayKnowTheVersionByNameOrDataschema() {
-        String named = event("type", "\"named\"", "data", "{\"schemaVersion\":\"2026-05-01\"}");
-        assertThat(valid(read(structured(named))).schemaVersion()).hasToString("\"2026-05-01\"");
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', nullValues = "-", textBlock = """
+            {}                             | -
+            {"schemaVersion":null}         | -
+            {"schemaVersion":2.0}          | 2
+            {"schemaVersion":2.1}          | "2.1"
+            {"schemaVersion":true}         | "true"
+            {"schemaVersion":"2026-05-01"} | "2026-05-01"
+            {"schemaVersion":{"major":2}}  | "(not a single value)"
+            """)
+    void anyValueButNullIsAVersionUnlessAnIntegerIsRequired(String data, @Nullable String version) {
+        ValidEvent event = valid(read(binary(headers(), data), true, false));
 
-        String known = event("type", "\"named\"", "data", "{}", "dataschema", "\"urn:orders:1\"");
-        assertThat(valid(read(structured(known))).schemaVersion()).isNull();
-        assertThat(reasons(read(structured(known.replace("urn:orders:1", "urn:orders:2")))))
-                .containsExactly("missing-schema-version");
+        assertThat(Objects.toString(event.schemaVersion(), null)).isEqualTo(version);
     }
 
     /** The official conformance cases need both settings. */
     @Test
     void subjectAndSchemaVersionAreOptionalIfConfigured() {
-        String unread = event("type", "\"unread\"", "subject", null, "data", null);
-        assertThat(valid(read(structured(unread), false, 7L)))
-                .satisfies(event -> assertThat(event.schemaVersion()).hasToString("7"))
+        String bare = event("subject", null, "data", null);
+        assertThat(valid(read(structured(bare), false, false)))
+                .satisfies(event -> assertThat(event.schemaVersion()).isNull())
                 .satisfies(event -> assertThat(event.data()).isNull());
-        assertThat(reasons(read(structured(event("subject", "\"\"")), false, 7L)))
+        assertThat(reasons(read(structured(event("subject", "\"\"")), false, false)))
                 .containsExactly("invalid-subject");
 
         Map<String, String> text = headers();
         text.put("Content-Type", "text/plain");
-        assertThat(reasons(read(binary(text, "{"), false, 7L))).containsExactly("unsupported-content-type");
-        text.put("ce-type", "unread");
-        assertThat(valid(read(binary(text, "{"), false, 7L)).data()).asString().isEqualTo("{");
+        assertThat(reasons(read(binary(text, "{"), false, true))).containsExactly("unsupported-content-type");
+        assertThat(valid(read(binary(text, "{"), false, false)).data())
+                .asString()
+                .isEqualTo("{");
     }
 
     @Test

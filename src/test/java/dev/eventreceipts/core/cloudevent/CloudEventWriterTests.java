@@ -94,10 +94,12 @@ class CloudEventWriterTests {
     @Test
     void dataOfAnotherMediaTypeIsWrittenInBase64() {
         String event = event("type", "\"unread\"", "datacontenttype", "\"text/plain\"", "data", "\"a\"");
-        ValidEvent text = valid(read(structured(event), true, 1L));
+        ValidEvent text = valid(read(structured(event), false, false));
         Delivery written = CloudEventWriter.toDelivery(text, null);
 
         assertThat(written.body()).asString().contains("\"data_base64\":\"YQ==\"");
-        assertThat(valid(read(written, true, 1L))).usingRecursiveComparison().isEqualTo(text);
+        assertThat(valid(read(written, false, false)))
+                .usingRecursiveComparison()
+                .isEqualTo(text);
     }
 }

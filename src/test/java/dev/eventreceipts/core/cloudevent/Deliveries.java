@@ -15,24 +15,6 @@ final class Deliveries {
 
     static final String DATA = "{\"schemaVersion\":1,\"orderId\":\"order-104\",\"status\":\"paid\"}";
 
-    private static final KnownVersions VERSIONS = new KnownVersions() {
-
-        @Override
-        public boolean readsData(String type) {
-            return !type.equals("unread");
-        }
-
-        @Override
-        public boolean namesVersions(String type) {
-            return type.equals("named");
-        }
-
-        @Override
-        public boolean knowsDataschema(String type, String dataschema) {
-            return type.equals("named") && dataschema.equals("urn:orders:1");
-        }
-    };
-
     private Deliveries() {}
 
     /** Headers and values of a valid event in binary mode. May be changed. */
@@ -88,17 +70,18 @@ final class Deliveries {
         return binary(Map.of("content-type", "Application/CloudEvents-Batch+JSON; charset=utf-8"), body);
     }
 
-    /** Reads with the default settings. */
+    /** Reads with the sample's strict rules. */
     static ReadResult read(Delivery delivery) {
-        return read(delivery, true, null);
+        return read(delivery, true, true);
     }
 
-    static ReadResult read(Delivery delivery, boolean requireSubject, @Nullable Long defaultSchemaVersion) {
+    static ReadResult read(Delivery delivery, boolean requireSubject, boolean requireSchemaVersion) {
         EventRules rules = new EventRules(
                 new EventRules.Boundary("orders", List.of("urn:checkout:")),
                 requireSubject,
-                new EventRules.SchemaVersion(JsonPointer.compile("/schemaVersion"), defaultSchemaVersion));
-        return new CloudEventReader(rules, Map.of()).read(delivery, VERSIONS);
+                requireSchemaVersion,
+                new EventRules.SchemaVersion(JsonPointer.compile("/schemaVersion")));
+        return new CloudEventReader(rules, Map.of()).read(delivery);
     }
 
     /** The only event of a delivery that must be valid. */

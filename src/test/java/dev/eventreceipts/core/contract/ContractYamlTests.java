@@ -244,7 +244,7 @@ class ContractYamlTests {
 
         ConsumerContract contract = read(shortest);
 
-        assertThat(read(contract.toYaml()).listsVersions()).isFalse();
+        assertThat(read(contract.toYaml()).accepts()).isEmpty();
         assertThat(contract.withAccepts(contract.acceptedVersions()))
                 .isEqualTo(read("{ id: mail, types: [order.paid], result-version: 1, accepts: [{ version: 1 }] }"));
     }

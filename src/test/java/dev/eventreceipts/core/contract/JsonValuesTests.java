@@ -48,24 +48,6 @@ class JsonValuesTests {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            {"a":"2026-01-15T10:00:00Z"}     | {"a":"2026-01-15T10:00:00.000Z"}    | true
-            {"a":"2026-01-15T10:00:00.500Z"} | {"a":"2026-01-15T11:00:00.5+01:00"} | true
-            {"a":["2026-01-15T10:00:00"]}    | {"a":["2026-01-15T10:00:00.000"]}   | true
-            {"a":{"at":"10:00:00.5"}}        | {"a":{"at":"10:00:00.500"}}         | true
-            {"a":[{"b":1}]}                  | {"a":[{"b":1.0,"c":null}]}          | true
-            {"a":"2026-01-15T10:00:00Z"}     | {"a":"2026-01-15T10:00:00.001Z"}    | false
-            {"a":"2026-01-15T10:00:00Z"}     | {"a":"2026-01-15T10:00:00"}         | false
-            {"a":{"b":1}}                    | {"a":{"b":1,"c":0}}                 | false
-            {"a":[1]}                        | {"a":[1,null]}                      | false
-            """)
-    void avroAndJsonAreEqualHoweverTimesAndNullFieldsAreWritten(String avro, String json, boolean same) {
-        assertThat(JsonValues.sameContentInAvroAndJson(avro, json)).isEqualTo(same);
-        assertThat(JsonValues.sameContentInAvroAndJson(json, avro)).isEqualTo(same);
-        assertThat(JsonValues.sameContent(avro, json)).isFalse();
-    }
-
-    @ParameterizedTest
     @ValueSource(
             strings = {
                 "\"a\\u0000b\"",

@@ -55,10 +55,10 @@ class VerdictTests {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            4            | {}                            | schema-version-not-accepted | orders@1 accepts only schema versions 1, 2 (2026-05-01), 3. To accept this event, add 4 to its versions.
-            4294967297   | {}                            | schema-version-not-accepted | orders@1 accepts only schema versions 1, 2 (2026-05-01), 3. To accept this event, add 4294967297 to its versions.
-            1e999999999  | {}                            | schema-version-not-accepted | orders@1 accepts only schema versions 1, 2 (2026-05-01), 3. To accept this event, add 1E+999999999 to its versions.
-            "2"          | {}                            | schema-version-not-accepted | orders@1 accepts only schema versions 1, 2 (2026-05-01), 3. To accept this event, add "2" to its versions.
+            4            | {}                            | schema-version-not-accepted | orders@1 accepts only schema versions 1, 2 (2026-05-01), 3. To accept 4, add that version to its contract file, or a method for that version to its listener.
+            4294967297   | {}                            | schema-version-not-accepted | orders@1 accepts only schema versions 1, 2 (2026-05-01), 3. To accept 4294967297, add that version to its contract file, or a method for that version to its listener.
+            1e999999999  | {}                            | schema-version-not-accepted | orders@1 accepts only schema versions 1, 2 (2026-05-01), 3. To accept 1E+999999999, add that version to its contract file, or a method for that version to its listener.
+            "2"          | {}                            | schema-version-not-accepted | orders@1 accepts only schema versions 1, 2 (2026-05-01), 3. This event's version is the string "2", not a number. To accept it, write name: "2" in a contract file, or the pattern "2*" in a listener's versions.
             2            | []                            | missing-data-status         | orders@1 reads /status, which is absent and has no default.
             2            | {"Status":"paid","coupon":""} | missing-data-status         | orders@1 reads /status, which is absent and has no default.
             2            | {"status":"paid"}             | missing-data-coupon         | orders@1 reads /coupon, which is absent and has no default.
@@ -83,8 +83,8 @@ class VerdictTests {
             -, urn:orders:2,  -
             1, urn:orders:2,  dataschema-mismatch
             1, URN:orders:1,  dataschema-mismatch
-            -, urn:orders:3,  schema-version-not-accepted
-            -, -,             schema-version-not-accepted
+            -, urn:orders:3,  dataschema-mismatch
+            -, -,             -
             """)
     void dataschemaMustBelongToTheVersion(
             @Nullable String version, @Nullable String dataschema, @Nullable String reason) {
@@ -141,11 +141,37 @@ class VerdictTests {
 
     /** Another consumer may declare the dataschema of an event that names no version. */
     @Test
-    void consumerThatDoesNotKnowTheDataschemaReadsTheDefaultVersion() {
+    void consumerThatDoesNotKnowTheDataschemaReadsVersion1() {
         ConsumerContract archive = reading("{ field: f, type: string }");
 
-        assertThat(violations(archive, event(null, "urn:orders:1", "{\"f\":\"x\"}", 1L)))
+        assertThat(violations(archive, event(null, "urn:orders:1", "{\"f\":\"x\"}")))
                 .isEmpty();
+    }
+
+    @Test
+    void eventWithoutAVersionIsVersion1WhateverTheContractLists() {
+        ValidEvent event = event(null, null, "{}");
+
+        for (String versions : List.of("[1, 2]", "['*']")) {
+            assertThat(ContractYamlTests.read("{ id: a, types: [paid], versions: %s }".formatted(versions))
+                            .verdict(event))
+                    .isInstanceOfSatisfying(
+                            Verdict.Accepted.class,
+                            accepted -> assertThat(accepted.schemaVersion()).isEqualTo(1));
+        }
+        assertThat(violations(ContractYamlTests.read("{ id: a, types: [paid], versions: [2] }"), event))
+                .extracting(Violation::detail)
+                .containsExactly("a accepts only schema version 2. An event that names no version is version 1.");
+    }
+
+    @Test
+    void absentValueDoesNotFilterAnEventWithAnUnknownDataschema() {
+        ConsumerContract contract = ContractYamlTests.read(
+                "{ id: a, types: [paid], when: [/status=paid], accepts: [{ version: 1, dataschema: 'urn:orders:1' }] }");
+
+        assertThat(violations(contract, event(null, "urn:orders:3", "{\"state\":\"paid\"}")))
+                .extracting(Violation::reason)
+                .containsExactly("dataschema-mismatch");
     }
 
     @Test
@@ -157,19 +183,6 @@ class VerdictTests {
                 .extracting(Verdict::consumer, Object::getClass)
                 .containsExactly(tuple("orders@1", Verdict.Accepted.class), tuple("all@1", Verdict.Rejected.class));
         assertThat(ORDERS.subscribesTo("Paid")).isFalse();
-    }
-
-    @Test
-    void validationKnowsWhatTheConsumersOfATypeDeclare() {
-        Contracts contracts = new Contracts(List.of(ORDERS));
-
-        assertThat(contracts.readsData("paid")).isTrue();
-        assertThat(contracts.readsData("other")).isFalse();
-        assertThat(contracts.namesVersions("paid")).isTrue();
-        assertThat(contracts.namesVersions("other")).isFalse();
-        assertThat(contracts.knowsDataschema("paid", "urn:orders:1")).isTrue();
-        assertThat(contracts.knowsDataschema("paid", "urn:orders:3")).isFalse();
-        assertThat(contracts.knowsDataschema("other", "urn:orders:1")).isFalse();
     }
 
     @Test
@@ -250,11 +263,7 @@ class VerdictTests {
     }
 
     private static ValidEvent event(@Nullable String version, @Nullable String dataschema, String data) {
-        return event(version, dataschema, data, null);
-    }
 
-    private static ValidEvent event(
-            @Nullable String version, @Nullable String dataschema, String data, @Nullable Long defaultVersion) {
         return new ValidEvent(
                 "evt-1",
                 "urn:checkout:orders",
@@ -266,7 +275,6 @@ class VerdictTests {
                 Map.of(),
                 null,
                 JsonValues.parse(data),
-                version == null ? null : JsonValues.parse(version),
-                defaultVersion);
+                version == null ? null : JsonValues.parse(version));
     }
 }

@@ -7,6 +7,7 @@ import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.Contracts;
+import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.contract.Verdict;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -38,7 +39,8 @@ final class Candidates {
                 event(id, "{\"schemaVersion\":1,\"status\":\"paid\",\"unread\":1}"),
                 delivery(),
                 List.of(accepted("orders@1", "paid")),
-                NO_CONTRACTS);
+                NO_CONTRACTS,
+                null);
     }
 
     static Candidate.Valid request(String id, String status) {
@@ -46,7 +48,8 @@ final class Candidates {
                 event(id, "{\"schemaVersion\":1,\"status\":\"" + status + "\"}"),
                 delivery(),
                 List.of(accepted("orders@1", status)),
-                NO_CONTRACTS);
+                NO_CONTRACTS,
+                null);
     }
 
     static Candidate.Valid rejected(String id, String status) {
@@ -54,11 +57,25 @@ final class Candidates {
     }
 
     static Candidate.Valid with(Candidate.Valid request, Verdict... verdicts) {
-        return new Candidate.Valid(request.event(), request.delivery(), List.of(verdicts), NO_CONTRACTS);
+        return new Candidate.Valid(request.event(), request.delivery(), List.of(verdicts), NO_CONTRACTS, null);
     }
 
     static Verdict accepted(String consumer, String status) {
-        return new Verdict.Accepted(consumer, 1, 1, "{\"status\":\"" + status + "\"}", null, null, null, null, null);
+        return reading(consumer, "{\"status\":\"" + status + "\"}");
+    }
+
+    static Verdict reading(String consumer, String projection) {
+        return new Verdict.Accepted(
+                consumer,
+                1,
+                1,
+                projection,
+                null,
+                null,
+                null,
+                null,
+                new Verdict.ReadValues(JsonValues.parse(projection), false),
+                null);
     }
 
     static Verdict rejecting(String consumer) {
@@ -82,7 +99,6 @@ final class Candidates {
                 Map.of("traceid", 7),
                 data.getBytes(StandardCharsets.UTF_8),
                 json,
-                json.get("schemaVersion"),
-                null);
+                json.get("schemaVersion"));
     }
 }

@@ -14,11 +14,9 @@ import dev.eventreceipts.core.cloudevent.DeliveryState;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.Decisions.DuplicateCount;
-import dev.eventreceipts.core.producer.TestProducers;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -96,8 +94,8 @@ class DecisionsTests {
     private static KnownReceipts known(List<Candidate.Valid> group) {
         UUID eventKey = Ids.eventKey(NOW, RECORDED.contentHash());
         Verdict.Accepted verdict = RECORDED.acceptances().get(0);
-        KnownReceipts known = new KnownReceipts(group, key -> Optional.empty(), new WebhookRetries(TestProducers.of()));
-        known.addStored(new NewReceipt(RECORDED, verdict, eventKey, null).asRecorded(NOW, null));
+        KnownReceipts known = new KnownReceipts(group);
+        known.add(new NewReceipt(RECORDED, verdict, eventKey, null).asRecorded(NOW, null));
         return known;
     }
 }

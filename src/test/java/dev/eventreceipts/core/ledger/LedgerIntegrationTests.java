@@ -10,6 +10,7 @@ import static dev.eventreceipts.core.ledger.Candidates.rejecting;
 import static dev.eventreceipts.core.ledger.Candidates.request;
 import static dev.eventreceipts.core.ledger.Candidates.with;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.eventreceipts.OnH2;
@@ -24,7 +25,6 @@ import dev.eventreceipts.core.cloudevent.Header;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.Reason;
-import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.rejection.Rejection;
@@ -35,6 +35,7 @@ import dev.eventreceipts.core.traffic.TrafficCounter;
 import dev.eventreceipts.operations.search.EventHistories;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.database.DatabaseUnavailableException;
 import dev.eventreceipts.support.database.SqlWriter;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +45,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.UUID;
@@ -61,7 +61,6 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.transaction.support.TransactionTemplate;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.MissingNode;
 
 class LedgerIntegrationTests {
 
@@ -87,9 +86,6 @@ class LedgerIntegrationTests {
 
         @ReceiverBean
         private TrafficCounter traffic;
-
-        @ReceiverBean
-        private WebhookRetries webhooks;
 
         @ReceiverBean
         private DatabaseClock clock;
@@ -188,7 +184,7 @@ class LedgerIntegrationTests {
         }
 
         private GroupRecorder recorder(SqlWriter writer, Instant now) {
-            return new GroupRecorder(writer, now, table, rejectionStore, messages, traffic, webhooks);
+            return new GroupRecorder(writer, now, table, rejectionStore, messages, traffic);
         }
 
         /** Outside a transaction, each statement takes a connection. */
@@ -444,12 +440,38 @@ class LedgerIntegrationTests {
             }
         }
 
+        /** A webhook would get 200 for it, and Kafka's offset would move on. */
+        @Test
+        void rejectionThatCannotBeStoredIsNotAcknowledged() {
+            jdbc.sql("alter table event_receipts_rejection add constraint unstorable check (event_id <> '%s')"
+                            .formatted(id))
+                    .update();
+            try {
+                assertThatExceptionOfType(DatabaseUnavailableException.class)
+                        .isThrownBy(() -> record(rejected(id, "paid")));
+            } finally {
+                jdbc.sql("alter table event_receipts_rejection drop constraint unstorable")
+                        .update();
+            }
+            assertThat(rejection(record(rejected(id, "paid"))).count()).isEqualTo(1);
+        }
+
         @Test
         void eventThatThrowsIsRejectedAndTheOthersAreRecorded() {
-            record(with(paid(id), reading("not JSON")));
+            // The writer throws when it looks for the receipt id of a verdict that has none.
+            Candidate.Valid valid = paid(id);
+            var broken = new Candidate.Valid(
+                    valid.event(),
+                    valid.delivery(),
+                    valid.verdicts(),
+                    valid.contracts(),
+                    null,
+                    valid.contentId(),
+                    List.of(),
+                    valid.fingerprints(),
+                    null);
 
-            List<Outcome> outcomes =
-                    ledger.record(List.of(paid(id + "a"), request(id, "lost"), paid(id + "b")), Ledger.TIMEOUT);
+            List<Outcome> outcomes = ledger.record(List.of(paid(id + "a"), broken, paid(id + "b")), Ledger.TIMEOUT);
 
             assertThat(outcomes)
                     .extracting(Outcome::state)
@@ -478,31 +500,8 @@ class LedgerIntegrationTests {
             assertThat(duplicate.receipts().get(0).receipt().projection()).isEqualTo(large);
         }
 
-        @Test
-        void avroEventIsADuplicateOfJsonWithTheSameTime() {
-            ValidEvent avro = new ValidEvent(
-                    id,
-                    Receiver.SOURCE,
-                    Receiver.TYPE,
-                    paid(id).event().subject(),
-                    null,
-                    "urn:schema",
-                    "application/avro",
-                    Map.of(),
-                    new byte[] {1},
-                    MissingNode.getInstance(),
-                    null,
-                    null);
-            record(new Candidate.Valid(
-                    avro, delivery(), List.of(reading("{\"at\":\"2026-01-15T10:00:00Z\"}")), Candidates.NO_CONTRACTS));
-
-            assertThat(record(with(paid(id), reading("{\"at\":\"2026-01-15T10:00:00.000Z\"}")))
-                            .state())
-                    .isEqualTo(DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED);
-        }
-
         private static Verdict reading(String projection) {
-            return new Verdict.Accepted("orders@1", 1, 1, projection, null, null, null, null, null);
+            return Candidates.reading("orders@1", projection);
         }
 
         @Test

@@ -29,7 +29,6 @@ import dev.eventreceipts.TenantSecrets;
 import dev.eventreceipts.WebServer;
 import dev.eventreceipts.core.cloudevent.CloudEventReader;
 import dev.eventreceipts.core.cloudevent.Delivery;
-import dev.eventreceipts.core.cloudevent.KnownVersions;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.rejection.Rejections;
@@ -919,11 +918,8 @@ class WebhookIntegrationTests {
                 .findById(UUID.fromString(ada.get("/rejections?id=" + id).at("/items/0/id")))
                 .orElseThrow()
                 .delivery();
-        return List.of(running.bean(CloudEventReader.class)
-                .read(input, new KnownVersions() {})
-                .events()
-                .get(0)
-                .event());
+        return List.of(
+                running.bean(CloudEventReader.class).read(input).events().get(0).event());
     }
 
     @Test

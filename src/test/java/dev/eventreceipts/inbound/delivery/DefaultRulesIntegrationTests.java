@@ -7,13 +7,7 @@ import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.core.cloudevent.CloudEventReader;
-import dev.eventreceipts.core.cloudevent.Delivery;
-import dev.eventreceipts.core.cloudevent.Header;
-import dev.eventreceipts.core.contract.ContractYaml;
-import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.revision.ContractDirectory;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,10 +32,12 @@ class DefaultRulesIntegrationTests {
 
     @BeforeAll
     static void start() {
-        CONTRACTS.write("plain", "{ id: plain, types: [plain, versioned] }");
+        CONTRACTS.write("plain", "{ id: plain, types: [plain, versioned, second] }");
+        CONTRACTS.write("second", "{ id: second, types: [second], versions: [2] }");
         CONTRACTS.write("versioned", "{ id: versioned, types: [versioned], versions: [1] }");
         CONTRACTS.write("any", "{ id: any, types: [any], versions: ['*'] }");
         CONTRACTS.write("read", "{ id: read, types: [read], reads: [{ field: note, type: string, default: none }] }");
+        CONTRACTS.write("star", "{ id: star, types: [star], versions: ['*'], reads: [{ field: note, type: string }] }");
         CONTRACTS.write("live", "{ id: live, types: [live], when: [/live=true] }");
         running = RunningReceiver.start(PostgresServer.newDatabase(), "--event-receipts.contracts=" + CONTRACTS.path());
     }
@@ -72,12 +68,33 @@ class DefaultRulesIntegrationTests {
     }
 
     @Test
-    void oneConsumerThatListsVersionsMakesItsTypeStrict() {
+    void consumerThatListsVersionsChangesNothingForTheOthers() {
         Response response = send("versioned", "application/json", "{}");
 
-        assertThat(response.line()).isEqualTo("400 rejected missing-schema-version");
-        assertThat(response.at("/detail"))
-                .contains("event-receipts.schema-version.default", "event-receipts.schema-version.pointer");
+        assertThat(response.line()).isEqualTo("201 effect-recorded");
+        assertThat(response.body().path("receipts").findValuesAsString("inputSchemaVersion"))
+                .containsExactly("1", "1");
+    }
+
+    @Test
+    void eventWithoutAVersionIsFoundAsVersion1() {
+        Response response = send("second", "application/json", "{}");
+
+        assertThat(response.line()).isEqualTo("422 contract-update-required schema-version-not-accepted");
+        assertThat(response.body().path("receipts").findValuesAsString("consumer"))
+                .containsExactly("plain");
+        for (String list : List.of("/rejections", "/receipts")) {
+            assertThat(running.client()
+                            .get(list + "?schemaVersion=1&id=" + id)
+                            .body()
+                            .path("items"))
+                    .hasSize(1);
+        }
+        assertThat(running.client()
+                        .get(
+                                "/console/incident?reason=schema-version-not-accepted&consumer=second&type=second&schemaVersion=1")
+                        .text())
+                .contains("second does not accept schema version 1", "- version: 1");
     }
 
     @ParameterizedTest
@@ -102,15 +119,18 @@ class DefaultRulesIntegrationTests {
 
     @Test
     void conditionDoesNotFilterDataThatHaveTheWrongMediaType() {
-        assertThat(send("live", "text/plain", "{\"live\":true}").line()).isEqualTo("400 rejected malformed-event");
+        assertThat(send("live", "text/plain", "{\"live\":true}").line())
+                .isEqualTo("422 contract-update-required missing-data-live");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "a\\u0000b", "\\ud800"})
+    @ValueSource(strings = {"", "a\\u0000b", "\\ud800", "*"})
     void incidentOfAVersionThatNoContractCanListHasAPage(String version) {
         assertThat(send("plain", "application/json", "{\"schemaVersion\":\"%s\"}".formatted(version))
                         .status())
                 .isEqualTo(422);
+
+        send("star", "application/json", "{\"schemaVersion\":\"%s\",\"theNote\":\"a\"}".formatted(version));
 
         for (JsonNode incident : running.client().get("/incidents").body().required("items")) {
             Response page = running.client()
@@ -131,24 +151,6 @@ class DefaultRulesIntegrationTests {
     }
 
     @Test
-    void versionsOfAnotherProducersConsumerDoNotMakeATypeStrict() {
-        String yaml = "{ id: archive, from: [stripe], types: ['*'], versions: ['*.basil'] }";
-        Contracts contracts = new Contracts(List.of(new ContractYaml("", yaml).read(schema -> "")));
-        byte[] event = "{\"specversion\":\"1.0\",\"id\":\"1\",\"source\":\"shop\",\"type\":\"plain\"}"
-                .getBytes(StandardCharsets.UTF_8);
-
-        assertThat(running.bean(CloudEventReader.class)
-                        .read(
-                                new Delivery(
-                                        "shop",
-                                        List.of(new Header("Content-Type", "application/cloudevents+json")),
-                                        event),
-                                contracts)
-                        .events())
-                .hasSize(1);
-    }
-
-    @Test
     @ExtendWith(OutputCaptureExtension.class)
     void sampleIsStrictAndNamesItsSettings(CapturedOutput log) {
         try (RunningReceiver sample = RunningReceiver.start(OnH2.Database.newDatabase())) {
@@ -156,7 +158,11 @@ class DefaultRulesIntegrationTests {
 
             assertThat(response.body().path("violations").findValuesAsString("reason"))
                     .containsExactly("missing-subject", "source-outside-orders-boundary", "missing-schema-version");
-            assertThat(response.text()).contains("event-receipts.require-subject", "event-receipts.boundary.sources");
+            assertThat(response.text())
+                    .contains(
+                            "event-receipts.require-subject",
+                            "event-receipts.require-schema-version",
+                            "event-receipts.boundary.sources");
             assertThat(log).contains("The sample's strict rules apply");
         }
     }

@@ -234,7 +234,7 @@ class TopicIntegrationTests {
 
         assertThat(unknown.line()).isEqualTo("422 contract-update-required schema-version-not-accepted");
         assertThat(operator.get("/incidents").text()).contains("schema version avro-id 18");
-        assertThat(malformed.line()).isEqualTo("400 rejected malformed-event");
+        assertThat(malformed.line()).isEqualTo("422 contract-update-required data-violates-schema");
         assertThat(malformed.at("/rejection")).isNotEmpty();
         assertThat(recorded.line()).isEqualTo("201 effect-recorded");
         assertThat(recorded.body().at("/receipts/0/projection"))

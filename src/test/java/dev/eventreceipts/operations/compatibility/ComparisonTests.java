@@ -2,13 +2,9 @@ package dev.eventreceipts.operations.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.core.cloudevent.EventSummary;
-import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
-import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.operations.compatibility.CompatibilityReport.Result;
-import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -131,19 +127,6 @@ class ComparisonTests {
         assertThat(report.stillAccepted()).isEqualTo(1);
     }
 
-    @ParameterizedTest
-    @CsvSource({"missing-schema-version, order, 1", "missing-schema-version, payment, 0", "missing-subject, order, 0"})
-    void invalidEventCountsIfTheContractCouldNameItsVersion(String reason, String type, long rejected) {
-        Comparison comparison = new Comparison(contract(), contract());
-        comparison.addRejected(
-                new ReadResult.Invalid(
-                        List.of(new Violation(reason, "", null)), new EventSummary("urn:shop", "evt-1", type, null)),
-                null,
-                "/rejections/1");
-
-        assertThat(comparison.report().stillRejected().count()).isEqualTo(rejected);
-    }
-
     @Test
     void sampleIsReportedWithItsOwnCounts() {
         Comparison comparison = new Comparison(contract(), null);
@@ -192,7 +175,6 @@ class ComparisonTests {
                 Map.of(),
                 new byte[0],
                 json,
-                JsonNodeFactory.instance.numberNode(schemaVersion),
-                null);
+                JsonNodeFactory.instance.numberNode(schemaVersion));
     }
 }

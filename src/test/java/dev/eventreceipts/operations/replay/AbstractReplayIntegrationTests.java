@@ -55,6 +55,7 @@ abstract class AbstractReplayIntegrationTests {
     static void settings(DynamicPropertyRegistry registry) {
         writeContract("orders", 1, 2);
         registry.add("event-receipts.contracts", CONTRACTS::path);
+        registry.add("event-receipts.require-schema-version", () -> true);
         registry.add("event-receipts.targets.nowhere.url", () -> "http://127.0.0.1:9/");
         registry.add("event-receipts.targets.nowhere.idempotent", () -> true);
     }

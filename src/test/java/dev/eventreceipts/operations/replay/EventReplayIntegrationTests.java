@@ -58,7 +58,6 @@ class EventReplayIntegrationTests {
 
             changeOrders("when: [/status!=lost], " + READS_STATUS);
             assertThat(deliverAttempt("b", "sent", 1).status()).isEqualTo(200);
-            assertThat(deliverAttempt("b", "sent", 2).status()).isEqualTo(200);
             assertThat(filteredIds()).containsExactly("c", "b");
 
             assertThat(replay("orders", "")).isEqualTo("{\"effect-recorded\":1}");
@@ -211,11 +210,11 @@ class EventReplayIntegrationTests {
                     "versions: [2], " + READS_STATUS,
                     "when: [/status=sent], " + READS_STATUS
                 })
-        void retryStaysADuplicateAfterTheContractHasChanged(String change) {
+        void unchangedRetryStaysADuplicateAfterTheContractHasChanged(String change) {
             deliverAttempt("a", "paid", 1);
             changeOrders(change);
 
-            assertThat(deliverAttempt("a", "paid", 2).status()).isEqualTo(200);
+            assertThat(deliverAttempt("a", "paid", 1).status()).isEqualTo(200);
             assertThat(openRejections()).isEmpty();
             assertThat(deliverAttempt("a", "lost", 2).status()).isIn(409, 422);
         }

@@ -8,6 +8,7 @@ import dev.eventreceipts.OnPostgres;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.ReceiverBean;
 import dev.eventreceipts.core.rejection.Rejections;
+import dev.eventreceipts.core.revision.ContractDirectory;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -53,6 +54,43 @@ class RejectionResolverIntegrationTests {
             awaitOpenRejections(conflict);
             assertThat(receiver.get(rejected).at("/receipts/0")).isEqualTo(receipt);
             assertThat(receiver.get(invalid).at("/receipts/0")).isEqualTo(receipt);
+        }
+
+        @Test
+        void eventOfAnotherTypeWithTheSameIdIsNoCorrection() {
+            writeContract("orders", "order.*", 1);
+            ContractDirectory.reload(contracts);
+            String rejected =
+                    deliver("104", "order.created", Receiver.data(3, "new")).at("/rejection");
+            String invalid = deliver("104", "order.created", "{").at("/rejection");
+            String unknownType =
+                    deliver("104", "invoice.sent", Receiver.data(1, "new")).at("/rejection");
+
+            assertThat(deliver("104", "order.shipped", Receiver.data(1, "sent")).status())
+                    .isEqualTo(201);
+            resolver.run();
+
+            for (String rejection : List.of(rejected, invalid, unknownType)) {
+                act(rejection + "/replay", "");
+                assertThat(receiver.get(rejection).at("/resolution")).isEqualTo("open");
+            }
+            dismissAll("not needed");
+        }
+
+        @Test
+        void dismissedEventDoesNotKeepAnEventOfAnotherTypeFromAReplay() {
+            deliver("104", Receiver.TYPE, Receiver.data(3, "new"));
+            dismissAll("not needed");
+            deliver("104", "order.shipped", Receiver.data(1, "sent"));
+            writeContract("orders", "order.shipped", 1);
+            ContractDirectory.reload(contracts);
+
+            awaitState(start("{\"events\":{\"consumer\":\"orders\",\"source\":\"%s\"}}".formatted(source)), "finished");
+
+            assertThat(receiver.get("/receipts?type=order.shipped&source=" + source)
+                            .body()
+                            .path("items"))
+                    .hasSize(1);
         }
 
         @ParameterizedTest
@@ -109,17 +147,15 @@ class RejectionResolverIntegrationTests {
             dismissals.dismiss(UUID.fromString(id), "ada", "not needed");
         }
 
-        /** The input is invalid once no contract declares names for versions. */
+        /** The stored input is changed here, to stand for a stricter setting after a restart. */
         @Test
         void receiptOfAnotherConsumerDoesNotResolveAnInputThatHasBecomeInvalid() {
-            String contract =
-                    "{ id: mail, types: [%s], result-version: 1, accepts: [{ version: 1, name: may }], reads: [] }";
-            CONTRACTS.write("mail", contract.formatted(Receiver.TYPE));
-            acceptVersions(1);
-            deliver("a", Receiver.TYPE, "{\"schemaVersion\":\"june\"}");
-            String rejection = openRejections("&consumer=orders").at("/0/href").stringValue();
             writeContract("mail", 2);
             acceptVersions(1);
+            deliver("a", Receiver.TYPE, Receiver.data(3, "paid"));
+            String rejection = openRejections("&consumer=orders").at("/0/href").stringValue();
+            jdbc.update("update event_receipts_rejection set body = ? where source = ?", new byte[] {'{', '}'}, source);
+
             deliver("a", Receiver.TYPE, Receiver.data(2, "paid"));
 
             assertThat(act(rejection + "/replay", "").status()).isEqualTo(400);

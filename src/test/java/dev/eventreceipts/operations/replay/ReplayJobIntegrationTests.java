@@ -33,7 +33,7 @@ import tools.jackson.databind.JsonNode;
 /** Replays that run as background jobs: their selection, order, progress and failures. */
 class ReplayJobIntegrationTests {
 
-    /** After a restart with another default version. The target gets one event at a time. */
+    /** The events name no version. The target gets one event at a time. */
     @ParameterizedTest
     @Tag("slow")
     @ValueSource(strings = {"h2", "postgresql"})
@@ -45,8 +45,7 @@ class ReplayJobIntegrationTests {
         directory.write("orders", contract.formatted("orders", "[{ version: 9 }]", "null"));
         String contracts = "--event-receipts.contracts=" + directory.path();
         List<String> ids = IntStream.range(0, 30).mapToObj(Integer::toString).toList();
-        try (RunningReceiver first =
-                RunningReceiver.start(database, contracts, "--event-receipts.schema-version.default=1")) {
+        try (RunningReceiver first = RunningReceiver.start(database, contracts)) {
             ids.subList(0, 15).forEach(id -> first.client().binary(id, "{}"));
             List<String> batch = ids.subList(15, 30).stream()
                     .map(id -> """
@@ -66,7 +65,6 @@ class ReplayJobIntegrationTests {
                 RunningReceiver second = RunningReceiver.start(
                         database,
                         contracts,
-                        "--event-receipts.schema-version.default=2",
                         "--event-receipts.targets.shop.concurrency=1",
                         "--event-receipts.targets.shop.idempotent=true",
                         "--event-receipts.targets.shop.url=" + shop.url())) {

@@ -141,7 +141,6 @@ class ErasureIntegrationTests {
             running = RunningReceiver.start(
                     database,
                     "--event-receipts.contracts=" + contracts.path(),
-                    "--event-receipts.schema-version.default=1",
                     "--event-receipts.targets.billing.idempotent=true",
                     "--event-receipts.targets.billing.url=" + target.url());
             receiver = running.client();

@@ -161,16 +161,16 @@ class QueryIntegrationTests {
         @Test
         void rejectionsAreFilteredByEachParameter() {
             String id = Receiver.newId();
-            receiver.binary(id, "[]");
+            receiver.binary(id, "{");
             receiver.binary(id, Receiver.data(3, "paid"));
 
             String query = "/rejections?id=" + id;
             assertThat(texts(items(query), "/reason"))
                     .containsExactlyInAnyOrder(
-                            "schema-version-not-accepted", "schema-version-not-accepted", "missing-schema-version");
+                            "schema-version-not-accepted", "schema-version-not-accepted", "malformed-event");
             assertThat(items(query + "&source=" + Receiver.SOURCE)).hasSize(3);
             assertThat(items(query + "&state=rejected")).hasSize(1);
-            assertThat(items(query + "&reason=missing-schema-version")).hasSize(1);
+            assertThat(items(query + "&reason=malformed-event")).hasSize(1);
             assertThat(items(query + "&consumer=" + FIRST)).hasSize(1);
             assertThat(items(query + "&schemaVersion=3")).hasSize(2);
             assertThat(items(query + "&type=" + Receiver.TYPE)).hasSize(3);

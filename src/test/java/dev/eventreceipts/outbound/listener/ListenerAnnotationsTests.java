@@ -17,7 +17,6 @@ import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractYaml;
-import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.producer.TestProducers;
@@ -246,7 +245,7 @@ class ListenerAnnotationsTests {
 
         assertThat(stored.verdict(event)).isInstanceOf(Verdict.Accepted.class);
         assertThatExceptionOfType(NonRetryableEventException.class)
-                .isThrownBy(() -> listener.prepare(receipt, event, new Contracts(List.of(stored))))
+                .isThrownBy(() -> listener.prepare(receipt, event))
                 .withMessageContaining("violates @Positive");
     }
 
@@ -306,7 +305,7 @@ class ListenerAnnotationsTests {
     }
 
     private static ConsumerContract readByOtherInstance(Listener listener) {
-        return new ContractYaml("", listener.declaration().text()).read(schema -> "");
+        return ContractYaml.readListener(listener.declaration().text());
     }
 
     private Verdict verdict(Object bean, String body) {
@@ -315,8 +314,7 @@ class ListenerAnnotationsTests {
 
     private static ValidEvent event(String body) {
         var data = JsonValues.parse(body);
-        return new ValidEvent(
-                "1", "urn:a", "a", null, null, null, null, Map.of(), null, data, JsonValues.parse("1"), null);
+        return new ValidEvent("1", "urn:a", "a", null, null, null, null, Map.of(), null, data, JsonValues.parse("1"));
     }
 
     private Listener find(Object bean) {

@@ -8,7 +8,6 @@ import dev.eventreceipts.NonRetryableEventException;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
-import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.producer.Producers;
 import dev.eventreceipts.core.producer.TestProducers;
@@ -184,7 +183,7 @@ class ListenersTests {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             2025-09-30.clover | true  | book reads /data/object/amount_paid, which is absent and has no default.
-            2025-03-31.basil  | true  | book accepts only schema version *.clover. To accept this event, add "2025-03-31.basil" to its versions.
+            2025-03-31.basil  | true  | book accepts only schema version *.clover. To accept "2025-03-31.basil", add that version to its contract file, or a method for that version to its listener.
             2025-09-30.clover | false | book now handles only events with /livemode=true
             """)
     void eventThatNoLongerFitsFailsAtItsAttempt(String version, boolean isLive, String reason) {
@@ -197,23 +196,19 @@ class ListenersTests {
     private static void deliver(Books books, String version, boolean isLive, String members) throws Exception {
         var body = JsonValues.parse("{\"livemode\":%s,\"data\":{\"object\":{%s}}}".formatted(isLive, members));
         var named = JsonValues.parse('"' + version + '"');
-        var event = new ValidEvent(
-                "evt_1", "urn:a", "invoice.paid", null, null, null, null, Map.of(), null, body, named, null);
+        var event =
+                new ValidEvent("evt_1", "urn:a", "invoice.paid", null, null, null, null, Map.of(), null, body, named);
         Receipt old = TestReceipts.of("book", Map.of("total", 1));
         var receipt = new Receipt(
                 old.id(), "book", "urn:a", "evt_1", "stripe", 1, null, 1, old.projection(), old.recordedAt(), false);
-        find(books)
-                .handlers()
-                .get(0)
-                .prepare(receipt, event, new Contracts(List.of()))
-                .run();
+        find(books).handlers().get(0).prepare(receipt, event).run();
     }
 
     static class Twice {
         @WebhookListener(id = "a", from = "github", type = "a")
         void first() {}
 
-        @WebhookListener(id = "a", from = "github", type = "b")
+        @WebhookListener(id = "a", from = "github", type = "a")
         void second() {}
     }
 
@@ -289,7 +284,7 @@ class ListenersTests {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            Twice           | have the same id, a.
+            Twice           | have the same id, a, and some event matches both
             UnknownProducer | there is no producer strip. Set event-receipts.producers.strip.secrets
             NoVersions      | as in versions = "*.<release>". Or write versions = "*"
             Private         | Remove that modifier

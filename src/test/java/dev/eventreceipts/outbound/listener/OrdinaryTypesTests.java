@@ -21,7 +21,6 @@ import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractYaml;
-import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.producer.TestProducers;
@@ -351,8 +350,7 @@ class OrdinaryTypesTests {
         ConsumerContract contract = listener.declaration().contract();
         ConsumerContract stored = new ContractYaml("", listener.declaration().text()).read(schema -> "");
 
-        listener.prepare(TestReceipts.of("shop", Map.of()), event(data), new Contracts(List.of()))
-                .run();
+        listener.prepare(TestReceipts.of("shop", Map.of()), event(data)).run();
 
         assertThat((Object) bean.received)
                 .usingRecursiveComparison()
@@ -517,8 +515,7 @@ class OrdinaryTypesTests {
 
     private static ValidEvent event(String data) {
         JsonNode json = JsonValues.parse(data.replace('\'', '"'));
-        return new ValidEvent(
-                "1", "urn:a", "a", null, null, null, null, Map.of(), null, json, JsonValues.parse("1"), null);
+        return new ValidEvent("1", "urn:a", "a", null, null, null, null, Map.of(), null, json, JsonValues.parse("1"));
     }
 
     private Listener find(Object bean, String... producers) {

@@ -186,7 +186,14 @@ class PayloadChangeIntegrationTests {
         String version = "2025-09-30.clover";
         shared.send(subscription(UPDATED, "sub_first", version));
         assertThat(awaitWarning(log, "evt_sub_first"))
-                .contains("renew rejects", UPDATED, version, "Before.renew", "\"*.acacia\", ", "\"*.clover\"}", AT);
+                .contains(
+                        "renew rejects",
+                        UPDATED,
+                        version,
+                        "Before.renew",
+                        "a new method",
+                        "versions = \"*.clover\"",
+                        AT);
 
         shared.send(subscription(UPDATED, "sub_second", version));
         shared.send(subscription(UPDATED, "sub_other", "2025-10-29.clover"));
@@ -215,9 +222,11 @@ class PayloadChangeIntegrationTests {
         shared.send(event.replace("%s", "number").replace(":\"active\"", ":7"));
         shared.send(subscription("odd\\u2028\\\"type", "sub_odd", BASIL));
 
-        assertThat(awaitWarning(log, "evt_sub_checked")).contains("the constructor of Active rejects");
+        assertThat(awaitWarning(log, "evt_sub_checked"))
+                .contains("the constructor of Active rejects")
+                .doesNotContain("write");
         assertThat(awaitWarning(log, "evt_sub_absent"))
-                .contains("write @Nullable on plan.product (org.jspecify.annotations.Nullable), or @JsonAlias if");
+                .contains("write @JsonAlias on plan.product if the field has a new name, or @Nullable");
         assertThat(awaitWarning(log, "evt_sub_keyless"))
                 .contains("pause rejects")
                 .doesNotContain("@Nullable");
@@ -289,7 +298,7 @@ class PayloadChangeIntegrationTests {
                             "See what changed",
                             OLD_PLACE,
                             "Before.renew",
-                            "versions = {\"*.acacia\", \"*.basil\"}",
+                            "versions = \"*.basil\") // on a new method",
                             AT,
                             "Replay 1 event");
             assertThat(text(shared.open(browser, "/consumer?id=renew"), "#listener"))

@@ -306,7 +306,18 @@ class RecordBindingTests {
         var binding = new JacksonBinding("shop", type, style, new Host(application));
         List<AcceptedVersion> versions = AcceptedVersion.fromNames(List.of("1"));
         var contract = new ConsumerContract(
-                "shop", List.of(), List.of("*"), List.of(), 1, versions, binding.fields(), null, null, binding);
+                "shop",
+                List.of(),
+                List.of("*"),
+                List.of(),
+                1,
+                versions,
+                binding.fields(),
+                null,
+                null,
+                binding,
+                false,
+                List.of());
         return contract.verdict(new ValidEvent(
                 "1",
                 "urn:a",
@@ -318,7 +329,6 @@ class RecordBindingTests {
                 Map.of(),
                 null,
                 JsonValues.parse(body),
-                JsonValues.parse("1"),
-                null));
+                JsonValues.parse("1")));
     }
 }

@@ -11,7 +11,6 @@ import dev.eventreceipts.NonRetryableEventException;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
-import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.producer.TestProducers;
 import dev.eventreceipts.support.host.Host;
@@ -136,10 +135,10 @@ class StripeBindingTests {
         JsonNode body = JsonValues.parse("{\"id\": \"evt_1\", %s \"data\": {\"object\": %s}}"
                 .formatted(version == null ? "" : "\"api_version\": \"" + version + "\",", object));
         JsonNode named = version == null ? JsonValues.parse("1") : body.get("api_version");
-        var event = new ValidEvent("evt_1", "urn:a", "a", null, null, null, null, Map.of(), null, body, named, null);
+        var event = new ValidEvent("evt_1", "urn:a", "a", null, null, null, null, Map.of(), null, body, named);
         var receipt = new Receipt(
                 UUID.randomUUID(), "fulfil", "urn:a", "evt_1", "stripe", 0, version, 1, body, Instant.EPOCH, false);
-        find(bean).prepare(receipt, event, new Contracts(List.of())).run();
+        find(bean).prepare(receipt, event).run();
     }
 
     private static Listener find(Object bean) {

@@ -15,6 +15,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,7 @@ import org.springframework.resilience.annotation.ConcurrencyLimit;
 import org.springframework.resilience.annotation.Retryable;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
+import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 
@@ -219,6 +221,32 @@ class HandlerTransactionsTests {
     @ValueSource(classes = {Plain.class, Joining.class, Harmless.class, Limited.class, Ordered.class})
     void handlerThatJoinsItsTransactionStarts(Class<?> handler) {
         assertThatNoException().isThrownBy(() -> check(handler));
+    }
+
+    static class Serializable extends Plain {
+        @Transactional(isolation = Isolation.SERIALIZABLE)
+        @Override
+        public void handle(Receipt receipt, CloudEvent event) {}
+    }
+
+    @Test
+    void methodsOfOneListenerMustAskForTheSameTransaction() {
+        HandlerTransactions transactions = start(new DriverManagerDataSource());
+        Duration timeout = Duration.ofSeconds(10);
+
+        assertThatNoException()
+                .isThrownBy(() -> transactions.define(withMethodsOf(new Plain(), new Joining()), timeout));
+        assertThatThrownBy(() -> transactions.define(withMethodsOf(new Plain(), new Serializable()), timeout))
+                .isInstanceOf(InvalidSetupException.class)
+                .hasMessageContainingAll("Plain.handle(", "Serializable.handle(", "differ in the isolation");
+    }
+
+    private static Handler withMethodsOf(EventHandler... beans) {
+        return new StubListener(
+                "invoices",
+                Stream.of(beans)
+                        .flatMap(bean -> new EventHandlers.Bean("invoices", bean).methods().stream())
+                        .toList());
     }
 
     @Test

@@ -3,13 +3,10 @@ package dev.eventreceipts.outbound.sender;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
-import dev.eventreceipts.Receipt;
 import dev.eventreceipts.autoconfigure.Settings;
-import dev.eventreceipts.core.cloudevent.ValidEvent;
-import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.outbound.outbox.Attempt;
 import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;
-import java.lang.reflect.Method;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,19 +15,6 @@ import org.springframework.mock.env.MockEnvironment;
 
 /** Each key of a target is obeyed or rejected. {@code SettingsTests} has the keys that are wrong by themselves. */
 class TargetPropertiesTests {
-
-    private record Listener(String name, Class<?> beanClass) implements Handler {
-
-        @Override
-        public Method method() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Call prepare(Receipt receipt, ValidEvent event, Contracts contracts) {
-            throw new UnsupportedOperationException();
-        }
-    }
 
     private static Map<String, TargetSettings> targets(String... settings) {
         MockEnvironment environment = new MockEnvironment();
@@ -41,7 +25,7 @@ class TargetPropertiesTests {
         return new Settings(environment)
                 .get(TargetProperties.class)
                 .withForwards(Map.of("plain", "http://shop/hook", "tls", "https://shop/hook"))
-                .withHandlers(Map.of("book", new Listener("book", Object.class)))
+                .withHandlers(Map.of("book", new StubListener("book", List.of())))
                 .targets();
     }
 

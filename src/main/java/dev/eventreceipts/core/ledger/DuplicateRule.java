@@ -1,0 +1,123 @@
+package dev.eventreceipts.core.ledger;
+
+import dev.eventreceipts.core.cloudevent.Ids;
+import dev.eventreceipts.core.cloudevent.Reason;
+import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.contract.Verdict;
+import dev.eventreceipts.core.provider.ProviderDefinition;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a delivery with a known source and id is a duplicate. It compares two hashes, both computed on
+ * arrival, and reads no stored payload. If either equals the receipt's, the delivery is a duplicate. Otherwise it is
+ * stored, as an identity conflict or as a contract's rejection.
+ *
+ * <ul>
+ *   <li>The {@linkplain Ids#contentId <em>content hash</em>} covers the whole event, so it recognizes an unchanged
+ *       retry whatever has happened to the contract.
+ *   <li>The <em>fingerprint</em> leaves out what may change in a retry: the values that the consumer does not read, or
+ *       for a webhook the members that the provider's definition lists. A provider's ids are not always unique, so the
+ *       rest of a webhook counts even if no consumer reads it.
+ * </ul>
+ */
+final class DuplicateRule {
+
+    private DuplicateRule() {}
+
+    /**
+     * The fingerprints of one event.
+     *
+     * @param ofWebhook the same for all consumers; null unless the event is a provider's webhook
+     * @param byConsumer for any other event, those of the consumers that accept it and do not filter it
+     */
+    record Fingerprints(@Nullable Long ofWebhook, Map<String, Long> byConsumer) {
+
+        /** Null if only the content hash can show that the event is a duplicate for this consumer. */
+        @Nullable
+        Long of(String consumer) {
+            return ofWebhook != null ? ofWebhook : byConsumer.get(consumer);
+        }
+    }
+
+    /** @param provider null unless the event is a provider's webhook */
+    static Fingerprints computeFingerprints(
+            ValidEvent event, UUID contentId, List<Verdict> verdicts, @Nullable ProviderDefinition provider) {
+        if (provider != null) {
+            long stable = provider.changesInRetries().isEmpty()
+                    ? Ids.contentHash(contentId)
+                    : Ids.contentHash(event, provider.withoutChanges(event.json()));
+            return new Fingerprints(stable, Map.of());
+        }
+        Map<String, Long> byConsumer = new HashMap<>();
+        for (Verdict verdict : verdicts) {
+            if (verdict instanceof Verdict.Accepted accepted && accepted.readValues() != null) {
+                Verdict.ReadValues read = accepted.readValues();
+                long fingerprint = read.isWholeData()
+                        ? Ids.fingerprintOfData(event, contentId, read.values())
+                        : Ids.fingerprintOfProjection(event, read.values());
+                byConsumer.put(accepted.consumer(), fingerprint);
+            }
+        }
+        return new Fingerprints(null, byConsumer);
+    }
+
+    static boolean isDuplicate(Candidate.Valid event, KnownReceipt receipt) {
+        boolean hasEqualHash = receipt.hasContentOf(event) || receipt.hasFingerprintOf(event);
+        ProviderDefinition provider = event.provider();
+        if (provider == null) {
+            return hasEqualHash;
+        }
+        return (hasEqualHash || isCopyInOtherVersion(provider, event, receipt))
+                && hasSameExtensions(provider, event.event(), receipt);
+    }
+
+    /**
+     * Whether the provider has sent the recorded event in another schema version too, as Stripe does during an upgrade.
+     * The data of two versions cannot be compared. Even the subject may differ, because it comes from the data.
+     */
+    private static boolean isCopyInOtherVersion(
+            ProviderDefinition provider, Candidate.Valid webhook, KnownReceipt receipt) {
+        ValidEvent event = webhook.event();
+        ReceiptView recorded = receipt.view();
+        boolean isSameEvent = event.id().equals(recorded.event().id())
+                && event.type().equals(recorded.event().type());
+        String version = event.versionName();
+        String recordedVersion = recorded.inputSchemaVersionName();
+        boolean isOtherVersion = version != null && recordedVersion != null && !version.equals(recordedVersion);
+        if (!provider.sameIdInAllVersions() || !isSameEvent || !isOtherVersion) {
+            return false;
+        }
+        // A filtered copy must not silently suppress one that the consumer wants.
+        return !receipt.isFiltered() || !meetsConditions(webhook, recorded.consumer());
+    }
+
+    private static boolean meetsConditions(Candidate.Valid webhook, String consumer) {
+        return webhook.verdicts().stream()
+                .filter(verdict -> verdict.consumer().equals(consumer))
+                .anyMatch(DuplicateRule::hasPassedConditions);
+    }
+
+    /** A contract checks the version first, then its conditions, and then everything else. */
+    private static boolean hasPassedConditions(Verdict verdict) {
+        if (verdict instanceof Verdict.Rejected rejected) {
+            return rejected.violations().get(0).kind() != Reason.SCHEMA_VERSION_NOT_ACCEPTED;
+        }
+        return !((Verdict.Accepted) verdict).isFiltered();
+    }
+
+    /**
+     * Compares the extensions that do not change in retries, such as Shopify's shop. Ignores an extension that either
+     * event lacks, because the definition may have changed between the two.
+     */
+    private static boolean hasSameExtensions(ProviderDefinition provider, ValidEvent event, KnownReceipt receipt) {
+        Map<String, Object> recorded = RecordedEvent.parseExtensions(receipt.extensions());
+        return provider.stableExtensions().allMatch(name -> {
+            Object value = event.extensions().get(name);
+            return value == null || value.equals(recorded.getOrDefault(name, value));
+        });
+    }
+}

@@ -1,0 +1,214 @@
+package dev.eventreceipts.outbound.listener;
+
+import dev.eventreceipts.At;
+import dev.eventreceipts.Receipt;
+import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.core.cloudevent.CloudEventWriter;
+import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.InvalidContractException;
+import dev.eventreceipts.core.contract.JsonValues;
+import dev.eventreceipts.core.contract.Verdict;
+import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.outbound.sender.Handler;
+import dev.eventreceipts.outbound.sender.HandlerAnnotations;
+import dev.eventreceipts.support.host.Host;
+import dev.eventreceipts.support.host.InvalidSetupException;
+import io.cloudevents.CloudEvent;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.BeanUtils;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.core.GenericTypeResolver;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.MethodParameter;
+import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.AnnotatedMethod;
+import org.springframework.util.Assert;
+import org.springframework.util.ReflectionUtils;
+import tools.jackson.databind.JsonNode;
+
+/** One {@link WebhookListener} method: its part of the {@link Listener}'s contract, and how it is called. */
+final class ListenerMethod {
+
+    /** The parameter types that a method may have in addition to the one that Jackson reads. */
+    private static final Set<Class<?>> OTHER_PARAMETERS =
+            Set.of(Receipt.class, CloudEvent.class, JsonNode.class, String.class);
+
+    private final Object bean;
+    private final Method method;
+
+    /** The corresponding method of the bean's proxy. */
+    private final Method invocable;
+
+    private final ConsumerContract declared;
+
+    /**
+     * @param bean with its proxies, so that {@code @Transactional} and other advice apply
+     * @throws InvalidSetupException if the listener is misconfigured
+     */
+    ListenerMethod(Object bean, Method method, WebhookListener written, Producers producers, Host host) {
+        this.bean = bean;
+        this.method = method;
+        try {
+            this.invocable = findInvocable();
+            checkParameterAnnotations();
+            HandlerAnnotations.check(beanMethod(), host.context());
+            var beans = (ConfigurableBeanFactory) host.context().getAutowireCapableBeanFactory();
+            WebhookListener annotation = new Placeholders(beans).resolve(written);
+            ConsumerContract contract =
+                    ListenerContracts.declare(annotation, findPayloadType(), findStripeTypes(), producers, host);
+            this.declared = readsBody() ? contract.withReadsBody() : contract;
+        } catch (IllegalArgumentException | InvalidContractException e) {
+            throw new InvalidSetupException("The listener %s is misconfigured: %s.".formatted(this, e.getMessage()));
+        }
+    }
+
+    private Method findInvocable() {
+        int modifiers = method.getModifiers();
+        Assert.isTrue(
+                !Modifier.isPrivate(modifiers) && !Modifier.isStatic(modifiers),
+                "it is private or static, so it cannot be called through the bean's proxy. Remove that modifier");
+        Assert.isTrue(
+                !Modifier.isFinal(modifiers) || !AopUtils.isCglibProxy(bean),
+                "it is final, so it cannot be called through the bean's proxy. Remove final, or in Kotlin declare it open");
+        Assert.isTrue(
+                !KotlinDetector.isSuspendingFunction(method), "it may return before its work is done. Remove suspend");
+        Class<?> result = method.getReturnType();
+        Assert.isTrue(
+                !Future.class.isAssignableFrom(result)
+                        && !CompletionStage.class.isAssignableFrom(result)
+                        && ReactiveAdapterRegistry.getSharedInstance().getAdapter(result) == null,
+                "it returns before its work is done. Wait for the result in the method, and return nothing");
+        try {
+            Method found = AopUtils.selectInvocableMethod(method, bean.getClass());
+            ReflectionUtils.makeAccessible(found); // Like an @EventListener, it need not be public.
+            return found;
+        } catch (IllegalStateException e) {
+            throw new IllegalArgumentException(
+                    "the bean's proxy has only the methods of its interfaces. Declare the method in one of them", e);
+        }
+    }
+
+    private void checkParameterAnnotations() {
+        for (MethodParameter parameter : new AnnotatedMethod(method).getMethodParameters()) {
+            Assert.isTrue(
+                    !parameter.hasParameterAnnotation(At.class),
+                    "@At on its parameter %d is not supported. Put it on a component of a record"
+                            .formatted(parameter.getParameterIndex() + 1));
+        }
+    }
+
+    private @Nullable Type findPayloadType() {
+        List<Type> payloads = new ArrayList<>();
+        for (int i = 0; i < method.getParameterCount(); i++) {
+            ResolvableType type = ResolvableType.forMethodParameter(method, i, beanClass());
+            Class<?> raw = method.getParameterTypes()[i];
+            if (!OTHER_PARAMETERS.contains(raw) && !isOfStripe(raw)) {
+                Assert.isTrue(
+                        !BeanUtils.isSimpleValueType(type.toClass()) && raw != byte[].class,
+                        "it has a parameter of the type %s. Use a record or another class with properties, Receipt, CloudEvent, String, Jackson 3's JsonNode or a class of stripe-java"
+                                .formatted(type));
+                payloads.add(GenericTypeResolver.resolveType(method.getGenericParameterTypes()[i], beanClass()));
+            }
+        }
+        Assert.isTrue(payloads.size() <= 1, "it has several parameters for Jackson to read. Nest them in one record");
+        return payloads.isEmpty() ? null : payloads.get(0);
+    }
+
+    private List<Class<?>> findStripeTypes() {
+        return Stream.of(method.getParameterTypes())
+                .filter(ListenerMethod::isOfStripe)
+                .toList();
+    }
+
+    /** Decides by the name, because stripe-java may be absent. */
+    private static boolean isOfStripe(Class<?> type) {
+        return type.getName().startsWith("com.stripe.");
+    }
+
+    private boolean readsBody() {
+        return Stream.of(method.getParameterTypes())
+                .anyMatch(type -> type != Receipt.class && OTHER_PARAMETERS.contains(type));
+    }
+
+    ConsumerContract contract() {
+        return declared;
+    }
+
+    private Class<?> beanClass() {
+        return AopProxyUtils.ultimateTargetClass(bean);
+    }
+
+    Handler.BeanMethod beanMethod() {
+        return new Handler.BeanMethod(beanClass(), method);
+    }
+
+    /** Creates the arguments for an event that this method's contract has accepted. */
+    Handler.Call prepare(Receipt receipt, ValidEvent event, Verdict.Accepted verdict) {
+        Object[] arguments = Stream.of(method.getParameterTypes())
+                .map(type -> argument(type, receipt, event, verdict))
+                .toArray();
+        return () -> {
+            try {
+                invocable.invoke(bean, arguments);
+            } catch (InvocationTargetException e) {
+                ReflectionUtils.rethrowException(e.getTargetException());
+            }
+        };
+    }
+
+    private static Object argument(Class<?> type, Receipt receipt, ValidEvent event, Verdict.Accepted verdict) {
+        if (type == Receipt.class) {
+            return withProjection(receipt, JsonValues.parse(verdict.projection()));
+        }
+        if (type == CloudEvent.class) {
+            return CloudEventWriter.toSdkEvent(event);
+        }
+        if (type == JsonNode.class) {
+            return event.json();
+        }
+        if (type == String.class) {
+            return event.data() == null ? "" : new String(event.data(), StandardCharsets.UTF_8);
+        }
+        if (isOfStripe(type)) {
+            return StripeBinding.read(type, event.json());
+        }
+        return Objects.requireNonNull(verdict.value());
+    }
+
+    private static Receipt withProjection(Receipt stored, JsonNode projection) {
+        return new Receipt(
+                stored.id(),
+                stored.consumer(),
+                stored.source(),
+                stored.eventId(),
+                stored.producer(),
+                stored.schemaVersion(),
+                stored.schemaVersionName(),
+                stored.resultVersion(),
+                projection,
+                stored.recordedAt(),
+                stored.overtaken());
+    }
+
+    /** The class and the name of the method. */
+    @Override
+    public String toString() {
+        return beanMethod().name();
+    }
+}

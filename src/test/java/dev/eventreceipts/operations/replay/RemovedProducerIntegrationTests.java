@@ -1,0 +1,69 @@
+package dev.eventreceipts.operations.replay;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.eventreceipts.PostgresServer;
+import dev.eventreceipts.Receiver;
+import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.core.cloudevent.Fingerprint;
+import dev.eventreceipts.core.revision.ContractDirectory;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** The stored inputs of a producer that is no longer in the settings. */
+class RemovedProducerIntegrationTests {
+
+    private final String database = PostgresServer.newDatabase();
+    private final ContractDirectory contracts = new ContractDirectory();
+
+    @Test
+    void validEventCanBeReplayedButABatchCannotTakeAnotherProducersSource() {
+        contracts.write("orders", "{ id: orders, types: [paid] }");
+        String batch;
+        String valid;
+        try (RunningReceiver before = start("till", true)) {
+            Receiver till = before.client().as("Bearer till");
+            // The first event lacks its subject, so the batch is stored before the source of the second one is checked.
+            String events = List.of(event("1", "urn:till", "paid", null), event("2", "urn:bank", "paid", "s"))
+                    .toString();
+            batch = till.post("/events", Map.of("Content-Type", "application/cloudevents-batch+json"), events)
+                    .at("/rejection");
+            valid = till.post(
+                            "/events",
+                            Map.of("Content-Type", "application/cloudevents+json"),
+                            event("3", "urn:till", "sent", "s"))
+                    .at("/rejection");
+        }
+        contracts.write("orders", "{ id: orders, types: [paid, sent] }");
+
+        try (RunningReceiver after = start("renamed", false)) {
+            assertThat(replay(after, batch)).isEqualTo("source-not-allowed");
+            assertThat(replay(after, valid)).isEqualTo("effect-recorded");
+        }
+    }
+
+    private RunningReceiver start(String nameOfTill, boolean requireSubject) {
+        return RunningReceiver.start(
+                database,
+                "--event-receipts.contracts=" + contracts.path(),
+                "--event-receipts.require-subject=" + requireSubject,
+                "--event-receipts.producers.%s.tokens=%s"
+                        .formatted(nameOfTill, Fingerprint.sha256("till".getBytes(UTF_8))),
+                "--event-receipts.producers.%s.sources=urn:till".formatted(nameOfTill),
+                "--event-receipts.producers.bank.tokens=" + Fingerprint.sha256("bank".getBytes(UTF_8)),
+                "--event-receipts.producers.bank.sources=urn:bank");
+    }
+
+    private static String event(String id, String source, String type, String subject) {
+        return "{\"specversion\":\"1.0\",\"id\":\"%s\",\"source\":\"%s\",\"type\":\"%s\",\"subject\":%s}"
+                .formatted(id, source, type, subject == null ? null : '"' + subject + '"');
+    }
+
+    private static String replay(RunningReceiver receiver, String rejection) {
+        UUID id = UUID.fromString(rejection.replace("/rejections/", ""));
+        return receiver.bean(Replayer.class).replay(id, "ada", null).summary();
+    }
+}
