@@ -6,7 +6,8 @@ package dev.eventreceipts;
  *
  * <p>The transaction is rolled back, and <b>the event is not retried</b> automatically. Its outbox message gets the
  * state {@code failed}, and remains there as a dead letter until an operator retries or dismisses it. The exception has
- * the same effect if it is the cause of another exception. After any other exception, the event is retried.
+ * the same effect if it is the cause of another exception. After any other exception, the event is retried, unless a
+ * listener lists it in {@link WebhookListener#noRetryFor}.
  */
 public class NonRetryableEventException extends RuntimeException {
 

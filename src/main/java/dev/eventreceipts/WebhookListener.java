@@ -50,7 +50,8 @@ import java.lang.annotation.Target;
  *
  * <p>The method runs in the transaction that confirms the event, so its changes to the application's database happen
  * exactly once. Any exception rolls that transaction back. The event is then retried, unless the exception is a
- * {@link NonRetryableEventException}.
+ * {@link NonRetryableEventException} or is listed in {@link #noRetryFor}. Each event has a transaction of its own,
+ * unless the method takes {@linkplain #batchSize lists}.
  *
  * <p>All string attributes may contain <code>${…}</code> placeholders and <code>#{…}</code> expressions. Bean
  * Validation's constraints on the parameter's class are part of the contract. Startup fails if the method has an
@@ -123,4 +124,50 @@ public @interface WebhookListener {
      * @return the name of an integer component of the record; empty to order by time
      */
     String by() default "";
+
+    /**
+     * The time limit for one transaction. After it, the transaction is rolled back, and the event is retried.
+     *
+     * @return a duration from 100 ms to one day in Spring Boot's format, such as {@code 30s} or {@code 2m}
+     */
+    String timeout() default "10s";
+
+    /**
+     * How many transactions of this listener each instance runs at the same time. Each holds a database connection, and
+     * all listeners together use less than half of the application's pool.
+     *
+     * @return a number from 1 to 1000; empty for 4, or for 1 with a {@link #batchSize}, because concurrent batches can
+     *     deadlock
+     */
+    String concurrency() default "";
+
+    /**
+     * The most events that the method gets in one call. Each parameter must then be a {@link java.util.List}, with one
+     * element for each event, in the same order:
+     *
+     * <pre>{@code
+     * @WebhookListener(id = "payments", type = "invoice.paid", batchSize = "100")
+     * void book(List<Payment> payments, List<Receipt> receipts) { ... }
+     * }</pre>
+     *
+     * <p>The method is called once for each transaction, with the events that are waiting; it never waits for a batch
+     * to fill. A batch has at most one event for each {@link #key}. If the call fails, its events are repeated in lists
+     * of one, so that a bad event fails alone.
+     *
+     * <p>Startup fails if a listener with a batch size has several methods, or if the size exceeds 1 and the
+     * application has an {@link EventInterceptor}.
+     *
+     * @return a number from 1 to 200; empty for one call per event, in which a {@code List} parameter is the event's
+     *     data
+     */
+    String batchSize() default "";
+
+    /**
+     * Exceptions that fail an event permanently, as a {@link NonRetryableEventException} does. Subclasses count too,
+     * and so does an exception that is the cause of another one. A timeout of the transaction, a deadlock and a
+     * database outage are always retried.
+     *
+     * @return the classes of the exceptions; empty to retry after all others
+     */
+    Class<? extends Throwable>[] noRetryFor() default {};
 }

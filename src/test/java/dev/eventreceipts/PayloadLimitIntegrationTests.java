@@ -47,7 +47,7 @@ class PayloadLimitIntegrationTests {
 
     static class Listener {
 
-        @WebhookListener(id = "book", type = "booked")
+        @WebhookListener(id = "book", type = "booked", timeout = "2m")
         void book(Receipt receipt) throws InterruptedException {
             HANDLED.add(receipt.eventId());
             RELEASED.await();
@@ -59,8 +59,7 @@ class PayloadLimitIntegrationTests {
         running = RunningReceiver.start(
                 PostgresServer.newDatabase(),
                 "--spring.main.sources=" + Listener.class.getName(),
-                "--event-receipts.max-event-size=5MB",
-                "--event-receipts.targets.book.timeout=2m");
+                "--event-receipts.max-event-size=5MB");
         receiver = running.client();
         running.cancelTasksOf("RejectionResolver");
         running.cancelTasksOf("DeploymentReplay");

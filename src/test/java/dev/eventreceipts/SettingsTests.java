@@ -93,7 +93,7 @@ class SettingsTests {
             `event-receipts.targets.a:\\n  { url: "http://a/b c" }` | 2:10: event-receipts.targets.a.url must be a valid http:// or https:// URL
             `event-receipts.targets.a:\\n  { url: "http://a_b:port" }` | 2:10: event-receipts.targets.a.url must be a valid http:// or https:// URL
             `event-receipts.targets.a:\\n  { url: "http://a", ssl-bundle: b }` | 2:34: event-receipts.targets.a.ssl-bundle needs a url that begins with https://
-            `event-receipts.targets.a:\\n  { idempotent: false }` | 2:17: event-receipts.targets.a.idempotent cannot be false for a listener
+            `event-receipts.targets.a:\\n  { idempotent: false }` | 2:17: event-receipts.targets.a.idempotent cannot be false for a handler
             `event-receipts.targets.a:\\n  { concurrency: 0 }` | 2:18: event-receipts.targets.a.concurrency must be between 1 and 1000
             `event-receipts.targets.a:\\n  { topic: a, headers: { X-A: 8HqZ3vLm0w } }` | 2:31: event-receipts.targets.a.headers needs a url
             `event-receipts.targets.forward-a:\\n  { signing-key: 8HqZ3vLm0w }` | 2:18: event-receipts.targets.forward-a.signing-key does not apply to forward-to

@@ -2,6 +2,7 @@ package dev.eventreceipts.autoconfigure;
 
 import static dev.eventreceipts.autoconfigure.SettingSources.PREFIX;
 
+import dev.eventreceipts.outbound.sender.TargetProperties;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -49,11 +50,23 @@ final class KnownKeys implements BindHandler {
             // Spring Boot's report of this exception prints the values, which may be secrets. Its message does not.
             for (ConfigurationProperty property : unbound.getUnboundProperties()) {
                 if (!isIgnored(property)) {
-                    throw new InvalidSetupException(property.getOrigin() + ": "
-                            + new UnboundConfigurationPropertiesException(Set.of(property)).getMessage());
+                    String problem = property.getOrigin() + ": "
+                            + new UnboundConfigurationPropertiesException(Set.of(property)).getMessage();
+                    throw isBatchSize(property)
+                            ? new InvalidSetupException(
+                                    problem,
+                                    "The batch size is an attribute of a listener. Remove this key, and "
+                                            + TargetProperties.USE_ATTRIBUTES)
+                            : new InvalidSetupException(problem);
                 }
             }
         }
+    }
+
+    private static boolean isBatchSize(ConfigurationProperty unknown) {
+        return unknown.getName()
+                .getLastElement(ConfigurationPropertyName.Form.UNIFORM)
+                .equals("batchsize");
     }
 
     /** Kubernetes sets variables such as {@code EVENTRECEIPTS_PORT} for a Service of that name. */

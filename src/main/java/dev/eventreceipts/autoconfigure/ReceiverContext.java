@@ -1,7 +1,9 @@
 package dev.eventreceipts.autoconfigure;
 
+import dev.eventreceipts.core.trace.EventSpan;
 import dev.eventreceipts.inbound.delivery.ProducerAuthentication;
 import dev.eventreceipts.inbound.delivery.WebhookPaths;
+import dev.eventreceipts.support.host.BackgroundThread;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.HostProperties;
 import dev.eventreceipts.support.security.ApplicationLogin;
@@ -119,6 +121,7 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
                         settings.all().stream())
                 .forEach(bean -> context.getBeanFactory()
                         .registerSingleton(bean.getClass().getName(), bean));
+        BackgroundThread.excludeFrom(host.observations(), EventSpan.PREFIX);
         context.register(ReceiverConfiguration.class);
         // There is no welcome page, and this mapping logs a warning for each invalid Accept header.
         context.addBeanFactoryPostProcessor(beans -> Stream.of("welcomePageHandlerMapping")

@@ -1,5 +1,6 @@
 package dev.eventreceipts.autoconfigure;
 
+import dev.eventreceipts.support.host.BackgroundThread;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.ScheduledFuture;
@@ -45,6 +46,11 @@ final class ReceiverScheduler extends ThreadPoolTaskScheduler {
     @Override
     public @Nullable ScheduledFuture<?> schedule(Runnable task, Trigger trigger) {
         return super.schedule(new PeriodicTask(task, isShuttingDown), trigger);
+    }
+
+    @Override
+    public Thread createThread(Runnable task) {
+        return new BackgroundThread(task, nextThreadName());
     }
 
     @Override

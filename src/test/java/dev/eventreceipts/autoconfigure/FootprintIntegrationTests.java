@@ -36,7 +36,7 @@ class FootprintIntegrationTests {
         @WebhookListener(id = "book", type = "order.paid")
         void book(Order order) {}
 
-        @WebhookListener(id = "ship", type = "order.paid")
+        @WebhookListener(id = "ship", type = "order.paid", concurrency = "${ship.concurrency:}")
         void ship(Order order) {}
     }
 
@@ -58,7 +58,7 @@ class FootprintIntegrationTests {
     @Test
     @Tag("variant")
     void configuredConcurrencyThatExceedsThePoolIsReported(CapturedOutput log) {
-        start("--spring.datasource.hikari.maximum-pool-size=10", "--event-receipts.targets.ship.concurrency=4")
+        start("--spring.datasource.hikari.maximum-pool-size=10", "--ship.concurrency=4")
                 .close();
 
         assertThat(log).contains("maximum-pool-size to 11 or more");

@@ -127,28 +127,29 @@ class HostFaultTests {
     /**
      * Builds a backlog, and kills the shop while a batch has uncommitted rows.
      *
-     * @param call the call to interrupt, counting only those that are not the first of their transaction
+     * @param row the row at which to interrupt the insert, counting only those that are not the first of their
+     *     transaction
      */
-    private void killInsideBatch(PackagedReceiver shop, Database database, int call) throws Exception {
+    private void killInsideBatch(PackagedReceiver shop, Database database, int row) throws Exception {
         try (Connection connection = DriverManager.getConnection(database.url(), "postgres", "postgres");
                 Statement locks = connection.createStatement()) {
             connection.setAutoCommit(false);
             locks.execute("lock table stock_entry");
             locks.execute("""
                     select pg_advisory_lock(%1$s);
-                    drop sequence if exists later_calls;
-                    create sequence later_calls;
+                    drop sequence if exists later_rows;
+                    create sequence later_rows;
                     create or replace function block_batch() returns trigger language plpgsql as $$
                     begin
                         if exists (select from stock_entry where xmin = pg_current_xact_id()::xid) then
-                            if nextval('later_calls') = %2$s then
+                            if nextval('later_rows') = %2$s then
                                 perform pg_advisory_xact_lock(%1$s);
                             end if;
                         end if;
                         return new;
                     end $$;
                     create or replace trigger block_batch before insert on stock_entry
-                        for each row execute function block_batch()""".formatted(BATCH_LOCK, call));
+                        for each row execute function block_batch()""".formatted(BATCH_LOCK, row));
             for (int i = 0; i < IDS_PER_ROUND; i++) {
                 String id = Receiver.newId();
                 assertThat(fromWarehouse(id).apply(client(shop)).state()).isEqualTo("effect-recorded");

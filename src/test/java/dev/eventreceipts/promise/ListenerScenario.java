@@ -52,6 +52,9 @@ final class ListenerScenario implements AutoCloseable {
     private static final List<String> VERSIONS = List.of(StripeEvents.ACACIA, StripeEvents.BASIL);
     private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
 
+    /** A batch of five would always fail. */
+    private static final String BATCH_SIZE = "3";
+
     private record Event(String tenant, int number) {
 
         String id() {
@@ -105,9 +108,15 @@ final class ListenerScenario implements AutoCloseable {
             add("book", event);
         }
 
-        @WebhookListener(id = "mail", from = "stripe", type = PAID, versions = "*", when = "tenant=acme")
-        void mail(CloudEvent event) {
-            add("mail", event);
+        @WebhookListener(
+                id = "mail",
+                from = "stripe",
+                type = PAID,
+                versions = "*",
+                when = "tenant=acme",
+                batchSize = BATCH_SIZE)
+        void mail(List<CloudEvent> events) {
+            events.forEach(event -> add("mail", event));
         }
     }
 
@@ -140,9 +149,10 @@ final class ListenerScenario implements AutoCloseable {
                 from = "stripe",
                 type = {PAID, VOIDED},
                 versions = "*",
-                key = "subject")
-        void book(CloudEvent event) {
-            add("book", event);
+                key = "subject",
+                batchSize = BATCH_SIZE)
+        void book(List<CloudEvent> events) {
+            events.forEach(event -> add("book", event));
         }
 
         @WebhookListener(id = "mail", from = "stripe", type = PAID, versions = "*.acacia", when = "tenant=acme")
@@ -187,7 +197,7 @@ final class ListenerScenario implements AutoCloseable {
                 create table effect (listener text, tenant text, event text, transaction_id bigint);
                 create sequence calls;
                 create sequence failed_batches""");
-        instances.add(start(FirstRelease.class, "mail", arguments -> {}));
+        instances.add(start(FirstRelease.class, arguments -> {}));
         listeners.put("book", event -> true);
         listeners.put("mail", event -> event.type().equals(PAID) && event.tenant.equals("acme"));
     }
@@ -227,7 +237,7 @@ final class ListenerScenario implements AutoCloseable {
     /** Starts a release that crashes in its last step before it would be ready. The model does not change. */
     void failRelease(Runnable meanwhile) {
         RuntimeException crash = new IllegalStateException("The release has crashed");
-        assertThatThrownBy(() -> start(BrokenRelease.class, "mail", arguments -> {
+        assertThatThrownBy(() -> start(BrokenRelease.class, arguments -> {
                     meanwhile.run();
                     throw crash;
                 }))
@@ -236,13 +246,13 @@ final class ListenerScenario implements AutoCloseable {
 
     /** Starts a release with another listener, and two methods for mail. For a while, both releases get deliveries. */
     void rollOutRelease(Runnable meanwhile) {
-        instances.add(start(SecondRelease.class, "book", arguments -> {}));
+        instances.add(start(SecondRelease.class, arguments -> {}));
         listeners.put("refund", event -> event.type().equals(VOIDED));
         meanwhile.run();
         instances.remove(0).close();
     }
 
-    private RunningReceiver start(Class<?> release, String batchingListener, ApplicationRunner beforeReady) {
+    private RunningReceiver start(Class<?> release, ApplicationRunner beforeReady) {
         return RunningReceiver.start(
                 database,
                 application -> {
@@ -252,8 +262,6 @@ final class ListenerScenario implements AutoCloseable {
                             TenantSecrets.class, () -> (producer, tenant) -> List.of(secretOf(tenant)));
                 },
                 "--event-receipts.producers.stripe.tenants=true",
-                // A batch of five would always fail.
-                "--event-receipts.targets." + batchingListener + ".batch-size=3",
                 "--event-receipts.operators.ada.role=admin",
                 "--event-receipts.operators.ada.password=" + BCrypt.hashpw("secret", BCrypt.gensalt(4)));
     }

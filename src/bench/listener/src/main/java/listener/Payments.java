@@ -2,13 +2,17 @@ package listener;
 
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.WebhookListener;
+import java.util.List;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Profile;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
-/** Inserts a row for each paid invoice; with the profile "keys", one at a time for each customer. */
+/**
+ * Inserts a row for each paid invoice; with the profile "keys", one at a time for each customer, and with "batches",
+ * many at once.
+ */
 @SpringBootApplication
 public class Payments {
 
@@ -18,7 +22,7 @@ public class Payments {
     record Invoice(String id, String customer, long amountPaid) {}
 
     @Component
-    @Profile("!keys")
+    @Profile("!keys & !batches")
     record Unordered(JdbcTemplate jdbc) {
 
         @WebhookListener(id = "payments", from = "stripe", type = "invoice.paid", versions = "*.basil")
@@ -39,6 +43,30 @@ public class Payments {
                 key = "customer")
         void book(Invoice invoice, Receipt receipt) {
             jdbc.update(INSERT, receipt.eventId(), invoice.id(), invoice.customer(), invoice.amountPaid());
+        }
+    }
+
+    @Component
+    @Profile("batches")
+    record Batched(JdbcTemplate jdbc) {
+
+        private static final String INSERT_ALL = """
+                insert into payment (event_id, invoice, customer, amount)
+                select * from unnest(?::text[], ?::text[], ?::text[], ?::bigint[])""";
+
+        @WebhookListener(
+                id = "payments",
+                from = "stripe",
+                type = "invoice.paid",
+                versions = "*.basil",
+                batchSize = "200")
+        void book(List<Invoice> invoices, List<Receipt> receipts) {
+            jdbc.update(
+                    INSERT_ALL,
+                    receipts.stream().map(Receipt::eventId).toArray(String[]::new),
+                    invoices.stream().map(Invoice::id).toArray(String[]::new),
+                    invoices.stream().map(Invoice::customer).toArray(String[]::new),
+                    invoices.stream().mapToLong(Invoice::amountPaid).toArray());
         }
     }
 

@@ -196,7 +196,12 @@ public record ConsumerContract(
         return partsOrSelf().stream().filter(part -> part.subscribesTo(type)).toList();
     }
 
-    /** Whether both contracts subscribe to some event type, from any producers. */
+    /** Whether both contracts subscribe to some event type from the same producer. */
+    public boolean sharesEventsWith(ConsumerContract other) {
+        boolean sharesProducer = from.isEmpty() || other.from.isEmpty() || !Collections.disjoint(from, other.from);
+        return sharesProducer && sharesTypeWith(other);
+    }
+
     private boolean sharesTypeWith(ConsumerContract other) {
         return types.stream().anyMatch(other::subscribesTo)
                 || other.types.stream().anyMatch(this::subscribesTo);
@@ -212,8 +217,7 @@ public record ConsumerContract(
      * rejects each event.
      */
     public boolean splitsVersionsWith(ConsumerContract other) {
-        boolean sharesProducer = from.isEmpty() || other.from.isEmpty() || !Collections.disjoint(from, other.from);
-        return sharesProducer
+        return sharesEventsWith(other)
                 && Stream.concat(types.stream(), other.types.stream())
                         .filter(type -> subscribesTo(type) && other.subscribesTo(type))
                         .anyMatch(type ->

@@ -1,6 +1,7 @@
 package dev.eventreceipts.core.ledger;
 
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
+import dev.eventreceipts.support.host.BackgroundThread;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -78,7 +79,7 @@ final class GroupCommit implements AutoCloseable {
     GroupCommit(int maxWriters, Consumer<List<Pending>> write, Consumer<Thread> watch) {
         this.write = write;
         for (int number = 1; number <= maxWriters; number++) {
-            Thread writer = new Thread(this::writeUntilClosed, "ledger-writer-" + number);
+            Thread writer = new BackgroundThread(this::writeUntilClosed, "ledger-writer-" + number);
             writer.setDaemon(true);
             watch.accept(writer);
             writers.add(writer);

@@ -6,6 +6,8 @@ import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.contract.InvalidContractException;
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
 import dev.eventreceipts.support.web.ProblemException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +18,9 @@ import org.springframework.stereotype.Component;
 /** The active contracts, which are the same on all instances. Other packages get them as snapshots. */
 @Component
 public class ContractRegistry {
+
+    /** How far apart the end of one consumer and the start of another may be, if the second one replaces the first. */
+    private static final Duration MAX_HANDOVER = Duration.ofDays(1);
 
     private final OwnContracts own;
     private final ContractFiles files;
@@ -66,6 +71,41 @@ public class ContractRegistry {
      */
     public List<RevisionPeriod> periods() {
         return shared.cached().periods;
+    }
+
+    /**
+     * The other consumers that stopped getting some of a consumer's events at about the time when this consumer began
+     * to get them. It may be one of them under a new id. This never queries the database.
+     */
+    public List<String> findPredecessors(String consumer, Instant now) {
+        ActiveRevisions known = shared.cached();
+        // During a rollout, the old consumer is still active, so the new release goes by its own declarations.
+        Contracts present = own.declarations().containsKey(consumer) ? own.current() : known.snapshot;
+        ConsumerContract contract = present.find(consumer).orElse(null);
+        if (contract == null) {
+            return List.of();
+        }
+        return known.periods.stream()
+                .filter(period -> period.sharesEventsWith(contract)
+                        && present.find(period.consumer())
+                                .filter(contract::sharesEventsWith)
+                                .isEmpty())
+                .filter(period -> isHandover(
+                        period, known.findStartOfOverlap(consumer, period).orElse(now), now))
+                .map(RevisionPeriod::consumer)
+                .distinct()
+                .filter(other -> !known.history(other)
+                        .revisions()
+                        .get(0)
+                        .source()
+                        .origin()
+                        .equals(Declaration.SAMPLE))
+                .toList();
+    }
+
+    private static boolean isHandover(RevisionPeriod old, Instant startOfNew, Instant now) {
+        Instant end = old.to().isAfter(now) ? now : old.to();
+        return Duration.between(startOfNew, end).abs().compareTo(MAX_HANDOVER) < 0;
     }
 
     /** The active listeners, including those that only other instances have. */

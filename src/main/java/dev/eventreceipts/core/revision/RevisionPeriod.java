@@ -38,4 +38,8 @@ public record RevisionPeriod(
     public boolean subscribesTo(String type, @Nullable String producer) {
         return subscription != null && subscription.subscribesTo(type, producer);
     }
+
+    boolean sharesEventsWith(ConsumerContract other) {
+        return subscription != null && subscription.sharesEventsWith(other);
+    }
 }

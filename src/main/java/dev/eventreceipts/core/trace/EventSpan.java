@@ -106,6 +106,17 @@ public final class EventSpan {
         }
     }
 
+    /**
+     * Like {@link #run}, for work on a batch that begins with this event. The logging context names only the consumer.
+     */
+    public void runForBatch(Runnable work) {
+        run(() -> {
+            MDC.remove("eventId");
+            MDC.remove("eventSource");
+            work.run();
+        });
+    }
+
     /** @param result must not contain any of the event's data */
     public void end(String result, boolean isSuccess) {
         handover.stop();

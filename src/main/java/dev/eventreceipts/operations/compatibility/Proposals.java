@@ -221,8 +221,8 @@ public class Proposals {
         JsonNode version = event.versionOrFirst();
         if (version.isNumber() != ValidEvent.isVersionNumber(version.asString())
                 || !ContractDraft.canBeListed(event.versionName())) {
-            return List
-                    .of(); // No entry of versions stands for exactly this version, such as -1, "*" or the string "2".
+            // No entry of versions stands for exactly this version, such as -1, "*" or the string "2".
+            return List.of();
         }
         boolean fitsRecord = changes.isEmpty() && proposed.verdict(event) instanceof Verdict.Accepted;
         changes.add(

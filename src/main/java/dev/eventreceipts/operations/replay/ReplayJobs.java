@@ -65,7 +65,13 @@ public class ReplayJobs {
     /** Stored events do not run by themselves for a new subscription, so the log says how to run them. */
     @EventListener
     void logHowToReplay(SubscriptionChanged change) {
-        if (!events.isEmpty()) {
+        if (events.isEmpty()) {
+            return;
+        }
+        String warning = steps.findWarning(change.consumer());
+        if (warning != null) {
+            log.warn("The consumer {} is new, or its types, from or when have changed. {}", change.consumer(), warning);
+        } else {
             log.info(
                     "The consumer {} is new, or its types, from or when have changed. Events that arrived earlier are not replayed automatically. To process them, choose Replay on the consumer's page in the console, or POST {} to /replays",
                     change.consumer(),
@@ -83,7 +89,7 @@ public class ReplayJobs {
         contracts.reload();
         EventFilter filter = selection.events();
         if (filter == null) {
-            return new ReplayPreview(rejections.count(selection.openRejections()), true, Map.of(), null);
+            return new ReplayPreview(rejections.count(selection.openRejections()), true, Map.of(), null, null);
         }
         ProblemType.INVALID_PARAMETER.throwIf(
                 filter.isReversed(), "The period ends before it begins. Swap the two times.");

@@ -12,10 +12,12 @@ import org.jspecify.annotations.Nullable;
  * @param complete false if counting has stopped after two seconds, so that the numbers are lower bounds
  * @param results the expected {@link ReplayJob#results}; empty for a selection of rejections
  * @param oldest when the first of the events arrived; null if there is none, and for a selection of rejections
+ * @param warning why the replay may repeat effects; null if no such reason is known
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record ReplayPreview(
         long total,
         boolean complete,
         Map<String, Long> results,
-        @Nullable Instant oldest) {}
+        @Nullable Instant oldest,
+        @Nullable String warning) {}

@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
@@ -150,7 +151,23 @@ class ReplaySteps implements JobKind<Selection> {
             }
             cursor = page.next();
         } while (cursor != null && System.nanoTime() - deadline < 0);
-        return new ReplayPreview(counted.size(), cursor == null, results, oldest);
+        return new ReplayPreview(counted.size(), cursor == null, results, oldest, findWarning(filter.consumer()));
+    }
+
+    /**
+     * Warns if the consumer may be an earlier one under a new id. The earlier one's receipts do not count for it.
+     *
+     * @return null if no consumer of the same events disappeared when this one began
+     */
+    @Nullable
+    String findWarning(String consumer) {
+        List<String> predecessors = contracts.findPredecessors(consumer, clock.instant());
+        if (predecessors.isEmpty()) {
+            return null;
+        }
+        return ("%2$s used to get the same type of events, and no longer does. If %1$s has taken over its work, do not replay"
+                        + " the events that %2$s has handled, because %1$s would handle them again.")
+                .formatted(consumer, String.join(" or ", predecessors));
     }
 
     /** A step that does nothing and leaves the cursor unchanged. */

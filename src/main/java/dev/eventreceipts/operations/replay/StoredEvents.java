@@ -91,7 +91,7 @@ class StoredEvents {
     }
 
     boolean isEmpty() {
-        return events.search().read(Paging.first(1)).items().isEmpty()
+        return events.search().oldestFirst().read(Paging.first(1)).items().isEmpty()
                 && rejections.search().read(Paging.first(1)).items().isEmpty();
     }
 

@@ -12,8 +12,10 @@ import dev.eventreceipts.core.revision.Declaration;
 import dev.eventreceipts.outbound.sender.Handler;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +66,12 @@ final class Listener implements Handler {
                                     .formatted(describeEvents(one), describeEvents(other)),
                     "Give them different types or versions; a different when is not enough. Use another id only for other work on the same events, never for another version.");
         }
-        String attribute = findDifferentAttribute(one, other);
+        if (first.takesLists() || second.takesLists()) {
+            throw new InvalidSetupException(
+                    both + "but a listener with a batchSize can have only one method.",
+                    "Remove batchSize and the lists, or let one method accept all types and versions.");
+        }
+        String attribute = findDifferentAttribute(first, second);
         if (attribute != null) {
             throw new InvalidSetupException(
                     both + "but differ in " + attribute + ".",
@@ -88,19 +95,27 @@ final class Listener implements Handler {
                         .toList();
     }
 
-    private static @Nullable String findDifferentAttribute(ConsumerContract one, ConsumerContract other) {
-        if (!Set.copyOf(one.from()).equals(Set.copyOf(other.from()))) {
-            return "from";
-        }
-        Ordering order = one.order();
-        Ordering otherOrder = other.order();
-        if (Objects.equals(order, otherOrder)) {
-            return null;
-        }
-        if (order == null || otherOrder == null || !order.key().equals(otherOrder.key())) {
-            return "key";
-        }
-        return order.mode() == otherOrder.mode() ? "by" : "order";
+    private static @Nullable String findDifferentAttribute(ListenerMethod first, ListenerMethod second) {
+        Map<String, Object> others = attributesOfConsumer(second);
+        return attributesOfConsumer(first).entrySet().stream()
+                .filter(attribute -> !attribute.getValue().equals(others.get(attribute.getKey())))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** The attributes that belong to the consumer, and not to one of its methods. */
+    private static Map<String, Object> attributesOfConsumer(ListenerMethod method) {
+        Optional<Ordering> order = Optional.ofNullable(method.contract().order());
+        Map<String, Object> attributes = new LinkedHashMap<>();
+        attributes.put("from", Set.copyOf(method.contract().from()));
+        attributes.put("key", order.map(Ordering::key));
+        attributes.put("order", order.map(Ordering::mode));
+        attributes.put("by", order.map(Ordering::by));
+        attributes.put("timeout", method.limits().timeout());
+        attributes.put("concurrency", Optional.ofNullable(method.limits().concurrency()));
+        attributes.put("noRetryFor", method.limits().noRetryFor());
+        return attributes;
     }
 
     private static boolean readsField(ConsumerContract part, String name) {
@@ -126,12 +141,26 @@ final class Listener implements Handler {
         return methods.stream().map(ListenerMethod::beanMethod).toList();
     }
 
+    @Override
+    public Limits limits() {
+        return methods.get(0).limits();
+    }
+
+    /** Only a listener with a single method gets several events at once, so the first event chooses the method. */
+    @Override
+    public Call prepare(List<Input> inputs) {
+        List<ListenerMethod.Accepted> events = inputs.stream()
+                .map(input -> accept(input.receipt(), input.event()))
+                .toList();
+        int part = contract.partsOrSelf().indexOf(contract.partFor(events.get(0).event()));
+        return methods.get(part).prepare(events);
+    }
+
     /**
      * Validates the event again, against this instance's own code. The event may have been recorded before a record
      * changed, or for a method that only another release has.
      */
-    @Override
-    public Call prepare(Receipt receipt, ValidEvent event) {
+    private ListenerMethod.Accepted accept(Receipt receipt, ValidEvent event) {
         if (!contract.subscribesTo(event.type(), receipt.producer())) {
             throw new NonRetryableEventException(name() + " no longer subscribes to this type from this producer.");
         }
@@ -143,7 +172,6 @@ final class Listener implements Handler {
         if (accepted.isFiltered()) {
             throw new NonRetryableEventException(name() + " now handles only events with " + accepted.filteredBy());
         }
-        int part = contract.partsOrSelf().indexOf(contract.partFor(event));
-        return methods.get(part).prepare(receipt, event, accepted);
+        return new ListenerMethod.Accepted(receipt, event, accepted);
     }
 }

@@ -18,7 +18,9 @@ import io.cloudevents.CloudEvent;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.lang.reflect.WildcardType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +28,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -49,13 +52,24 @@ final class ListenerMethod {
     private static final Set<Class<?>> OTHER_PARAMETERS =
             Set.of(Receipt.class, CloudEvent.class, JsonNode.class, String.class);
 
+    private static final String NEEDS_LISTS =
+            "it has a batchSize, so it is called once for several events. Make each parameter a List, as in (List<Payment> payments, List<Receipt> receipts), or remove batchSize";
+
     private final Object bean;
     private final Method method;
 
     /** The corresponding method of the bean's proxy. */
     private final Method invocable;
 
+    private final Handler.Limits limits;
+
+    /** What the method gets of each event: the types of its parameters or, with a batch size, of their elements. */
+    private final List<ResolvableType> parameters;
+
     private final ConsumerContract declared;
+
+    /** An event with its receipt, and the verdict of the method's present contract. */
+    record Accepted(Receipt receipt, ValidEvent event, Verdict.Accepted verdict) {}
 
     /**
      * @param bean with its proxies, so that {@code @Transactional} and other advice apply
@@ -70,6 +84,11 @@ final class ListenerMethod {
             HandlerAnnotations.check(beanMethod(), host.context());
             var beans = (ConfigurableBeanFactory) host.context().getAutowireCapableBeanFactory();
             WebhookListener annotation = new Placeholders(beans).resolve(written);
+            this.limits = ListenerLimits.read(annotation);
+            Assert.isTrue(
+                    takesLists() || written.batchSize().isEmpty(),
+                    "its batchSize resolves to nothing. Set the property, or give the placeholder a default such as 1");
+            this.parameters = findParameters();
             ConsumerContract contract =
                     ListenerContracts.declare(annotation, findPayloadType(), findStripeTypes(), producers, host);
             this.declared = readsBody() ? contract.withReadsBody() : contract;
@@ -113,27 +132,55 @@ final class ListenerMethod {
         }
     }
 
+    private List<ResolvableType> findParameters() {
+        Assert.isTrue(!takesLists() || method.getParameterCount() > 0, NEEDS_LISTS);
+        return Stream.of(method.getGenericParameterTypes())
+                .map(type -> takesLists() ? elementOf(type) : type)
+                .map(type -> ResolvableType.forType(GenericTypeResolver.resolveType(type, beanClass())))
+                .toList();
+    }
+
+    private static Type elementOf(Type parameter) {
+        if (!(parameter instanceof ParameterizedType list) || list.getRawType() != List.class) {
+            throw new IllegalArgumentException(NEEDS_LISTS);
+        }
+        Type element = list.getActualTypeArguments()[0];
+        // Kotlin compiles List<Payment> to List<? extends Payment>.
+        return element instanceof WildcardType wildcard ? wildcard.getUpperBounds()[0] : element;
+    }
+
+    boolean takesLists() {
+        return limits.batchSize() != null;
+    }
+
     private @Nullable Type findPayloadType() {
         List<Type> payloads = new ArrayList<>();
-        for (int i = 0; i < method.getParameterCount(); i++) {
-            ResolvableType type = ResolvableType.forMethodParameter(method, i, beanClass());
-            Class<?> raw = method.getParameterTypes()[i];
+        for (ResolvableType type : parameters) {
+            Class<?> raw = type.toClass();
             if (!OTHER_PARAMETERS.contains(raw) && !isOfStripe(raw)) {
                 Assert.isTrue(
-                        !BeanUtils.isSimpleValueType(type.toClass()) && raw != byte[].class,
+                        !BeanUtils.isSimpleValueType(raw) && raw != byte[].class,
                         "it has a parameter of the type %s. Use a record or another class with properties, Receipt, CloudEvent, String, Jackson 3's JsonNode or a class of stripe-java"
                                 .formatted(type));
-                payloads.add(GenericTypeResolver.resolveType(method.getGenericParameterTypes()[i], beanClass()));
+                boolean isMeantAsBatch = raw == List.class
+                        && List.of(Receipt.class, CloudEvent.class)
+                                .contains(type.getGeneric().toClass());
+                Assert.isTrue(
+                        !isMeantAsBatch,
+                        "it takes a %s, but has no batchSize. Add one, as in batchSize = \"100\"".formatted(type));
+                payloads.add(type.getType());
             }
         }
         Assert.isTrue(payloads.size() <= 1, "it has several parameters for Jackson to read. Nest them in one record");
         return payloads.isEmpty() ? null : payloads.get(0);
     }
 
+    private Stream<Class<?>> parameterClasses() {
+        return parameters.stream().map(ResolvableType::toClass);
+    }
+
     private List<Class<?>> findStripeTypes() {
-        return Stream.of(method.getParameterTypes())
-                .filter(ListenerMethod::isOfStripe)
-                .toList();
+        return parameterClasses().filter(ListenerMethod::isOfStripe).toList();
     }
 
     /** Decides by the name, because stripe-java may be absent. */
@@ -142,12 +189,15 @@ final class ListenerMethod {
     }
 
     private boolean readsBody() {
-        return Stream.of(method.getParameterTypes())
-                .anyMatch(type -> type != Receipt.class && OTHER_PARAMETERS.contains(type));
+        return parameterClasses().anyMatch(type -> type != Receipt.class && OTHER_PARAMETERS.contains(type));
     }
 
     ConsumerContract contract() {
         return declared;
+    }
+
+    Handler.Limits limits() {
+        return limits;
     }
 
     private Class<?> beanClass() {
@@ -158,10 +208,10 @@ final class ListenerMethod {
         return new Handler.BeanMethod(beanClass(), method);
     }
 
-    /** Creates the arguments for an event that this method's contract has accepted. */
-    Handler.Call prepare(Receipt receipt, ValidEvent event, Verdict.Accepted verdict) {
-        Object[] arguments = Stream.of(method.getParameterTypes())
-                .map(type -> argument(type, receipt, event, verdict))
+    /** Creates the arguments for events that this method's contract has accepted. */
+    Handler.Call prepare(List<Accepted> events) {
+        Object[] arguments = parameterClasses()
+                .map(type -> takesLists() ? argumentList(type, events) : argument(type, events.get(0)))
                 .toArray();
         return () -> {
             try {
@@ -172,9 +222,16 @@ final class ListenerMethod {
         };
     }
 
-    private static Object argument(Class<?> type, Receipt receipt, ValidEvent event, Verdict.Accepted verdict) {
+    /** The method may change the list, for example to sort it. */
+    private static List<Object> argumentList(Class<?> type, List<Accepted> events) {
+        return events.stream().map(event -> argument(type, event)).collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    private static Object argument(Class<?> type, Accepted accepted) {
+        ValidEvent event = accepted.event();
+        Verdict.Accepted verdict = accepted.verdict();
         if (type == Receipt.class) {
-            return withProjection(receipt, JsonValues.parse(verdict.projection()));
+            return withProjection(accepted.receipt(), JsonValues.parse(verdict.projection()));
         }
         if (type == CloudEvent.class) {
             return CloudEventWriter.toSdkEvent(event);

@@ -1,9 +1,11 @@
 package dev.eventreceipts.outbound.outbox;
 
+import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -111,6 +113,15 @@ public record Attempt(
 
     static Throwable findRootCause(Throwable failure) {
         return withCauses(failure).reduce(failure, (outer, inner) -> inner);
+    }
+
+    /**
+     * Returns what a handler has thrown. Its exception is wrapped once for its thread, and once more if it is checked.
+     */
+    public static Throwable unwrap(Throwable failure) {
+        boolean isWrapper = failure instanceof ExecutionException || failure instanceof UndeclaredThrowableException;
+        Throwable cause = failure.getCause();
+        return isWrapper && cause != null ? unwrap(cause) : failure;
     }
 
     /** The exception and its causes, from the outermost to the root. */

@@ -116,7 +116,7 @@ final class AttemptRunner {
         Instant now = Instant.now();
         if (message.failureLevel() == Level.ERROR || now.isAfter(nextStackTraceAt)) {
             nextStackTraceAt = now.plus(STACK_TRACE_INTERVAL);
-            line = line.setCause(FinishedAttempt.unwrap(failure));
+            line = line.setCause(Attempt.unwrap(failure));
         }
         line.log(
                 "Attempt {} to deliver {} to {} has failed: {}",

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
 
 /**
- * The messages that a {@link Sender} gets at once. That is one message, unless a handler has a
- * {@linkplain Target#batchSize batch size}. They are confirmed together or not at all.
+ * The messages that a {@link Sender} gets at once. That is one message, unless a listener has a
+ * {@linkplain Sender#batchSize batch size}. They are confirmed together or not at all.
  */
 public record Batch(List<Item> items) {
 
@@ -40,21 +40,13 @@ public record Batch(List<Item> items) {
         return items.get(0);
     }
 
-    /** Runs work that concerns the whole batch. The span of a single message covers all of it, including the commit. */
+    /** Runs work in the span of the message. Work for several messages belongs to the trace of the first one. */
     public void run(Runnable work) {
+        EventSpan first = items.get(0).span;
         if (isShared()) {
-            work.run();
+            first.runForBatch(work);
         } else {
-            single().span.run(work);
-        }
-    }
-
-    /** Runs one message's part of the work of {@link #run}, in that message's span. */
-    public void runPart(Item item, Runnable part) {
-        if (isShared()) {
-            item.span.run(part);
-        } else {
-            part.run();
+            first.run(work);
         }
     }
 

@@ -1,10 +1,8 @@
 package dev.eventreceipts.outbound.outbox;
 
 import dev.eventreceipts.outbound.outbox.OutboxMessage.PastAttempt;
-import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,15 +29,8 @@ record FinishedAttempt(
 
     AttemptEnded toEvent(Target target) {
         MessageState state = attempt.nextState(message.attempts(), target.isIdempotent());
-        Throwable thrown = failure == null ? null : unwrap(failure);
+        Throwable thrown = failure == null ? null : Attempt.unwrap(failure);
         return new AttemptEnded(message.id(), state, attempt.result(), attempt.answer(), thrown);
-    }
-
-    /** HandlerSender wraps a handler's exception: once for its thread, and once more if it is checked. */
-    static Throwable unwrap(Throwable failure) {
-        boolean isWrapper = failure instanceof ExecutionException || failure instanceof UndeclaredThrowableException;
-        Throwable cause = failure.getCause();
-        return isWrapper && cause != null ? unwrap(cause) : failure;
     }
 
     /** The message's history with this attempt, as JSON. */

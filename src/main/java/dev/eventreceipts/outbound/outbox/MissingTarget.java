@@ -11,18 +11,26 @@ import org.jspecify.annotations.Nullable;
 public record MissingTarget(String consumer, @Nullable String target) {
 
     String cause() {
-        return target == null
-                ? "the consumer %s has no target".formatted(consumer)
-                : "no running instance has %s for the consumer %s".formatted(target, consumer);
+        if (target == null) {
+            return "the consumer %s has no target".formatted(consumer);
+        }
+        return "no running instance has " + target + (target.equals(consumer) ? "" : " for the consumer " + consumer);
     }
 
     /** How to fix it, as a sentence without its full stop. */
     public String fix() {
-        String restore = target == null
-                ? "Add deliver-to to a contract with this id, or deploy its listener again"
-                : "Start an instance that has this listener or event-receipts.targets.%s, or correct deliver-to"
-                        .formatted(target);
-        return restore + ". But if another consumer has handled these events, for example after a change of id,"
+        return describeHowToRestore()
+                + ". But if another consumer has handled these events, for example after a change of id,"
                 + " dismiss them instead, so that they are not handled twice";
+    }
+
+    /** The target of a listener has the listener's id as its name. */
+    private String describeHowToRestore() {
+        if (target == null) {
+            return "Deploy its listener again, or add deliver-to to a contract file with this id";
+        }
+        return target.equals(consumer)
+                ? "Start an instance that has the listener or the settings for " + target
+                : "Start an instance that has event-receipts.targets.%s, or correct deliver-to".formatted(target);
     }
 }

@@ -24,6 +24,11 @@ public interface Sender {
      */
     Attempt send(Batch batch) throws InterruptedException, ExecutionException;
 
+    /** The most messages that {@link #send} gets at once. It is 1, except for a listener that takes lists. */
+    default int batchSize() {
+        return 1;
+    }
+
     /**
      * Whether {@link #send} stores a success itself, with {@link OutboxStore#confirm}. Otherwise the worker stores it
      * in its next round.

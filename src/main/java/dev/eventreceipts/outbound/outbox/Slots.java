@@ -28,7 +28,7 @@ final class Slots {
     private final ExecutorService threads;
     private final AtomicInteger busy = new AtomicInteger();
 
-    /** The target's batch size, or less while its handler is slow. */
+    /** The sender's batch size, or less while its handler is slow. */
     private volatile int batchLimit;
 
     Slots(
@@ -46,7 +46,7 @@ final class Slots {
         this.publisher = publisher;
         this.attempts = new AttemptRunner(target, sender, observations, this::batchEnded);
         this.timers = timers;
-        this.batchLimit = target.batchSize();
+        this.batchLimit = sender.batchSize();
         var threadFactory = new CustomizableThreadFactory("outbox-" + target.name() + "-slot-");
         threadFactory.setDaemon(true);
         this.threads = Executors.newCachedThreadPool(threadFactory);
@@ -117,7 +117,7 @@ final class Slots {
 
     private void adaptBatchLimit(Duration timePerMessage) {
         long fitting = target.timeout().toNanos() / BATCHES_PER_TIMEOUT / Math.max(1, timePerMessage.toNanos());
-        batchLimit = (int) Math.max(1, Math.min(fitting, target.batchSize()));
+        batchLimit = (int) Math.max(1, Math.min(fitting, sender.batchSize()));
     }
 
     private void attemptEnded(FinishedAttempt ended) {

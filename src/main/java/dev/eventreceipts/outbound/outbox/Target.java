@@ -14,9 +14,6 @@ public interface Target {
     /** How many attempts each instance makes at the same time. */
     int concurrency();
 
-    /** How many messages may share a transaction. It is 1 unless the target is a handler. */
-    int batchSize();
-
     /** Whether the target may get a message again after an unknown outcome. */
     boolean isIdempotent();
 }

@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.outbox;
 
+import dev.eventreceipts.support.host.BackgroundThread;
 import dev.eventreceipts.support.host.VitalThreads;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Instant;
@@ -58,7 +59,7 @@ final class TargetWorker {
         this.breaker = new CircuitBreaker(target.name(), target.concurrency(), STEADY_CLOCK);
         this.leases = new Leases(target, store, messages, breaker, publisher, STEADY_CLOCK);
         this.slots = new Slots(target, sender, messages, breaker, publisher, observations, timers);
-        this.thread = new Thread(this::run, "outbox-" + target.name());
+        this.thread = new BackgroundThread(this::run, "outbox-" + target.name());
         thread.setDaemon(true);
     }
 

@@ -3,10 +3,10 @@ package dev.eventreceipts.outbound.sender;
 import dev.eventreceipts.EventHandler;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.core.cloudevent.CloudEventWriter;
-import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.support.host.Host;
 import io.cloudevents.CloudEvent;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.stereotype.Component;
 import org.springframework.util.ClassUtils;
@@ -37,8 +37,14 @@ class EventHandlers implements Handler.Source {
         }
 
         @Override
-        public Call prepare(Receipt receipt, ValidEvent event) {
-            return () -> handler.handle(receipt, CloudEventWriter.toSdkEvent(event));
+        public @Nullable Limits limits() {
+            return null;
+        }
+
+        @Override
+        public Call prepare(List<Input> inputs) {
+            Input input = inputs.get(0);
+            return () -> handler.handle(input.receipt(), CloudEventWriter.toSdkEvent(input.event()));
         }
     }
 }

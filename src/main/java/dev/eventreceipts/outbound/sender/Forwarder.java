@@ -56,7 +56,6 @@ final class Forwarder {
         String url = Objects.requireNonNull(provider.forwardUrlOf(tenant));
         List<String> secrets = providerSecrets.find(provider, tenant);
         Assert.isTrue(definition.signature() == null || !secrets.isEmpty(), "The event's tenant has no secret.");
-        return StoredRequest.parse(request, event.toCloudEvent().data())
-                .sign(definition, url, secrets, clock.instant());
+        return StoredRequest.parse(request, event.data()).sign(definition, url, secrets, clock.instant());
     }
 }

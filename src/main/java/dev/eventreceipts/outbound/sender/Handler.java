@@ -4,9 +4,12 @@ import dev.eventreceipts.NonRetryableEventException;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 
 /** Code of the application that gets events: a listener's methods, or the method of an {@code EventHandler}. */
@@ -27,6 +30,21 @@ public interface Handler {
 
         void run() throws Exception;
     }
+
+    /** A recorded event with its receipt. */
+    record Input(Receipt receipt, ValidEvent event) {}
+
+    /**
+     * The limits that a listener declares; see {@link dev.eventreceipts.WebhookListener}.
+     *
+     * @param concurrency null for the default of all handlers
+     * @param batchSize null unless the method takes lists
+     */
+    record Limits(
+            Duration timeout,
+            @Nullable Integer concurrency,
+            @Nullable Integer batchSize,
+            Set<Class<? extends Throwable>> noRetryFor) {}
 
     /** @param beanClass the class of the bean behind its proxies */
     record BeanMethod(Class<?> beanClass, Method method) {
@@ -51,10 +69,15 @@ public interface Handler {
     /** At least one. Only a listener can have several. */
     List<BeanMethod> methods();
 
+    /** Null for an {@code EventHandler}, whose limits are the settings of its target. */
+    @Nullable
+    Limits limits();
+
     /**
-     * Creates the arguments for an event. This happens before the transaction.
+     * Creates the arguments for one call. This happens before the transaction.
      *
-     * @throws NonRetryableEventException if the event does not fit the method
+     * @param inputs exactly one, unless the handler has a {@linkplain Limits#batchSize batch size}
+     * @throws NonRetryableEventException if an event does not fit the method
      */
-    Call prepare(Receipt receipt, ValidEvent event);
+    Call prepare(List<Input> inputs);
 }

@@ -17,30 +17,39 @@ import dev.eventreceipts.outbound.outbox.OutboxStore;
 import dev.eventreceipts.outbound.outbox.Sender;
 import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;
 import dev.eventreceipts.support.host.InvalidSetupException;
+import java.sql.SQLException;
+import java.sql.SQLTransientException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
+import org.springframework.dao.TransientDataAccessException;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionException;
+import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Calls a {@link Handler} for each message of a batch, in the transaction that marks these messages as confirmed.
+ * Calls a {@link Handler} once for a batch, in the transaction that marks these messages as confirmed.
  *
  * <p>Each transaction runs on a new thread, so that a call that has timed out can be aborted, and frees its slot. The
- * call may ignore the interrupt. Until it returns, the handler is not called again for the same message. A handler with
- * too many such calls gets no messages, so that it cannot use up the threads or the connections of the application.
+ * call may ignore the interrupt. Until it returns, the handler is not called again for the same message, unless the
+ * call had several: these are repeated one by one, so that the others need not wait for the one that hangs. A handler
+ * with too many such calls gets no messages, so that it cannot use up the threads or the connections of the
+ * application.
  */
 final class HandlerSender implements Sender {
 
@@ -52,6 +61,13 @@ final class HandlerSender implements Sender {
 
     private static final Attempt HANDLED = AttemptResult.HANDLED.toAttempt();
 
+    /** Spring's own message does not say what has happened. This one must fit {@link Attempt#MAX_ANSWER}. */
+    private static final String CAUGHT_ROLLBACK =
+            "UnexpectedRollbackException: your code caught an exception of a @Transactional method, which had marked the whole transaction rollback-only. Give that method noRollbackFor, or do not catch it.";
+
+    /** The classes of SQL states for a lost connection, a rollback, exhausted resources, a lock and a cancellation. */
+    private static final Pattern TRANSIENT_SQL_STATE = Pattern.compile("08|40|53|55P03|57");
+
     private static final Logger log = LoggerFactory.getLogger(HandlerSender.class);
 
     private final TargetSettings target;
@@ -61,10 +77,9 @@ final class HandlerSender implements Sender {
     private final TransactionDefinition definition;
     private final OutboxStore store;
     private final @Nullable EventInterceptor interceptor;
+    private final int batchSize;
+    private final Set<Class<? extends Throwable>> noRetryFor;
     private final HangingCalls hanging = new HangingCalls();
-
-    /** A call of the handler, whose arguments were created before the transaction. */
-    private record PreparedCall(Batch.Item item, ValidEvent event, Handler.Call call) {}
 
     HandlerSender(
             TargetSettings target,
@@ -73,11 +88,14 @@ final class HandlerSender implements Sender {
             HandlerTransactions transactions,
             OutboxStore store,
             @Nullable EventInterceptor interceptor) {
-        if (interceptor != null && target.batchSize() > 1) {
+        Handler.Limits limits = handler.limits();
+        this.batchSize = limits == null ? 1 : Objects.requireNonNullElse(limits.batchSize(), 1);
+        this.noRetryFor = limits == null ? Set.of() : limits.noRetryFor();
+        if (interceptor != null && batchSize > 1) {
             throw new InvalidSetupException(
-                    "The target " + target.name()
-                            + " has a batch-size, but the EventInterceptor needs a transaction for each event.",
-                    "Remove event-receipts.targets." + target.name() + ".batch-size, or the EventInterceptor bean.");
+                    "The listener " + target.name()
+                            + " has a batchSize, but the EventInterceptor needs a transaction for each event.",
+                    "Remove batchSize and the lists from the listener, or remove the EventInterceptor bean.");
         }
         this.target = target;
         this.handler = handler;
@@ -86,6 +104,11 @@ final class HandlerSender implements Sender {
         this.store = store;
         this.interceptor = interceptor;
         this.definition = transactions.define(handler, target.timeout());
+    }
+
+    @Override
+    public int batchSize() {
+        return batchSize;
     }
 
     @Override
@@ -112,36 +135,57 @@ final class HandlerSender implements Sender {
         }
         Contracts active = contracts.current();
         try {
-            List<PreparedCall> calls =
-                    batch.items().stream().map(item -> prepare(item, active)).toList();
-            return runWithTimeout(batch, calls);
+            List<Handler.Input> inputs = batch.items().stream()
+                    .map(item -> toInput(item.message(), active))
+                    .toList();
+            return runWithTimeout(batch, inputs.get(0), handler.prepare(inputs));
         } catch (NonRetryableEventException e) { // From prepare: the handler's own exceptions arrive wrapped.
             return fail(AttemptResult.NO_LONGER_FITS, batch, e);
         } catch (ExecutionException e) {
-            NonRetryableEventException rejection = findNonRetryableCause(e).orElseThrow(() -> e);
+            Throwable rejection = findNonRetryableCause(e).orElseThrow(() -> e);
             return fail(AttemptResult.NON_RETRYABLE, batch, rejection);
         }
     }
 
     /** An aspect or a future of the application may have wrapped the exception. */
-    private static Optional<NonRetryableEventException> findNonRetryableCause(Throwable failure) {
-        return Attempt.withCauses(failure)
-                .filter(NonRetryableEventException.class::isInstance)
-                .map(NonRetryableEventException.class::cast)
+    private Optional<Throwable> findNonRetryableCause(ExecutionException failure) {
+        List<Throwable> causes = Attempt.withCauses(Attempt.unwrap(failure)).toList();
+        // A broad class in noRetryFor, such as RuntimeException, must not turn an outage into failed events.
+        Set<Class<? extends Throwable>> listed =
+                causes.stream().anyMatch(HandlerSender::isFailureOfTransaction) ? Set.of() : noRetryFor;
+        return causes.stream()
+                .filter(cause -> cause instanceof NonRetryableEventException
+                        || listed.stream().anyMatch(type -> type.isInstance(cause)))
                 .findFirst();
     }
 
-    private PreparedCall prepare(Batch.Item item, Contracts active) {
-        OutboxMessage message = item.message();
+    /** Whether the transaction has timed out, deadlocked or lost its database, which says nothing about the event. */
+    private static boolean isFailureOfTransaction(Throwable cause) {
+        if (cause instanceof SQLException sql) {
+            return TRANSIENT_SQL_STATE
+                            .matcher(String.valueOf(sql.getSQLState()))
+                            .lookingAt()
+                    || cause instanceof SQLTransientException;
+        }
+        // If the connection is lost, Hibernate's failure to roll back replaces the listener's exception.
+        return cause instanceof org.hibernate.TransactionException
+                || cause instanceof TransactionException
+                || cause instanceof TransientDataAccessException;
+    }
+
+    private Handler.Input toInput(OutboxMessage message, Contracts active) {
         // A listener adapts the fields itself, when it binds its record.
         ValidEvent event = handler instanceof EventHandlers.Bean
                 ? target.eventOf(message, active)
                 : message.receipt().event().toCloudEvent();
-        return new PreparedCall(item, event, handler.prepare(toReceipt(message), event));
+        return new Handler.Input(toReceipt(message), event);
     }
 
-    private Attempt fail(AttemptResult result, Batch batch, NonRetryableEventException cause) {
-        Attempt attempt = result.toAttempt().withAnswer(Objects.toString(cause.getMessage(), ""));
+    private Attempt fail(AttemptResult result, Batch batch, Throwable cause) {
+        String answer = cause instanceof NonRetryableEventException
+                ? Objects.toString(cause.getMessage(), "")
+                : describe(cause);
+        Attempt attempt = result.toAttempt().withAnswer(answer);
         if (!batch.isShared()) {
             log.error(
                     "{} cannot process {}. The message has failed, and waits until you retry or dismiss it: {}",
@@ -153,10 +197,11 @@ final class HandlerSender implements Sender {
         return attempt;
     }
 
-    private Attempt runWithTimeout(Batch batch, List<PreparedCall> calls)
+    /** @param first the event for the interceptor. If there is an interceptor, a batch has no other */
+    private Attempt runWithTimeout(Batch batch, Handler.Input first, Handler.Call call)
             throws InterruptedException, ExecutionException {
         HandlerTransaction transaction = transactions.newTransaction(definition);
-        Future<?> result = start(transaction, batch, calls);
+        Future<?> result = start(transaction, batch, first, call);
         try {
             result.get(target.timeout().plus(ABORT_DELAY).toMillis(), TimeUnit.MILLISECONDS);
             return HANDLED;
@@ -172,28 +217,24 @@ final class HandlerSender implements Sender {
     }
 
     /** Starts the handler's thread. From the outside in, it runs the span, the interceptor and the transaction. */
-    private Future<?> start(HandlerTransaction transaction, Batch batch, List<PreparedCall> calls) {
+    private Future<?> start(HandlerTransaction transaction, Batch batch, Handler.Input first, Handler.Call call) {
         Instant startedAt = Instant.now();
-        Runnable handling = () -> callHandler(batch, calls, transaction);
+        Runnable handling = () -> {
+            store.limitIdleTime(target.timeout());
+            transaction.call(call);
+        };
         Runnable confirmation = () -> store.confirm(batch, HANDLED, startedAt);
         Runnable inTransaction = () -> transaction.run(handling, confirmation);
-        // If there is an interceptor, a batch has only one call.
-        Runnable intercepted = () -> intercept(calls.get(0), inTransaction);
+        Runnable intercepted = () -> intercept(batch, first, inTransaction);
         return transaction.startThread(() -> batch.run(intercepted));
-    }
-
-    private void callHandler(Batch batch, List<PreparedCall> calls, HandlerTransaction transaction) {
-        store.limitIdleTime(target.timeout());
-        for (PreparedCall each : calls) {
-            batch.runPart(each.item, () -> transaction.call(each.item.message(), each.call));
-        }
     }
 
     private Attempt abort(HandlerTransaction transaction, Batch batch) {
         Throwable location = new TimeoutException("The handler was here at its timeout");
         location.setStackTrace(transaction.stackTrace());
         transaction.abort();
-        OutboxMessage cause = findHangingMessage(transaction, batch);
+        // In a shared batch, any of the messages may be the cause.
+        OutboxMessage cause = batch.isShared() ? null : batch.single().message();
         hanging.add(transaction, cause);
         if (transaction.isCommitted()) {
             logTimeoutAfterCommit(batch, location);
@@ -205,21 +246,15 @@ final class HandlerSender implements Sender {
                 .withAnswer("The transaction was rolled back.");
     }
 
-    /** Null if a shared batch hangs in a flush or a callback, because any of its messages may be the cause. */
-    private static @Nullable OutboxMessage findHangingMessage(HandlerTransaction transaction, Batch batch) {
-        return batch.isShared() ? transaction.currentMessage() : batch.single().message();
-    }
-
     /** Only the transaction decides about the result, whatever the interceptor does with its exception. */
-    private void intercept(PreparedCall call, Runnable transaction) {
+    private void intercept(Batch batch, Handler.Input input, Runnable transaction) {
         if (interceptor == null) {
             transaction.run();
             return;
         }
-        OutboxMessage message = call.item.message();
         FutureTask<Boolean> once = new FutureTask<>(transaction, true);
         try {
-            interceptor.intercept(toReceipt(message), CloudEventWriter.toSdkEvent(call.event), () -> {
+            interceptor.intercept(input.receipt(), CloudEventWriter.toSdkEvent(input.event()), () -> {
                 once.run();
                 rethrowFailure(once);
             });
@@ -228,7 +263,7 @@ final class HandlerSender implements Sender {
                 ReflectionUtils.rethrowRuntimeException(e);
             }
             rethrowFailure(once);
-            log.error("The EventInterceptor has failed after {} was handled", message.describeEvent(), e);
+            log.error("The EventInterceptor has failed after {} was handled", batch.describe(), e);
         }
         Assert.state(once.isDone(), "The EventInterceptor has returned without running the transaction");
         rethrowFailure(once);
@@ -255,7 +290,7 @@ final class HandlerSender implements Sender {
     /** Includes the exception's class, because the team that reads the answer has written the handler. */
     @Override
     public String describe(Throwable rootCause) {
-        return rootCause.toString();
+        return rootCause instanceof UnexpectedRollbackException ? CAUGHT_ROLLBACK : rootCause.toString();
     }
 
     @Override
@@ -274,10 +309,10 @@ final class HandlerSender implements Sender {
     private void logTimeoutAfterCommit(Batch batch, Throwable location) {
         log.error(
                 "The handler {} has committed {}, but its work after the commit has timed out, and is not"
-                        + " retried. Move that work to a separate listener, or raise the timeout in"
-                        + " event-receipts.targets",
+                        + " retried. Move that work to a separate listener, or raise {}",
                 target,
                 batch.describe(),
+                HandlerTransactions.describeTimeout(handler),
                 location);
     }
 
@@ -287,9 +322,10 @@ final class HandlerSender implements Sender {
         log.atLevel(level)
                 .log(
                         "The handler {} has timed out on {}. What it has not committed is rolled back. Give the"
-                                + " handler's own calls a timeout, or raise the timeout in event-receipts.targets",
+                                + " handler's own calls a timeout, or raise {}",
                         target,
                         events,
+                        HandlerTransactions.describeTimeout(handler),
                         location);
     }
 

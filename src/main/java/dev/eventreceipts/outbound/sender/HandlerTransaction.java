@@ -2,7 +2,6 @@ package dev.eventreceipts.outbound.sender;
 
 import com.zaxxer.hikari.HikariConfigMXBean;
 import com.zaxxer.hikari.HikariDataSource;
-import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -14,8 +13,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.jdbc.DataSourceUnwrapper;
 import org.springframework.jdbc.datasource.DataSourceUtils;
-import org.springframework.orm.jpa.EntityManagerHolder;
-import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -28,7 +25,6 @@ final class HandlerTransaction implements TransactionSynchronization {
 
     private static final Logger log = LoggerFactory.getLogger(HandlerTransaction.class);
 
-    private final PlatformTransactionManager manager;
     private final TransactionTemplate template;
     private final DataSource database;
     private final @Nullable ClassLoader classLoader;
@@ -39,11 +35,6 @@ final class HandlerTransaction implements TransactionSynchronization {
 
     /** Null before {@link #startThread}. */
     private @Nullable Thread thread;
-
-    /** The message for which the handler is being called; null before, between and after the calls. */
-    private volatile @Nullable OutboxMessage current;
-
-    private boolean hasCalled;
 
     private volatile boolean isAborted;
     private volatile boolean isSuspended;
@@ -59,7 +50,6 @@ final class HandlerTransaction implements TransactionSynchronization {
             DataSource database,
             @Nullable ClassLoader classLoader,
             boolean allowsInterrupts) {
-        this.manager = manager;
         this.template = new TransactionTemplate(manager, definition);
         this.database = database;
         this.classLoader = classLoader;
@@ -80,10 +70,7 @@ final class HandlerTransaction implements TransactionSynchronization {
         return call;
     }
 
-    /**
-     * Runs a handler's {@linkplain #call calls} and then their confirmation. Commits both or neither; see
-     * {@link #isCommitted}.
-     */
+    /** Runs a handler's {@link #call} and then its confirmation. Commits both or neither; see {@link #isCommitted}. */
     void run(Runnable handler, Runnable confirmation) {
         Assert.state( // Joining it would ignore this definition, and leave the commit to the interceptor.
                 !TransactionSynchronizationManager.isActualTransactionActive(),
@@ -101,12 +88,9 @@ final class HandlerTransaction implements TransactionSynchronization {
         });
     }
 
-    /** Calls the handler for one event. */
-    void call(OutboxMessage message, Handler.Call call) {
-        if (hasCalled) {
-            resetPersistenceContext();
-        }
-        beginCall(message);
+    /** Calls the handler, unless the transaction has been aborted. */
+    void call(Handler.Call call) {
+        Assert.state(!isAborted, "The transaction has timed out before the handler was called");
         try {
             call.run();
         } catch (RuntimeException e) {
@@ -114,43 +98,8 @@ final class HandlerTransaction implements TransactionSynchronization {
         } catch (Exception e) { // A checked exception must roll the transaction back too.
             throw new UndeclaredThrowableException(e);
         } finally {
-            current = null;
             Thread.interrupted(); // If the handler has left this flag set, H2 would close its file.
         }
-    }
-
-    /** After an abort, the remaining events of a batch belong to other attempts. */
-    private synchronized void beginCall(OutboxMessage message) {
-        Assert.state(!isAborted, "The handler has returned after its timeout");
-        hasCalled = true;
-        current = message;
-    }
-
-    /**
-     * Lets a call see the database as it would in a transaction of its own: with the changes of the earlier calls, and
-     * without their cached entities. Entities stay attached if the application has registered a callback, which may
-     * still change them or load their associations.
-     */
-    private void resetPersistenceContext() {
-        boolean hasCallbacks = hasCallbacksOfApplication();
-        if (manager instanceof JpaTransactionManager jpa
-                && TransactionSynchronizationManager.getResource(jpa.getResourceFactory())
-                        instanceof EntityManagerHolder holder) {
-            holder.getEntityManager().flush();
-            if (!hasCallbacks) {
-                holder.getEntityManager().clear();
-            }
-        }
-    }
-
-    /** One of the registered callbacks is this object. */
-    private static boolean hasCallbacksOfApplication() {
-        return TransactionSynchronizationManager.getSynchronizations().size() > 1;
-    }
-
-    @Nullable
-    OutboxMessage currentMessage() {
-        return current;
     }
 
     synchronized boolean isRunning() {

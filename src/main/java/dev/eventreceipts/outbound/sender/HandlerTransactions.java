@@ -127,9 +127,9 @@ final class HandlerTransactions {
      */
     TransactionDefinition define(Handler handler, Duration timeout) {
         Handler.BeanMethod first = handler.methods().get(0);
-        TransactionDefinition definition = define(handler.name(), first, timeout);
+        TransactionDefinition definition = define(handler, first, timeout);
         for (Handler.BeanMethod other : handler.methods()) {
-            if (!define(handler.name(), other, timeout).equals(definition)) {
+            if (!define(handler, other, timeout).equals(definition)) {
                 throw new InvalidSetupException(
                         "The methods %s and %s have the same id, %s, but differ in the isolation or the timeout of @Transactional."
                                 .formatted(first, other, handler.name()),
@@ -139,32 +139,38 @@ final class HandlerTransactions {
         return definition;
     }
 
-    private TransactionDefinition define(String name, Handler.BeanMethod method, Duration timeout) {
+    private TransactionDefinition define(Handler handler, Handler.BeanMethod method, Duration timeout) {
         var definition = new DefaultTransactionDefinition();
         definition.setTimeout(Math.max(1, Math.toIntExact(timeout.toSeconds())));
         try {
             TransactionAttribute declared = HandlerAnnotations.check(method, application);
             if (declared != null) {
-                apply(declared, definition, name);
+                apply(declared, definition, handler);
             }
             return definition;
         } catch (IllegalArgumentException e) {
-            throw new InvalidSetupException(
-                    "The handler %s (%s) is misconfigured: %s.".formatted(name, method.name(), e.getMessage()));
+            throw new InvalidSetupException("The handler %s (%s) is misconfigured: %s."
+                    .formatted(handler.name(), method.name(), e.getMessage()));
         }
     }
 
-    private void apply(TransactionAttribute declared, DefaultTransactionDefinition definition, String name) {
+    private void apply(TransactionAttribute declared, DefaultTransactionDefinition definition, Handler handler) {
         Assert.isTrue(hasSameManager(declared), HandlerAnnotations.LEAVES_TRANSACTION);
         Assert.isTrue(
                 declared.getTimeout() <= definition.getTimeout(),
-                ("its @Transactional has a timeout of %d s, but the handler is aborted after %d s. Raise"
-                                + " event-receipts.targets.%s.timeout")
-                        .formatted(declared.getTimeout(), definition.getTimeout(), name));
+                "its @Transactional has a timeout of %d s, but the handler is aborted after %d s. Raise %s"
+                        .formatted(declared.getTimeout(), definition.getTimeout(), describeTimeout(handler)));
         definition.setIsolationLevel(declared.getIsolationLevel());
         if (declared.getTimeout() != TransactionDefinition.TIMEOUT_DEFAULT) {
             definition.setTimeout(declared.getTimeout());
         }
+    }
+
+    /** Says where a handler's timeout is set. */
+    static String describeTimeout(Handler handler) {
+        return handler.limits() == null
+                ? "event-receipts.targets." + handler.name() + ".timeout"
+                : "the timeout in its @WebhookListener";
     }
 
     private boolean hasSameManager(TransactionAttribute declared) {

@@ -39,6 +39,10 @@ import org.springframework.util.Assert;
 @ConfigurationProperties("event-receipts")
 public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets) implements TargetNames {
 
+    /** The end of a sentence that says where the limits of a listener belong. */
+    public static final String USE_ATTRIBUTES =
+            "write the attribute timeout, concurrency or batchSize in its @WebhookListener. An attribute may be a placeholder, as in timeout = \"${billing.timeout}\".";
+
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
     /** The scheme, and a host that is not empty as in {@code http://:8080}. */
@@ -92,14 +96,15 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
     TargetProperties withHandlers(Map<String, Handler> handlers) {
         targets.values().forEach(target -> checkHandler(target, handlers));
         Map<String, TargetSettings> all = new LinkedHashMap<>(targets);
-        for (String name : handlers.keySet()) {
+        for (Handler handler : handlers.values()) {
+            String name = handler.name();
             if (targets.values().stream().noneMatch(target -> name.equals(target.handler))) {
                 if (targets.containsKey(name)) {
                     throw new InvalidSetupException(
                             "The target " + name + " has the name of a listener or an EventHandler bean.",
                             "Rename one of them.");
                 }
-                all.put(name, TargetSettings.withDefaults(name, name));
+                all.put(name, TargetSettings.forHandler(handler));
             }
         }
         return new TargetProperties(all);
@@ -117,20 +122,16 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
         Handler handler = handlers.get(target.handler);
         if (handler == null) {
             throw new InvalidSetupException(
-                    "The target %s has no url or topic, and there is no listener or EventHandler bean %s."
+                    "The target %s has no url or topic, and there is no EventHandler bean %s."
                             .formatted(target.name, target.handler),
-                    "Set its url or topic, or set its handler to one of " + handlers.keySet() + ".");
+                    "Set its url or topic, or set its handler to the name of an EventHandler bean. If it is a listener, remove these settings, and "
+                            + USE_ATTRIBUTES);
         }
-        boolean isListener = !(handler instanceof EventHandlers.Bean);
-        if (isListener && !target.name.equals(target.handler)) {
+        if (handler.limits() != null) {
             throw new InvalidSetupException(
-                    keyOf(target.name) + "handler names a listener, whose events go to the target that has its id.",
-                    "Rename the target to " + target.handler + ".");
-        }
-        if (isListener && target.send != null) {
-            throw new InvalidSetupException(
-                    keyOf(target.name) + "send does not apply to a listener, whose parameters say what it gets.",
-                    "Remove that key.");
+                    "event-receipts.targets.%s does not apply to the listener %s."
+                            .formatted(target.name, target.handler),
+                    "Remove these settings, and " + USE_ATTRIBUTES);
         }
     }
 
@@ -151,16 +152,14 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
      * @param name the key of this entry in {@code targets}
      * @param url gets each event as a POST request. Set only one of {@code url}, {@code topic} and {@code handler}
      * @param topic the name of a Kafka topic; needs {@code spring.kafka.bootstrap-servers}
-     * @param handler the id of a listener, or the name of an {@link EventHandler} bean; by default the target's name
+     * @param handler the name of an {@link EventHandler} bean; by default the target's name
      * @param idempotent whether the target may get a message again after an unknown outcome; required with {@code url}
      * @param headers are added to each request; their values count as secrets
      * @param signingKey a secret, {@code whsec_…}; requests are then signed as Standard Webhooks 1.0.0 says
      * @param sslBundle the name of a bundle in {@code spring.ssl.bundle}, instead of the certificates of the JVM
      * @param timeout the limit for a whole request, or for a handler's transaction
      * @param slots the setting {@code concurrency}: how many messages each instance sends at the same time: by default
-     *     16 to a URL, 100 to a topic, and 4 to a handler, which holds a database connection. With a {@code batchSize},
-     *     the default is 1, because batches can deadlock
-     * @param batchSize how many waiting events may share one transaction of a handler, from 1 to 200
+     *     16 to a URL, 100 to a topic, and 4 to a handler, which holds a database connection
      * @param send what the target gets: the {@code event}, in which adapted fields are also where the contract reads
      *     them; the {@code original} as it was received; or the {@code receipt} with the values that the contract
      *     reads. Null stands for {@code event}
@@ -176,7 +175,6 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
             @Nullable String sslBundle,
             @DefaultValue("10s") Duration timeout,
             @Name("concurrency") @Nullable Integer slots,
-            @DefaultValue("1") int batchSize,
             @Nullable Body send)
             implements Target {
 
@@ -203,11 +201,8 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
                     "idempotent is missing: may this URL get the same message again after an unknown outcome?");
             Assert.isTrue(
                     handler == null || !Boolean.FALSE.equals(idempotent),
-                    "idempotent cannot be false for a listener or a handler: a failed call is rolled back and retried. Remove that key");
-            checkRanges(timeout, slots, batchSize);
-            Assert.isTrue(
-                    batchSize == 1 || handler != null,
-                    "batch-size is for listeners and handlers only, because it shares their transaction. For a URL or a topic, raise concurrency instead");
+                    "idempotent cannot be false for a handler: a failed call is rolled back and retried. Remove that key");
+            checkRanges(timeout, slots);
             Assert.isTrue(headers.isEmpty() || url != null || awaitsUrl, "headers needs a url");
             headers = TargetHeaders.validate(headers);
             boolean needsUrl = signingKey != null || send == Body.RECEIPT;
@@ -228,23 +223,42 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
                     "send does not apply to forward-to, which sends the provider's request");
         }
 
-        private static void checkRanges(Duration timeout, @Nullable Integer slots, int batchSize) {
+        private static void checkRanges(Duration timeout, @Nullable Integer slots) {
             Assert.isTrue(timeout.compareTo(Duration.ofMillis(100)) >= 0, "timeout must be at least 100ms");
             if (slots != null) {
                 Assert.isTrue(slots >= 1 && slots <= 1000, "concurrency must be between 1 and 1000");
             }
-            Assert.isTrue(batchSize >= 1 && batchSize <= 200, "batch-size must be between 1 and 200");
         }
 
         private static TargetSettings withDefaults(String name, @Nullable String handler) {
             return new TargetSettings(
-                    name, null, null, handler, null, Map.of(), null, null, DEFAULT_TIMEOUT, null, 1, null);
+                    name, null, null, handler, null, Map.of(), null, null, DEFAULT_TIMEOUT, null, null);
+        }
+
+        /** The target of a handler that has no settings. A listener declares its own limits. */
+        private static TargetSettings forHandler(Handler handler) {
+            String name = handler.name();
+            Handler.Limits limits = handler.limits();
+            return limits == null
+                    ? withDefaults(name, name)
+                    : new TargetSettings(
+                            name,
+                            null,
+                            null,
+                            name,
+                            null,
+                            Map.of(),
+                            null,
+                            null,
+                            limits.timeout(),
+                            limits.concurrency(),
+                            null);
         }
 
         /** By default, the URL counts as idempotent, because most providers may send a webhook twice themselves. */
         private TargetSettings forwardingTo(String forwardTo) {
             return new TargetSettings(
-                    name, forwardTo, null, null, isIdempotent(), headers, null, sslBundle, timeout, slots, 1, send);
+                    name, forwardTo, null, null, isIdempotent(), headers, null, sslBundle, timeout, slots, send);
         }
 
         private boolean lacksDestination() {
@@ -263,7 +277,7 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
             if (topic != null) {
                 return 100;
             }
-            return batchSize > 1 ? 1 : 4;
+            return 4;
         }
 
         /** By default true for a topic, whose readers can deduplicate events. */

@@ -129,7 +129,7 @@ class SharedContractsIntegrationTests {
                     .isEqualTo("no running instance has billing for the consumer early");
             assertThat(read(browser, old, "/console")).contains("no running instance has billing");
             assertThat(read(browser, old, "/console/consumer?id=early"))
-                    .contains("Start an instance that has this listener or event-receipts.targets.billing");
+                    .contains("Start an instance that has event-receipts.targets.billing");
 
             try (Node next = new Node(
                     database,

@@ -14,6 +14,9 @@ import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.outbound.outbox.Outbox;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -40,11 +43,15 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.function.ThrowingConsumer;
 
-/** A listener with a batch size of 4. An event's name, such as {@code a1}, begins with its ordering key. */
+/**
+ * A listener that takes lists of up to four events. An event's name, such as {@code a1}, begins with its ordering key.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 class BatchIntegrationTests {
 
@@ -80,7 +87,24 @@ class BatchIntegrationTests {
                 type = "booked",
                 versions = "*",
                 key = "account",
-                order = EventOrder.STRICT)
+                order = EventOrder.STRICT,
+                batchSize = "4",
+                timeout = "${shop.timeout}",
+                noRetryFor = IOException.class)
+        void bookAll(List<Booking> bookings, List<Receipt> receipts) {
+            assertThat(receipts).hasSameSizeAs(bookings);
+            for (int i = 0; i < bookings.size(); i++) {
+                book(bookings.get(i), receipts.get(i));
+            }
+        }
+
+        @WebhookListener(
+                id = "single",
+                from = "stripe",
+                type = "booked-alone",
+                versions = "*",
+                concurrency = "1",
+                noRetryFor = RuntimeException.class)
         void book(Booking booking, Receipt receipt) {
             EntityManager entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
             Call call = new Call(booking.name(), receipt, Thread.currentThread(), jdbc, entities);
@@ -136,12 +160,13 @@ class BatchIntegrationTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"exception", "non-retryable", "swallowed", "flush", "commit"})
+    @ValueSource(strings = {"exception", "non-retryable", "listed", "swallowed", "flush", "commit"})
     void badEventDoesNotFailItsNeighbors(String fault, CapturedOutput log) throws Exception {
         behavior = call -> {
             if (isSecondEvent(call)) {
                 switch (fault) {
                     case "non-retryable" -> throw new NonRetryableEventException("no such order");
+                    case "listed" -> throw new UncheckedIOException(new FileNotFoundException("no form"));
                     case "swallowed" ->
                         assertThat(catchException(() -> call.jdbc.execute("select 1 / 0")))
                                 .isNotNull();
@@ -155,7 +180,7 @@ class BatchIntegrationTests {
         sendBacklog(shared, "a", "b", "c");
 
         awaitOnlyNeighborsBooked(shared);
-        String failure = fault.equals("non-retryable") ? "cannot process" : "Attempt 1 to deliver";
+        String failure = List.of("non-retryable", "listed").contains(fault) ? "cannot process" : "Attempt 1 to deliver";
         patiently()
                 .untilAsserted(() -> assertThat(log)
                         .containsPattern(failure + " .*" + calls.get(1).receipt.eventId()));
@@ -183,29 +208,63 @@ class BatchIntegrationTests {
     }
 
     @Test
-    void callsSeeNoStaleEntities() throws Exception {
-        behavior = call -> {
-            call.jdbc.update("update account set balance = balance + 10");
-            call.account().balance++;
-        };
+    void entitiesOfABatchAreWrittenInItsTransaction() throws Exception {
+        behavior = call -> call.account().balance += 10;
 
         handle("a", "b", "c");
 
         assertThat(batches()).hasSize(1);
-        assertThat(balances()).containsExactly(33, 30);
+        assertThat(balances()).containsExactly(30, 0);
     }
 
+    /** In a shared transaction, the cached entity would overwrite the later updates, and leave a balance of 11. */
     @Test
-    void entitiesStayAttachedForCallbacks() throws Exception {
+    void listenerWithoutAListHasATransactionForEachEvent() throws Exception {
         behavior = call -> {
+            call.jdbc.update("update account set balance = balance + 10 where id = 'a'");
             Account account = call.account();
             runBeforeCommit(() -> account.balance++);
         };
+        for (String name : List.of("a", "b", "c")) {
+            send(shared, "booked-alone", name);
+        }
 
-        handle("a", "b", "c");
+        shared.bean(Outbox.class).start();
 
-        assertThat(batches()).hasSize(1);
-        assertThat(balances()).containsExactly(3, 0);
+        awaitBooked(shared, "a", "b", "c");
+        assertThat(shared.database().queryForList("select distinct xmin::text from booking"))
+                .hasSize(3);
+        assertThat(balances()).containsExactly(33, 0);
+    }
+
+    @Test
+    void caughtExceptionOfATransactionalServiceIsExplained() throws Exception {
+        var service = new TransactionTemplate(shared.application().getBean(PlatformTransactionManager.class));
+        behavior = call -> catchException(() -> service.executeWithoutResult(status -> {
+            throw new IllegalStateException("no such order");
+        }));
+
+        sendBacklog(shared, "a");
+
+        patiently()
+                .untilAsserted(() -> assertThat(shared.operator().get("/outbox").text())
+                        .contains("your code caught an exception of a @Transactional method", "or do not catch it."));
+        assertThat(booked(shared)).isEmpty();
+    }
+
+    @Test
+    void lostConnectionIsRetriedAlthoughNoRetryForCoversIt() throws Exception {
+        behavior = call -> {
+            if (calls.size() == 1) {
+                call.jdbc.execute("select pg_terminate_backend(pg_backend_pid())");
+            }
+        };
+        send(shared, "booked-alone", "a");
+
+        shared.bean(Outbox.class).start();
+
+        patiently().untilAsserted(() -> assertThat(booked(shared)).containsExactly("a"));
+        assertThat(calls).hasSize(2);
     }
 
     @Test
@@ -220,13 +279,10 @@ class BatchIntegrationTests {
     }
 
     @Test
-    void eachCallHasItsOwnLoggingContext() throws Exception {
-        behavior = call -> {
-            assertThat(MDC.getCopyOfContextMap())
-                    .containsEntry("eventId", call.receipt.eventId())
-                    .doesNotContainKey("left");
-            MDC.put("left", "behind");
-        };
+    void loggingContextOfABatchNamesNoSingleEvent() throws Exception {
+        behavior = call -> assertThat(MDC.getCopyOfContextMap())
+                .containsEntry("consumer", "shop")
+                .doesNotContainKey("eventId");
 
         handle("a", "b", "c");
 
@@ -279,7 +335,7 @@ class BatchIntegrationTests {
         }
 
         calls.get(0).thread.join();
-        assertThat(batches().iterator().next()).hasSize(place.equals("call") ? 2 : 3);
+        assertThat(batches().iterator().next()).hasSize(3);
         patiently().untilAsserted(() -> assertThat(booked(shared)).containsExactlyInAnyOrder("a", "b", "c"));
     }
 
@@ -310,8 +366,7 @@ class BatchIntegrationTests {
                 listeners,
                 "spring.jpa.mapping-resources=batch-orm.xml",
                 "event-receipts.database.allow-in-memory=true",
-                "event-receipts.targets.shop.batch-size=4",
-                "event-receipts.targets.shop.timeout=" + TIMEOUT);
+                "shop.timeout=" + TIMEOUT);
     }
 
     private static void handle(String... names) throws Exception {
@@ -328,9 +383,13 @@ class BatchIntegrationTests {
     }
 
     private static void send(Deployment deployment, String name) throws Exception {
+        send(deployment, "booked", name);
+    }
+
+    private static void send(Deployment deployment, String type, String name) throws Exception {
         String event = """
-                {"id": "%s", "type": "booked", "created": 1700000000, "api_version": "2024-06-20",
-                 "data": {"object": {"name": "%s", "account": "%s"}}}""".formatted(UUID.randomUUID(), name, name.charAt(0));
+                {"id": "%s", "type": "%s", "created": 1700000000, "api_version": "2024-06-20",
+                 "data": {"object": {"name": "%s", "account": "%s"}}}""".formatted(UUID.randomUUID(), type, name, name.charAt(0));
         assertThat(deployment.send(event).status()).isBetween(200, 202);
     }
 

@@ -20,6 +20,7 @@ import dev.eventreceipts.core.contract.ContractYaml;
 import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.producer.TestProducers;
+import dev.eventreceipts.outbound.sender.Handler;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import dev.eventreceipts.test.TestReceipts;
@@ -245,7 +246,7 @@ class ListenerAnnotationsTests {
 
         assertThat(stored.verdict(event)).isInstanceOf(Verdict.Accepted.class);
         assertThatExceptionOfType(NonRetryableEventException.class)
-                .isThrownBy(() -> listener.prepare(receipt, event))
+                .isThrownBy(() -> listener.prepare(List.of(new Handler.Input(receipt, event))))
                 .withMessageContaining("violates @Positive");
     }
 

@@ -68,7 +68,7 @@ import tools.jackson.databind.JsonNode;
             // the SHA-256 of "token"
             "event-receipts.producers.shop.tokens=3c469e9d6c5875d37a43f353d4f88e61fcf812c66eee3457465a40b0da4153e0",
             "event-receipts.operators.ada.role=admin",
-            "event-receipts.targets.book.timeout=20s"
+            "book.timeout=20s"
         })
 @DirtiesContext
 class ListenerIntegrationTests {
@@ -115,7 +115,8 @@ class ListenerIntegrationTests {
                 from = "stripe",
                 type = "invoice.paid",
                 versions = "*.clover",
-                when = "/livemode=true")
+                when = "/livemode=true",
+                timeout = "${book.timeout}")
         void book(Invoice invoice) throws IOException {
             jdbc.update("insert into effect values (?, 'book', ?)", invoice.id(), "" + invoice.amountPaid());
             if (invoice.customer().equals("unknown")) {

@@ -11,6 +11,7 @@ import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.producer.Producers;
 import dev.eventreceipts.core.producer.TestProducers;
+import dev.eventreceipts.outbound.sender.Handler;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import dev.eventreceipts.test.TestReceipts;
@@ -35,6 +36,7 @@ import org.springframework.core.OverridingClassLoader;
 import org.springframework.samples.petclinic.Visits;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.annotation.Transactional;
+import tools.jackson.databind.JsonNode;
 
 /** How annotated methods become contracts, and which mistakes make startup fail. */
 @SuppressWarnings("unused") // The listeners are found by their annotations.
@@ -201,7 +203,55 @@ class ListenersTests {
         Receipt old = TestReceipts.of("book", Map.of("total", 1));
         var receipt = new Receipt(
                 old.id(), "book", "urn:a", "evt_1", "stripe", 1, null, 1, old.projection(), old.recordedAt(), false);
-        find(books).handlers().get(0).prepare(receipt, event).run();
+        find(books)
+                .handlers()
+                .get(0)
+                .prepare(List.of(new Handler.Input(receipt, event)))
+                .run();
+    }
+
+    record Line(String sku) {}
+
+    abstract static class Lines<T> {
+        final List<Object> received = new ArrayList<>();
+
+        @WebhookListener(id = "batch", from = "github", type = "a", batchSize = "10")
+        void batch(List<? extends T> lines, List<Receipt> receipts, List<JsonNode> bodies) {
+            received.add(
+                    List.of(lines, receipts.stream().map(Receipt::projection).toList(), bodies)
+                            .toString());
+        }
+
+        @WebhookListener(id = "data", from = "github", type = "b")
+        void data(List<T> lines) {
+            received.add(lines);
+        }
+    }
+
+    @Test
+    void listIsABatchOnlyWithABatchSize() throws Exception {
+        var bean = new Lines<Line>() {};
+        List<Listener> listeners = find(bean).handlers();
+
+        listeners
+                .get(0)
+                .prepare(List.of(input("a", "{\"sku\":\"x\",\"n\":1}"), input("a", "{\"sku\":\"y\"}")))
+                .run();
+        listeners.get(1).prepare(List.of(input("b", "[{\"sku\":\"z\"}]"))).run();
+
+        assertThat(bean.received)
+                .containsExactly(
+                        "[[Line[sku=x], Line[sku=y]], [{\"sku\":\"x\"}, {\"sku\":\"y\"}], [{\"sku\":\"x\",\"n\":1}, {\"sku\":\"y\"}]]",
+                        List.of(new Line("z")));
+    }
+
+    private static Handler.Input input(String type, String data) {
+        Receipt any = TestReceipts.of("a", Map.of());
+        return new Handler.Input(
+                new Receipt(
+                        any.id(), "a", "urn:a", "1", "github", 1, null, 1, any.projection(), any.recordedAt(), false),
+                new ValidEvent(
+                        "1", "urn:a", type, null, null, null, null, Map.of(), null, JsonValues.parse(data), null));
     }
 
     static class Twice {
@@ -271,6 +321,51 @@ class ListenersTests {
         void listen(Invoice invoice) {}
     }
 
+    static class BatchWithoutList {
+        @WebhookListener(id = "a", from = "github", type = "a", batchSize = "10")
+        void listen(Invoice invoice) {}
+    }
+
+    static class BatchWithOneReceipt {
+        @WebhookListener(id = "a", from = "github", type = "a", batchSize = "10")
+        void listen(List<Invoice> invoices, Receipt receipt) {}
+    }
+
+    static class BatchWithoutParameters {
+        @WebhookListener(id = "a", from = "github", type = "a", batchSize = "10")
+        void listen() {}
+    }
+
+    static class LargeBatch {
+        @WebhookListener(id = "a", from = "github", type = "a", batchSize = "201")
+        void listen(List<Invoice> invoices) {}
+    }
+
+    static class ListsWithoutBatch {
+        @WebhookListener(id = "a", from = "github", type = "a", timeout = "1m")
+        void listen(List<Invoice> invoices, List<Receipt> receipts) {}
+    }
+
+    static class EmptyBatch {
+        @WebhookListener(id = "a", from = "github", type = "a", batchSize = "#{''}")
+        void listen(List<Invoice> invoices) {}
+    }
+
+    static class LongTimeout {
+        @WebhookListener(id = "a", from = "github", type = "a", timeout = "99999d")
+        void listen() {}
+    }
+
+    static class ShortTimeout {
+        @WebhookListener(id = "a", from = "github", type = "a", timeout = "30")
+        void listen() {}
+    }
+
+    static class NoConcurrency {
+        @WebhookListener(id = "a", from = "github", type = "a", concurrency = "many")
+        void listen() {}
+    }
+
     static class StrictCount {
         @WebhookListener(
                 id = "a",
@@ -297,6 +392,15 @@ class ListenersTests {
             UnknownKey      | must be subject, the name of an extension, or one of the fields that the consumer reads
             UnknownCount    | must be one of the fields that the consumer reads: [id, amountPaid, number]
             StrictCount     | cannot be combined with strict
+            BatchWithoutList       | Make each parameter a List
+            BatchWithOneReceipt    | Make each parameter a List
+            BatchWithoutParameters | Make each parameter a List
+            LargeBatch             | batchSize = "201" must be a number from 1 to 200
+            ListsWithoutBatch      | but has no batchSize
+            ShortTimeout           | timeout = "30" must be a duration from 100ms to 1d
+            LongTimeout            | timeout = "99999d" must be a duration from 100ms to 1d
+            EmptyBatch             | its batchSize resolves to nothing
+            NoConcurrency          | concurrency = "many" must be a number from 1 to 1000
             """)
     void misconfiguredListenerFailsStartupWithItsNameAndTheFix(String name, String message) throws Exception {
         Class<?> type = Class.forName(getClass().getName() + "$" + name);

@@ -24,6 +24,7 @@ import dev.eventreceipts.core.contract.ContractYaml;
 import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.producer.TestProducers;
+import dev.eventreceipts.outbound.sender.Handler;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.test.TestReceipts;
 import java.io.IOException;
@@ -350,7 +351,8 @@ class OrdinaryTypesTests {
         ConsumerContract contract = listener.declaration().contract();
         ConsumerContract stored = new ContractYaml("", listener.declaration().text()).read(schema -> "");
 
-        listener.prepare(TestReceipts.of("shop", Map.of()), event(data)).run();
+        listener.prepare(List.of(new Handler.Input(TestReceipts.of("shop", Map.of()), event(data))))
+                .run();
 
         assertThat((Object) bean.received)
                 .usingRecursiveComparison()

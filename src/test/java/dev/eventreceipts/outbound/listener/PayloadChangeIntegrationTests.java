@@ -124,7 +124,8 @@ class PayloadChangeIntegrationTests {
                 id = "renew",
                 from = "stripe",
                 type = {UPDATED, CREATED},
-                versions = {"*.acacia", "*.basil"})
+                versions = {"*.acacia", "*.basil"},
+                concurrency = "${renew.concurrency:}")
         void renew(Moved subscription) {
             add("renew", subscription.id(), subscription.currentPeriodEnd().getEpochSecond());
         }
@@ -379,7 +380,7 @@ class PayloadChangeIntegrationTests {
             assertThat(replayedEvents(off)).isZero();
             assertThat(log).contains("The consumer new is new");
         }
-        try (Deployment next = new Deployment(database, After.class, "event-receipts.targets.renew.concurrency=1")) {
+        try (Deployment next = new Deployment(database, After.class, "renew.concurrency=1")) {
             eventually(() -> rows(next).size() == IDS.size() + 1);
             assertThat(rows(next)).contains("greet sub_trial trialing");
             assertThat(rows(next))

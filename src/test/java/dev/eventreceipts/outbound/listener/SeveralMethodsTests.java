@@ -15,6 +15,7 @@ import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.producer.TestProducers;
 import dev.eventreceipts.core.revision.Declaration;
+import dev.eventreceipts.outbound.sender.Handler;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import dev.eventreceipts.test.TestReceipts;
@@ -205,6 +206,31 @@ class SeveralMethodsTests {
         void on(CountedV2 counted) {}
     }
 
+    static class OtherTimeout extends First {
+        @WebhookListener(id = "stock", type = "stock.counted", versions = "2", key = "sku", timeout = "1m")
+        void on(CountedV2 counted) {}
+    }
+
+    static class OtherConcurrency extends First {
+        @WebhookListener(id = "stock", type = "stock.counted", versions = "2", key = "sku", concurrency = "2")
+        void on(CountedV2 counted) {}
+    }
+
+    static class OtherExceptions extends First {
+        @WebhookListener(
+                id = "stock",
+                type = "stock.counted",
+                versions = "2",
+                key = "sku",
+                noRetryFor = IllegalStateException.class)
+        void on(CountedV2 counted) {}
+    }
+
+    static class Batch extends First {
+        @WebhookListener(id = "stock", type = "stock.counted", versions = "2", key = "sku", batchSize = "10")
+        void on(List<CountedV2> counted) {}
+    }
+
     static class KeyNotInRecord extends First {
         @WebhookListener(id = "stock", type = "stock.counted", versions = "2", key = "sku")
         void on(Anonymous counted) {}
@@ -220,17 +246,20 @@ class SeveralMethodsTests {
             NoKey          | but differ in key
             OtherOrder     | but differ in order
             OtherCount     | but differ in by
+            OtherTimeout   | but differ in timeout
+            OtherConcurrency | but differ in concurrency
+            OtherExceptions | but differ in noRetryFor
+            Batch          | a listener with a batchSize can have only one method
             KeyNotInRecord | only one of them has a record with the key sku
             """)
     void overlapOrDifferenceFailsStartupAndNamesBothMethods(String name, String message) throws Exception {
-        Object bean = BeanUtils.instantiateClass(Class.forName(getClass().getName() + "$" + name));
+        Class<?> type = Class.forName(getClass().getName() + "$" + name);
+        Object bean = BeanUtils.instantiateClass(type);
+        String parameter = type.getDeclaredMethods()[0].getParameterTypes()[0].getSimpleName();
 
         assertThatExceptionOfType(InvalidSetupException.class)
                 .isThrownBy(() -> find(bean))
-                .withMessageContainingAll(
-                        name + ".on(Counted)",
-                        name + (name.equals("KeyNotInRecord") ? ".on(Anonymous)" : ".on(CountedV2)"),
-                        message);
+                .withMessageContainingAll(name + ".on(Counted)", name + ".on(" + parameter + ")", message);
     }
 
     @ParameterizedTest
@@ -274,7 +303,8 @@ class SeveralMethodsTests {
     }
 
     private static void call(Listener listener, ValidEvent event) throws Exception {
-        listener.prepare(TestReceipts.of("stock", Map.of()), event).run();
+        listener.prepare(List.of(new Handler.Input(TestReceipts.of("stock", Map.of()), event)))
+                .run();
     }
 
     private static ValidEvent event(String type, String data) {

@@ -41,8 +41,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 @ExtendWith(OutputCaptureExtension.class)
 class SlowListenerIntegrationTests {
 
-    private static final String SHORT_TIMEOUT = "event-receipts.targets.slow.timeout=1s";
-    private static final String ONE_SLOT = "event-receipts.targets.slow.concurrency=1";
+    private static final String SHORT_TIMEOUT = "slow.timeout=1s";
+    private static final String ONE_SLOT = "slow.concurrency=1";
 
     private Deployment deployment;
     private Listeners listeners;
@@ -74,7 +74,13 @@ class SlowListenerIntegrationTests {
             jdbc.execute("create table handled (id varchar)");
         }
 
-        @WebhookListener(id = "slow", from = "stripe", type = "slow", versions = "*")
+        @WebhookListener(
+                id = "slow",
+                from = "stripe",
+                type = "slow",
+                versions = "*",
+                timeout = "${slow.timeout:10s}",
+                concurrency = "${slow.concurrency:}")
         void slow(Call call) throws ExecutionException {
             jdbc.update("insert into handled values (?)", call.id());
             started.incrementAndGet();
@@ -170,7 +176,7 @@ class SlowListenerIntegrationTests {
 
     @Test
     void callbackAfterTheCommitIsNotReportedAsRolledBack(CapturedOutput log) throws GeneralSecurityException {
-        start("event-receipts.targets.slow.timeout=3s");
+        start("slow.timeout=3s");
 
         List<String> ids = List.of(
                 send("slow", Behavior.WAITS_AFTER_COMMIT),
@@ -218,7 +224,7 @@ class SlowListenerIntegrationTests {
 
     @Test
     void slowListenerLeavesAConnectionToTheOthers() throws GeneralSecurityException {
-        start("event-receipts.targets.slow.timeout=10m");
+        start("slow.timeout=10m");
         for (int i = 0; i < 8; i++) {
             send("slow", Behavior.WAITS);
         }

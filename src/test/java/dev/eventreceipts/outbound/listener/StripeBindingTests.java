@@ -13,6 +13,7 @@ import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.producer.TestProducers;
+import dev.eventreceipts.outbound.sender.Handler;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import java.time.Instant;
@@ -138,7 +139,7 @@ class StripeBindingTests {
         var event = new ValidEvent("evt_1", "urn:a", "a", null, null, null, null, Map.of(), null, body, named);
         var receipt = new Receipt(
                 UUID.randomUUID(), "fulfil", "urn:a", "evt_1", "stripe", 0, version, 1, body, Instant.EPOCH, false);
-        find(bean).prepare(receipt, event).run();
+        find(bean).prepare(List.of(new Handler.Input(receipt, event))).run();
     }
 
     private static Listener find(Object bean) {

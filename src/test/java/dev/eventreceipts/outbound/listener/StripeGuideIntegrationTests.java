@@ -69,7 +69,8 @@ class StripeGuideIntegrationTests {
                 from = "stripe",
                 type = "customer.subscription.*",
                 versions = "*",
-                key = "subject")
+                key = "subject",
+                timeout = "2m")
         void sync(Changed changed) throws StripeException {
             Subscription current = stripe.v1().subscriptions().retrieve(changed.id());
             jdbc.update("""
@@ -144,7 +145,7 @@ class StripeGuideIntegrationTests {
 
     @Test
     void eventsBackToBackLeaveEachSubscriptionInItsCurrentState() throws GeneralSecurityException {
-        try (Deployment shop = deploy(Subscriptions.class, "event-receipts.targets.sync.timeout=2m")) {
+        try (Deployment shop = deploy(Subscriptions.class)) {
             change(shop, CREATED, "sub_slow", "incomplete");
             await().atMost(PATIENCE).until(slowRequest::isDone);
             change(shop, DELETED, "sub_slow", "canceled");

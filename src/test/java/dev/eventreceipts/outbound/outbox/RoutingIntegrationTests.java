@@ -66,7 +66,7 @@ class RoutingIntegrationTests {
 
             assertThat(receiver.get("/target-failures").text()).contains("the consumer gone@1 has no target");
             assertThat(open("/console").asNormalizedText())
-                    .contains("the consumer gone@1 has no target", "Add deliver-to");
+                    .contains("the consumer gone@1 has no target", "add deliver-to");
             await().untilAsserted(() -> assertThat(log).contains("Events of the consumer gone@1 wait"));
             assertThat(decide(message, "retry").at("/detail")).contains("gone@1 has no target");
             Response retried = receiver.post(
@@ -75,7 +75,7 @@ class RoutingIntegrationTests {
                     "{\"reason\":\"test\"}");
             assertThat(retried.at("/changed")).isEqualTo("0");
             HtmlPage incident = open("/console/consumer?id=gone@1");
-            assertThat(incident.asNormalizedText()).contains("Add deliver-to").doesNotContain("Retry");
+            assertThat(incident.asNormalizedText()).contains("add deliver-to").doesNotContain("Retry");
 
             submit(incident.getAnchorByText("List all waiting messages").click(), "Dismiss selected");
 

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatException;
 import dev.eventreceipts.autoconfigure.Settings;
 import dev.eventreceipts.outbound.outbox.Attempt;
 import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.mock.env.MockEnvironment;
 
 /** Each key of a target is obeyed or rejected. {@code SettingsTests} has the keys that are wrong by themselves. */
@@ -53,25 +55,27 @@ class TargetPropertiesTests {
             forward-plain.ssl-bundle=shop       | event-receipts.targets.forward-plain.ssl-bundle needs a url that begins with https://
             forward-plain.handler=forward-plain | has a url, a topic or a handler already
             forward-other.timeout=5s            | belongs to no forward-to
-            book.send=original                  | event-receipts.targets.book.send does not apply to a listener
-            other.handler=book                  | event-receipts.targets.other.handler names a listener
+            book.timeout=1m                     | event-receipts.targets.book does not apply to the listener book
+            other.handler=book                  | event-receipts.targets.other does not apply to the listener book
             """)
     void keyThatCannotBeObeyedIsRejected(String setting, String message) {
         assertThatException().isThrownBy(() -> targets(setting)).withMessageContaining(message);
     }
 
+    /** The last listener is missing, as it is in a test of one module. */
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            a.batch-size=2 a.url=https://shop/hook a.idempotent=true | is for listeners and handlers only
-            a.batch-size=2 a.topic=a                                 | is for listeners and handlers only
-            forward-plain.batch-size=2                               | is for listeners and handlers only
-            book.batch-size=0                                        | must be between 1 and 200
-            book.batch-size=201                                      | must be between 1 and 200
-            """)
-    void batchSizeThatCannotBeObeyedIsRejected(String settings, String message) {
+    @ValueSource(strings = {"book.timeout=1m", "book.concurrency=2", "book.batch-size=2", "missing.timeout=1m"})
+    void settingOfAListenerNamesTheAttributes(String setting) {
         assertThatException()
-                .isThrownBy(() -> targets(settings.split(" ")))
-                .withStackTraceContaining("batch-size " + message);
+                .isThrownBy(() -> targets(setting))
+                .withMessageContaining("timeout, concurrency or batchSize in its @WebhookListener");
+    }
+
+    @Test
+    void listenerDeclaresItsOwnLimits() {
+        assertThat(targets().get("book"))
+                .returns(Duration.ofSeconds(20), TargetSettings::timeout)
+                .returns(2, TargetSettings::concurrency);
     }
 
     @Test

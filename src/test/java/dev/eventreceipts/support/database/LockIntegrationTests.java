@@ -55,7 +55,7 @@ class LockIntegrationTests {
             this.jdbc = jdbc;
         }
 
-        @WebhookListener(id = "book", type = Receiver.TYPE, key = "subject")
+        @WebhookListener(id = "book", type = Receiver.TYPE, key = "subject", timeout = "2m")
         void book(Receipt receipt) {
             jdbc.execute("set transaction isolation level repeatable read"); // This must precede all queries.
             jdbc.update("insert into booked values (?, (" + LIMIT + "))", receipt.eventId());
@@ -67,8 +67,7 @@ class LockIntegrationTests {
         url = PostgresServer.newDatabase();
         observer = new JdbcTemplate(new DriverManagerDataSource(url, "postgres", "postgres"));
         observer.execute("create table booked (event text, idle_limit text)");
-        running = RunningReceiver.start(
-                url, "--spring.main.sources=" + Listener.class.getName(), "--event-receipts.targets.book.timeout=2m");
+        running = RunningReceiver.start(url, "--spring.main.sources=" + Listener.class.getName());
     }
 
     @AfterAll

@@ -27,7 +27,12 @@ class Returns {
 
     record Returned(String article) {}
 
-    @WebhookListener(id = "store-returns", from = "warehouse", type = "com.acme.goods.returned")
+    @WebhookListener(
+            id = "store-returns",
+            from = "warehouse",
+            type = "com.acme.goods.returned",
+            timeout = "${shop.returns.timeout}",
+            concurrency = "2")
     void store(Returned returned) {
         ReturnedArticle row = new ReturnedArticle();
         row.article = returned.article();

@@ -2,11 +2,13 @@ package com.acme;
 
 import dev.eventreceipts.WebhookListener;
 import io.cloudevents.CloudEvent;
+import org.springframework.context.annotation.Profile;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Service;
 import org.springframework.util.Assert;
 
 /** Counts the goods that arrive at the warehouse. */
+@Profile("!batches")
 @Service
 class Stock {
 

@@ -1,0 +1,81 @@
+package dev.eventreceipts.outbound.listener;
+
+import static dev.eventreceipts.outbound.listener.StripeEvents.BASIL;
+import static dev.eventreceipts.outbound.listener.StripeEvents.subscription;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.eventreceipts.PostgresServer;
+import dev.eventreceipts.WebhookListener;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.util.Map;
+import org.htmlunit.WebClient;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+/** Startup cannot notice that a listener's id and method were renamed together, so a replay would repeat its work. */
+@ExtendWith(OutputCaptureExtension.class)
+class RenamedListenerIntegrationTests {
+
+    private static final String UPDATED = "customer.subscription.updated";
+    private static final String WARNING =
+            "book used to get the same type of events, and no longer does. If bill has taken over";
+
+    static class Before {
+        @WebhookListener(id = "book", type = UPDATED, versions = "*")
+        void book() {}
+
+        @WebhookListener(id = "archive", type = "customer.*", versions = "*")
+        void archive() {}
+    }
+
+    static class After {
+        @WebhookListener(id = "bill", type = UPDATED, versions = "*")
+        void bill() {}
+
+        @WebhookListener(id = "archive", type = "customer.*", versions = "*")
+        void archive() {}
+
+        @WebhookListener(id = "greet", type = "customer.created", versions = "*")
+        void greet() {}
+    }
+
+    @Test
+    void logAndPreviewNameTheConsumerThatHasDisappeared(CapturedOutput log)
+            throws GeneralSecurityException, IOException {
+        String database = PostgresServer.newDatabase();
+        try (Deployment old = new Deployment(database, Before.class)) {
+            assertThat(old.send(subscription(UPDATED, "sub_1", BASIL)).line()).isEqualTo("200 effect-recorded");
+
+            try (Deployment next = new Deployment(database, After.class);
+                    WebClient browser = new WebClient()) {
+                assertThat(log)
+                        .containsPattern("WARN .*The consumer bill is new.*" + WARNING)
+                        .doesNotContainPattern("The consumer bill is new.*choose Replay")
+                        .containsPattern("INFO .*The consumer greet is new.*choose Replay");
+                assertThat(previewWarning(next, "bill")).startsWith(WARNING);
+                assertThat(previewWarning(next, "greet")).isEmpty();
+                assertThat(next.open(browser, "/replay?consumer=bill").asNormalizedText())
+                        .contains(WARNING);
+
+                next.database()
+                        .update("update event_receipts_revision set created_at = created_at - interval '30 days'");
+                try (Deployment later = new Deployment(database, After.class)) {
+                    assertThat(previewWarning(later, "bill"))
+                            .as("a consumer that has worked beside the old one for a month")
+                            .isEmpty();
+                }
+            }
+        }
+    }
+
+    private static String previewWarning(Deployment deployment, String consumer) {
+        String request = "{\"preview\": true, \"events\": {\"consumer\": \"%s\"}}".formatted(consumer);
+        return deployment
+                .operator()
+                .post("/replays", Map.of("Content-Type", "application/json"), request)
+                .at("/warning");
+    }
+}
