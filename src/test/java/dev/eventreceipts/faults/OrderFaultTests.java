@@ -325,7 +325,6 @@ class OrderFaultTests {
         for (String mode : MODES) {
             settings.add(url.formatted("url-" + mode));
             settings.add("  topic-%1$s: { topic: topic-%1$s, timeout: 5s }".formatted(mode));
-            settings.add("  listener-%s: { timeout: 5s }".formatted(mode));
             for (String kind : List.of("url-", "topic-")) {
                 writeContract(kind + mode, "order: { key: customer, mode: %s }".formatted(mode));
             }

@@ -31,17 +31,27 @@ class OrderListeners {
         jdbc.execute("create table if not exists handled (receipt uuid not null)");
     }
 
-    @WebhookListener(id = "listener-one-at-a-time", type = "change", key = "customer")
+    @WebhookListener(id = "listener-one-at-a-time", type = "change", key = "customer", timeout = "5s")
     void oneAtATime(Change change, Receipt receipt) throws IOException {
         handle(receipt);
     }
 
-    @WebhookListener(id = "listener-strict", type = "change", key = "customer", order = EventOrder.STRICT)
+    @WebhookListener(
+            id = "listener-strict",
+            type = "change",
+            key = "customer",
+            order = EventOrder.STRICT,
+            timeout = "5s")
     void strict(Change change, Receipt receipt) throws IOException {
         handle(receipt);
     }
 
-    @WebhookListener(id = "listener-latest", type = "change", key = "customer", order = EventOrder.LATEST)
+    @WebhookListener(
+            id = "listener-latest",
+            type = "change",
+            key = "customer",
+            order = EventOrder.LATEST,
+            timeout = "5s")
     void latest(Change change, Receipt receipt) throws IOException {
         handle(receipt);
     }
