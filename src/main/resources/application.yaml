@@ -106,10 +106,10 @@ management:
       show-details: when-authorized
       probes:
         enabled: true
-      validate-group-membership: false # "topics" exists only with Kafka, the prefixed names only with event-receipts.path
+      validate-group-membership: false # the prefixed names exist only with event-receipts.path
       group:
         readiness:
-          include: readinessState, ledger, outbox, topics, event-receipts-ledger, event-receipts-outbox, event-receipts-topics
+          include: readinessState, ledger, outbox, event-receipts-ledger, event-receipts-outbox
 
 logging:
   pattern:

@@ -115,6 +115,9 @@ class SettingsTests {
     @CsvSource(delimiter = '|', textBlock = """
             --event-receipts.secret=8HqZ3vLm0w      | The elements [event-receipts.secret] were left unbound
             --event-receipts.topics.orders.group=a  | topics of targets need spring.kafka.bootstrap-servers
+            --event-receipts.topics.orders.shard=0/4 | shard must be a number and the count of all shards
+            --event-receipts.topics.orders.shard=5/4 | shard must be a number and the count of all shards
+            --event-receipts.topics.orders.shard=1  | shard must be a number and the count of all shards
             --event-receipts.targets.orders.topic=a | topics of targets need spring.kafka.bootstrap-servers
             --spring.datasource.url=jdbc:h2:mem:a   | This H2 database would lose events
             --standalone.image=true                 | Set SPRING_DATASOURCE_URL

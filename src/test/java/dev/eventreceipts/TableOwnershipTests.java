@@ -26,6 +26,7 @@ class TableOwnershipTests {
             Map.entry("database", List.of("history", "turn")),
             Map.entry("incident", List.of("incident", "watcher")),
             Map.entry("job", List.of("job")),
+            Map.entry("kafka", List.of("topic")),
             Map.entry("ledger", List.of("event", "receipt", "retention", "tombstone")),
             Map.entry("outbox", List.of("outbox", "sequencer")),
             Map.entry("redelivery", List.of("missed_delivery", "redelivery")),

@@ -143,7 +143,13 @@ final class StartupLog {
             urls.add(baseUrl + "/events");
         }
         WebhookPaths paths = beans.getBean(WebhookPaths.class);
-        producers.providers().forEach(provider -> urls.add(paths.describeUrl(provider, baseUrl)));
+        producers.providers().stream()
+                .filter(Provider::hasCredentials)
+                .forEach(provider -> urls.add(paths.describeUrl(provider, baseUrl)));
+        settings.get(ProducerProperties.class)
+                .topics()
+                .values()
+                .forEach(topic -> urls.add("the topic " + topic.name()));
         return urls;
     }
 

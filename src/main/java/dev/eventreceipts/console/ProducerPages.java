@@ -133,6 +133,9 @@ class ProducerPages {
 
     /** A producer may have any name, so its headers tell which provider it is. */
     private static FirstEvent findFirstEvent(Provider provider) {
+        if (!provider.hasCredentials()) {
+            return FirstEvent.TOPIC;
+        }
         SignatureScheme signature = provider.definition().signature();
         if (signature != null && "Stripe-Signature".equals(signature.header())) {
             return FirstEvent.STRIPE;

@@ -5,6 +5,7 @@ import dev.eventreceipts.console.Chart.Layer;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.core.ledger.ReceiptQueries;
+import dev.eventreceipts.core.producer.ProducerProperties;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.RevisionPeriod;
 import dev.eventreceipts.core.traffic.Measure;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
@@ -42,6 +44,7 @@ class Statuses {
     private final ProducerActivity activity;
     private final Incidents incidents;
     private final RejectionGroups rejections;
+    private final ProducerProperties properties;
     private final DatabaseClock clock;
 
     Statuses(
@@ -51,6 +54,7 @@ class Statuses {
             ProducerActivity activity,
             Incidents incidents,
             RejectionGroups rejections,
+            ProducerProperties properties,
             DatabaseClock clock) {
         this.contracts = contracts;
         this.receipts = receipts;
@@ -58,6 +62,7 @@ class Statuses {
         this.activity = activity;
         this.incidents = incidents;
         this.rejections = rejections;
+        this.properties = properties;
         this.clock = clock;
     }
 
@@ -208,7 +213,18 @@ class Statuses {
             return rejections.findCauses(incident).stream()
                     .anyMatch(cause -> producer.equals(Objects.toString(cause.producer(), "")));
         }
-        return !incident.isAboutMessages() && incident.subject().equals(producer);
+        if (incident.kind() == IncidentKind.TOPIC_UNREADABLE) {
+            return findTopics(producer).anyMatch(incident.subject()::equals);
+        }
+        return (!incident.isAboutMessages() && incident.subject().equals(producer))
+                || findTopics(producer)
+                        .anyMatch(topic -> incident.subject().equals(ProducerActivity.TOPIC_PREFIX + topic));
+    }
+
+    private Stream<String> findTopics(String producer) {
+        return properties.topics().values().stream()
+                .filter(topic -> producer.equals(Objects.toString(topic.producer(), "")))
+                .map(ProducerProperties.Topic::name);
     }
 
     static List<Incident> selectOfConsumer(List<Incident> all, ConsumerContract contract) {

@@ -20,13 +20,14 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
 import org.springframework.kafka.test.utils.KafkaTestUtils;
 
-/** An instance that is killed, and loses its database, while it reads a Kafka topic. */
+/** An instance that is killed, loses its database, or meets a large backlog while it reads a Kafka topic. */
 class TopicFaultTests {
 
     /** Between two kills. */
@@ -99,8 +100,47 @@ class TopicFaultTests {
         }
     }
 
+    /** The manual calls this heap enough. With many partitions, one fetch could bring a large part of the backlog. */
+    @Test
+    @Tag("short")
+    void backlogOfLargeRecordsFitsIntoTheHeap() throws Exception {
+        EmbeddedKafkaKraftBroker broker = new EmbeddedKafkaKraftBroker(1, 48, "orders");
+        broker.afterPropertiesSet();
+        try (Database database = new Database(directory.resolve("postgres"));
+                Producer<byte[], byte[]> producer = new KafkaProducer<>(
+                        KafkaTestUtils.producerProps(broker), new ByteArraySerializer(), new ByteArraySerializer())) {
+            for (int i = 0; i < 4_000; i++) {
+                String lines =
+                        "{\"article\":\"tea-12345\",\"count\":12345},".repeat((i < 1_000 ? 110_000 : 20_000) / 38);
+                producer.send(record(
+                        i,
+                        "{\"lines\":[" + lines + "{}],"
+                                + Receiver.data(1, "paid").substring(1)));
+            }
+            producer.flush();
+            Map<String, String> environment = new HashMap<>(Database.environment(database.port()));
+            environment.put("JDK_JAVA_OPTIONS", "-Xmx256m -XX:+ExitOnOutOfMemoryError");
+            environment.put("SPRING_KAFKA_BOOTSTRAPSERVERS", broker.getBrokersAsString());
+            environment.put("EVENTRECEIPTS_TOPICS_ORDERS_GROUP", "backlog");
+
+            try (PackagedReceiver receiver = PackagedReceiver.start(directory, environment)) {
+                await().atMost(Duration.ofMinutes(3))
+                        .until(() -> count(database.jdbc(), "receipt") == 4_000
+                                || !receiver.process().isAlive());
+
+                assertThat(count(database.jdbc(), "receipt")).as(receiver::log).isEqualTo(4_000);
+            }
+        } finally {
+            broker.destroy();
+        }
+    }
+
     private static ProducerRecord<byte[], byte[]> record(int number) {
-        String data = Receiver.data(number % REJECTED == 0 ? 99 : 1, "paid");
+        return record(number, Receiver.data(number % REJECTED == 0 ? 99 : 1, "paid"));
+    }
+
+    private static ProducerRecord<byte[], byte[]> record(int number, String data) {
+
         var record = new ProducerRecord<byte[], byte[]>("orders", data.getBytes(StandardCharsets.UTF_8));
         Receiver.headers("evt-" + number)
                 .forEach((name, value) ->

@@ -66,9 +66,7 @@ public final class CloudEventReader {
         if (batch == null) {
             return List.of();
         }
-        return batch.stream()
-                .map(item -> Delivery.structured(delivery.producer(), item.json()))
-                .toList();
+        return batch.stream().map(item -> delivery.eventOfBatch(item.json())).toList();
     }
 
     /**
@@ -127,8 +125,24 @@ public final class CloudEventReader {
             if (undeclared != null) {
                 return undeclared;
             }
+            if (event.attributes().isEmpty() && delivery.recordKey() != null) {
+                return addAdvice(
+                        readSingle(event, delivery),
+                        "This record is not a CloudEvent. To read plain JSON, give the topic's producer a webhook definition.");
+            }
         }
         return readSingle(event, delivery);
+    }
+
+    /** Appends sentences to the first violation of an invalid event. */
+    private static ReadResult addAdvice(ReadResult result, String advice) {
+        if (!(result instanceof Invalid invalid)) {
+            return result;
+        }
+        List<Violation> violations = new ArrayList<>(invalid.violations());
+        Violation first = violations.get(0);
+        violations.set(0, new Violation(first.reason(), first.detail() + " " + advice, first.location()));
+        return new Invalid(violations, invalid.event());
     }
 
     private ReadResult readStructuredMode(Delivery delivery) {
@@ -201,8 +215,7 @@ public final class CloudEventReader {
         TraceContext trace = delivery.trace();
         for (int i = 0; i < batch.size() && violations.size() < EventValidator.MAX_VIOLATIONS; i++) {
             BatchItem item = batch.get(i);
-            Delivery single =
-                    Delivery.structured(delivery.producer(), item.json()).withTrace(trace);
+            Delivery single = delivery.eventOfBatch(item.json()).withTrace(trace);
             ReadResult read = readSingle(item.event(), single);
             items.addAll(read.events());
             if (read instanceof Invalid invalid) {

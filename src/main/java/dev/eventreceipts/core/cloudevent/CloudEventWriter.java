@@ -65,7 +65,9 @@ public final class CloudEventWriter {
         byte[] json = toJson(event);
         boolean isReadable = StrictJson.parseCloudEvent(json) != null;
         return Delivery.structured(
-                producer, isReadable ? json : toJson(withTimeAsText(event).build(), false));
+                        producer,
+                        isReadable ? json : toJson(withTimeAsText(event).build(), false))
+                .withRecord(null, event.recordKey());
     }
 
     /**

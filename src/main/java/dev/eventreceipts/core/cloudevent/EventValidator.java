@@ -70,7 +70,8 @@ final class EventValidator {
         String time = read("time", AttributeSyntax::isTimestamp, "must be an RFC 3339 time with seconds and an offset");
         String dataschema = read("dataschema", AttributeSyntax::isAbsoluteUri, "must be a URI with a scheme");
         String datacontenttype = readMediaType();
-        Map<String, Object> extensions = readExtensions();
+        byte[] recordKey = delivery.recordKey();
+        Map<String, Object> extensions = readExtensions(recordKey);
         checkAttributeNames();
         checkBoundary(source);
 
@@ -96,7 +97,8 @@ final class EventValidator {
                 extensions,
                 data.bytes(),
                 data.json(),
-                schemaVersion);
+                schemaVersion,
+                recordKey);
         return ReadResult.Valid.ofSingleEvent(new ReadResult.Item(event, delivery));
     }
 
@@ -185,7 +187,8 @@ final class EventValidator {
         return contentType == null ? attribute : contentType;
     }
 
-    private Map<String, Object> readExtensions() {
+    /** The key of a Kafka record becomes the {@code partitionkey}, unless the event has its own. */
+    private Map<String, Object> readExtensions(byte @Nullable [] recordKey) {
         Map<String, Object> extensions = new LinkedHashMap<>();
         raw.attributes().forEach((name, value) -> {
             if (CORE.contains(name)) {
@@ -199,6 +202,7 @@ final class EventValidator {
                 extensions.put(name, value);
             }
         });
+        extensions.computeIfAbsent(ValidEvent.PARTITION_KEY, name -> ValidEvent.toPartitionKey(recordKey));
         return Collections.unmodifiableMap(extensions);
     }
 

@@ -105,8 +105,9 @@ public final class Ids {
             boolean isEventFormat = false;
             for (Header header : delivery.headers()) {
                 String name = header.name().toLowerCase(Locale.ROOT);
-                boolean mayChangeInRetry =
-                        name.startsWith("ce-") ? mayChange.test(name.substring(3)) : TraceContext.isHeader(name);
+                boolean mayChangeInRetry = name.startsWith("ce-")
+                        ? mayChange.test(name.substring(3))
+                        : TraceContext.isHeader(name) || RecordPosition.isHeader(name);
                 if (!mayChangeInRetry) {
                     parts.text(name).text(header.value());
                 }

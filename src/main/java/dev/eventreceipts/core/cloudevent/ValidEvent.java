@@ -1,6 +1,7 @@
 package dev.eventreceipts.core.cloudevent;
 
 import java.time.OffsetDateTime;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,8 @@ import tools.jackson.databind.node.LongNode;
  * @param schemaVersion the schema version that the event names: an integer, or any other value as a string. Null if it
  *     names none. It then has the {@link #FIRST_VERSION}, unless a contract identifies its version by the
  *     {@code dataschema} or an Avro id
+ * @param recordKey the key of the Kafka record that has carried the event; empty if that record has no key, and null if
+ *     the event did not come from Kafka
  */
 public record ValidEvent(
         String id,
@@ -32,7 +35,8 @@ public record ValidEvent(
         Map<String, Object> extensions,
         byte @Nullable [] data,
         JsonNode json,
-        @Nullable JsonNode schemaVersion) {
+        @Nullable JsonNode schemaVersion,
+        byte @Nullable [] recordKey) {
 
     /** The schema version of an event that names none, because few producers number their first version. */
     public static final JsonNode FIRST_VERSION = LongNode.valueOf(1);
@@ -43,6 +47,9 @@ public record ValidEvent(
     /** The extension that holds the tenant in a webhook's event. The source also ends with the tenant. */
     public static final String TENANT = "tenant";
 
+    /** The extension that names an event's partition (CloudEvents partitioning extension 1.0.2). */
+    public static final String PARTITION_KEY = "partitionkey";
+
     /** An integer without a sign or leading zeros that fits a {@code long}. */
     private static final Pattern VERSION_NUMBER = Pattern.compile("0|[1-9]\\d{0,17}");
 
@@ -52,6 +59,20 @@ public record ValidEvent(
     /** Whether a schema version that is written as a string is a number, and not a name. */
     public static boolean isVersionNumber(String version) {
         return VERSION_NUMBER.matcher(version).matches();
+    }
+
+    /**
+     * The key of a Kafka record as the value of {@link #PARTITION_KEY}: the key itself if it is text, and otherwise
+     * {@code 0x} and its bytes in hexadecimal digits. Null if there is no key.
+     */
+    public static @Nullable String toPartitionKey(byte @Nullable [] recordKey) {
+        if (recordKey == null || recordKey.length == 0) {
+            return null;
+        }
+        String text = StrictJson.decodeUtf8(recordKey);
+        return text != null && AttributeSyntax.isText(text)
+                ? text
+                : "0x" + HexFormat.of().formatHex(recordKey);
     }
 
     /** An attribute or extension as a string; null if the event has none of this name. */
@@ -99,13 +120,35 @@ public record ValidEvent(
     /** This event with other data, as bytes and as JSON. */
     public ValidEvent withData(byte[] bytes, JsonNode value) {
         return new ValidEvent(
-                id, source, type, subject, time, dataschema, datacontenttype, extensions, bytes, value, schemaVersion);
+                id,
+                source,
+                type,
+                subject,
+                time,
+                dataschema,
+                datacontenttype,
+                extensions,
+                bytes,
+                value,
+                schemaVersion,
+                recordKey);
     }
 
     /** This event with another id. */
     public ValidEvent withId(String id) {
         return new ValidEvent(
-                id, source, type, subject, time, dataschema, datacontenttype, extensions, data, json, schemaVersion);
+                id,
+                source,
+                type,
+                subject,
+                time,
+                dataschema,
+                datacontenttype,
+                extensions,
+                data,
+                json,
+                schemaVersion,
+                recordKey);
     }
 
     public EventSummary summary() {

@@ -61,12 +61,17 @@ public record Ordering(
      * Reads the key of an event.
      *
      * @param fields all fields that the consumer reads
-     * @param violations receives the reason if the result is null
+     * @param violations receives the reason if the event lacks its key
+     * @return null if the event lacks its key. That is no violation if the key is {@code partitionkey} and the event
+     *     came in a Kafka record without a key, because such a record has no order in Kafka either
      */
     @Nullable
     Key read(String consumer, ValidEvent event, Map<String, Found> fields, List<Violation> violations) {
         Found field = fields.get(key);
         String value = field == null ? event.attribute(key) : asText(field.value());
+        if (value == null && field == null && key.equals(ValidEvent.PARTITION_KEY) && event.recordKey() != null) {
+            return null;
+        }
         if (value == null || value.isEmpty()) {
             violations.add(field == null ? missingKey(consumer) : invalidKey(consumer, field));
             return null;

@@ -20,7 +20,7 @@ public sealed interface Verdict {
      * @param adaptations which defaults and adapters the projection contains, as the text of a JSON object; null where
      *     there are none
      * @param deliverTo the target that gets the recorded event; null if there is none
-     * @param key the event's ordering key; null if the contract has no order
+     * @param key the event's ordering key; null if it is delivered without order
      * @param filteredBy the condition of the contract's {@code when} that the event does not meet; null if it meets
      *     all. A filtered event gets a receipt with an empty projection, and no message
      * @param readValues what the receipt's fingerprint covers; null if the event is filtered

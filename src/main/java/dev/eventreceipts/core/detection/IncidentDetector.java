@@ -10,4 +10,12 @@ public interface IncidentDetector {
      * the database, use indexes, and cost nearly nothing while all is well. If it throws, no incident closes.
      */
     List<Finding> detect();
+
+    /**
+     * Whether an open incident that {@link #detect} no longer finds must stay open, because its repair is not known
+     * yet.
+     */
+    default boolean isUndecided(IncidentKind kind, String subject) {
+        return false;
+    }
 }

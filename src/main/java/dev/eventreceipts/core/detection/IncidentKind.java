@@ -6,13 +6,16 @@ import java.util.Locale;
 /** The kinds of incidents, the most urgent first. */
 public enum IncidentKind {
 
-    /** Deliveries were not stored, and their producer may not send them again by itself. */
+    /** Deliveries were not stored, and their producer may not send them again. Or Kafka has removed unread records. */
     EVENTS_MISSING(true),
 
     /**
      * Several wrong signatures came over a minute, and no valid request between them. Open until nothing is missing.
      */
     SECRET_MISMATCH(false),
+
+    /** A Kafka topic is missing or denied, its shard has changed, or reading it has failed for a minute. */
+    TOPIC_UNREADABLE(true),
 
     /** A message is overdue by a minute, and no other incident explains it. The subject is its target. */
     CONSUMER_STALLED(false),

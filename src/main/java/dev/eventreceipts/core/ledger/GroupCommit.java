@@ -151,6 +151,7 @@ final class GroupCommit implements AutoCloseable {
                 log.error("A group of deliveries has failed", e);
                 group.forEach(delivery -> delivery.outcomes.completeExceptionally(e));
             }
+            group.clear(); // Otherwise an idle writer would keep the payloads of its last group in memory.
         }
     }
 

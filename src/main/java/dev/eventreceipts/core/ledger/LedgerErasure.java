@@ -21,7 +21,8 @@ import org.springframework.stereotype.Component;
 @Component
 public class LedgerErasure {
 
-    private static final String COLUMNS = "id as event_key, source, event_id, type, subject, extensions, request";
+    private static final String COLUMNS =
+            "id as event_key, source, event_id, type, subject, extensions, request, record_key";
 
     private final SqlWriter writer;
     private final JdbcClient jdbc;
@@ -34,6 +35,7 @@ public class LedgerErasure {
             @Nullable String subject,
             @Nullable String extensions,
             @Nullable String request,
+            byte @Nullable [] recordKey,
             byte @Nullable [] data) {
 
         public EventSummary summary() {

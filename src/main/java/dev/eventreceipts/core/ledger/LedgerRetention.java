@@ -124,7 +124,7 @@ public class LedgerRetention {
         jdbc.sql("""
                 update event_receipts_event
                 set data = null, subject = null, extensions = null, request = null, traceparent = null, tracestate = null,
-                    data_removed = true
+                    record_key = null, data_removed = true
                 where id = any(?)""").param(SqlValues.ids(eventKeys)).update();
         writer.update(
                 new Rows<>("event_receipts_receipt", all, "id", id -> id),

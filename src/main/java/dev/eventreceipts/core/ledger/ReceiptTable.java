@@ -112,6 +112,9 @@ class ReceiptTable {
                         String.class,
                         row -> row.candidate().delivery().request())
                 .column("data", byte[].class, row -> row.event().data());
+        if (receipts.stream().anyMatch(row -> row.event().recordKey() != null)) {
+            eventRows.column("record_key", byte[].class, row -> row.event().recordKey());
+        }
         if (receipts.stream().anyMatch(row -> row.candidate().arrivedAt() != null)) {
             eventRows.column(
                     "arrived_at",
@@ -168,11 +171,12 @@ class ReceiptTable {
                 SqlValues.timestamp(now),
                 receipt.id());
         jdbc.update(
-                "update event_receipts_event set data = ?, subject = ?, extensions = ?, request = ?, data_removed = false where id = ?",
+                "update event_receipts_event set data = ?, subject = ?, extensions = ?, request = ?, record_key = ?, data_removed = false where id = ?",
                 receipt.event().data(),
                 receipt.event().subject(),
                 receipt.extensionsAsJson(),
                 receipt.candidate().delivery().request(),
+                receipt.event().recordKey(),
                 receipt.eventKey());
     }
 

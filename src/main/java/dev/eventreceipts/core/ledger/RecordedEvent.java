@@ -74,6 +74,7 @@ public class RecordedEvent implements Sized {
     private @Nullable String producer;
     private @Nullable String traceparent;
     private @Nullable String tracestate;
+    private byte @Nullable [] recordKey;
 
     /** PostgreSQL knows the length without reading the data. */
     @Formula("coalesce(octet_length({alias}.data), 0)")
@@ -279,7 +280,8 @@ public class RecordedEvent implements Sized {
                 parseExtensions(extensions),
                 data,
                 parseData(data, dataIsJson),
-                parseVersion(schemaVersion));
+                parseVersion(schemaVersion),
+                recordKey);
     }
 
     static Map<String, Object> parseExtensions(@Nullable String column) {

@@ -14,7 +14,7 @@ public record CloudEventsProducer(
         boolean acknowledgesRejected)
         implements Producer {
 
-    /** Whether this producer can authenticate an HTTP request. A producer that only uses a topic cannot. */
+    @Override
     public boolean hasCredentials() {
         return access.needsToken() || !signingKeys.isEmpty();
     }

@@ -18,6 +18,9 @@ public sealed interface Producer permits CloudEventsProducer, Provider {
     @Nullable
     Duration expectEvery();
 
+    /** Whether it can authenticate an HTTP request. Otherwise it only sends through Kafka. */
+    boolean hasCredentials();
+
     /** Whether this producer may send events with the given {@code source}. */
     default boolean maySend(String source) {
         return EventRules.contains(sources(), source);

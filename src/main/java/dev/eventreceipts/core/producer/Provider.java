@@ -40,6 +40,11 @@ public record Provider(
         return Producer.super.maySend(source) || findTenant(source) != null;
     }
 
+    @Override
+    public boolean hasCredentials() {
+        return access.needsToken() || !secrets.isEmpty() || hasTenants;
+    }
+
     /** The {@code source} of a tenant's events. */
     public String sourceOf(@Nullable String tenant) {
         return tenant == null ? sources.get(0) : sources.get(0) + "/" + tenant;

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.Environment;
 import org.springframework.stereotype.Component;
 import tools.jackson.databind.json.JsonMapper;
@@ -61,7 +62,16 @@ public class Instances {
             String version,
             Map<String, String> declarations,
             Set<String> targets,
-            Set<String> producers) {}
+            Set<String> producers,
+            List<UnreadableTopic> unreadableTopics) {}
+
+    /**
+     * A Kafka topic that an instance cannot read, or has not checked yet.
+     *
+     * @param advice complete sentences that give the cause and say what to do; null while the problem may still pass by
+     *     itself
+     */
+    public record UnreadableTopic(String name, @Nullable String advice, Instant since) {}
 
     private final UUID ownId = UUID.randomUUID();
     private final String host = findHostName();
@@ -70,6 +80,8 @@ public class Instances {
     private final Producers producers;
     private final long timeoutSeconds;
     private final Database database;
+
+    private volatile List<UnreadableTopic> unreadableTopics = List.of();
 
     Instances(
             ContractProperties properties,
@@ -98,6 +110,11 @@ public class Instances {
         return ownId;
     }
 
+    /** Sets the topics that this instance reports with its next heartbeats. */
+    public void reportUnreadableTopics(List<UnreadableTopic> topics) {
+        unreadableTopics = List.copyOf(topics);
+    }
+
     /** The running instances, oldest first. */
     public List<Instance> list() {
         return database.reader()
@@ -120,7 +137,13 @@ public class Instances {
     /** Uses the connection pool for deliveries, so that slow queries cannot delay the heartbeat. */
     void sendHeartbeat(Map<String, String> declarations, boolean usesCache, boolean wantsChange) {
         var own = new Metadata(
-                host, ProcessHandle.current().pid(), version, declarations, targets.names(), producers.names());
+                host,
+                ProcessHandle.current().pid(),
+                version,
+                declarations,
+                targets.names(),
+                producers.names(),
+                unreadableTopics);
         Object[] values = {
             usesCache, wantsChange, timeoutSeconds, JsonMapper.shared().writeValueAsString(own), ownId
         };

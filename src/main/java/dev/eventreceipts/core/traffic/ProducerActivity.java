@@ -38,6 +38,9 @@ public class ProducerActivity implements AutoCloseable {
      */
     static final String ANY_CLOUD_EVENTS_PRODUCER = "a producer of CloudEvents";
 
+    /** Before the name of a topic, it stands for that topic's sender. No producer's name contains a space. */
+    public static final String TOPIC_PREFIX = "the topic ";
+
     private final Producers producers;
     private final Database database;
     private final DatabaseClock clock;
@@ -97,6 +100,13 @@ public class ProducerActivity implements AutoCloseable {
     /** Notes an event that the producer sent at this time, and that only a person can still get redelivered. */
     public void noteMissing(String producer, Instant sentAt) {
         dropped.merge(producer, Requests.one(sentAt), Requests::plus);
+    }
+
+    /** Stores that Kafka has removed this many records before they were read. Returns after the commit. */
+    public void storeRemovedRecords(String topic, long count) {
+        Instant now = clock.instant();
+        database.runInWriteTransaction(
+                () -> store(lock(TOPIC_PREFIX + topic).withDropped(new Requests(count, now, now))));
     }
 
     /** Whether the producer's requests keep failing authentication, on any instance. It reads one row. */

@@ -56,7 +56,8 @@ class ProducerDetector implements IncidentDetector {
                 findings.add(describeWrongSecret(state));
             }
             if (state.gap().count() > 0) {
-                findings.add(describeGap(state.name(), state.gap()));
+                boolean isTopic = state.name().startsWith(ProducerActivity.TOPIC_PREFIX);
+                findings.add(isTopic ? describeRemovedRecords(state) : describeGap(state.name(), state.gap()));
             }
             Duration limit = producer.map(Producer::expectEvery)
                     .orElse(state.expectedUntil().isBefore(now) ? null : state.expectEvery());
@@ -106,6 +107,18 @@ class ProducerDetector implements IncidentDetector {
                         Finding.format(gap.first()), Finding.format(gap.last().plusSeconds(1))),
                 gap.count(),
                 gap.first());
+    }
+
+    private static Finding describeRemovedRecords(ProducerState topic) {
+        return new Finding(
+                IncidentKind.EVENTS_MISSING,
+                topic.name(),
+                "Events from %s may be missing".formatted(topic.name()),
+                "Kafka has removed records before they were read, usually because their retention had passed. The log"
+                        + " has their partitions and offsets. Have the producer send the events again, and then dismiss"
+                        + " this incident.",
+                topic.gap().count(),
+                topic.gap().first());
     }
 
     private static Finding describeSilence(ProducerState state, Duration limit, Instant lastFailure) {

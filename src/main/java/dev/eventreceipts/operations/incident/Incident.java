@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.eventreceipts.core.detection.Finding;
 import dev.eventreceipts.core.detection.IncidentKind;
+import dev.eventreceipts.core.traffic.ProducerActivity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.UUID;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Something that needs a person, from its detection until it is resolved: a row of the incident table.
  *
- * @param subject the name of the producer, consumer or target; empty for invalid events without a producer
+ * @param subject the name of the producer, consumer, target or topic; empty for invalid events without a producer
  * @param count how many events or requests it concerns; once it is closed, the highest such number
  * @param closedAt null while it is open
  * @param escalatedAt since when it is critical because of the {@link SeverityRule}; otherwise null
@@ -94,6 +95,12 @@ public record Incident(
     @JsonIgnore
     public boolean isAboutGap() {
         return kind == IncidentKind.SECRET_MISMATCH || (kind == IncidentKind.EVENTS_MISSING && cause.isEmpty());
+    }
+
+    /** Whether it is about records that Kafka has removed before they were read. */
+    @JsonIgnore
+    public boolean isAboutRemovedRecords() {
+        return isAboutGap() && subject.startsWith(ProducerActivity.TOPIC_PREFIX);
     }
 
     /** Whether its subject is a target. */

@@ -194,7 +194,7 @@ class IncidentWatcher {
     }
 
     /** @param found loses the findings that belong to a stored incident */
-    private static List<Incident> apply(
+    private List<Incident> apply(
             Map<Incident.Key, Finding> found, Collection<Incident> stored, boolean mayClose, Instant now) {
         List<Incident> result = new ArrayList<>();
         for (Incident incident : stored) {
@@ -202,11 +202,15 @@ class IncidentWatcher {
             if (finding != null) {
                 result.add(incident.update(finding));
             } else {
-                result.add(incident.isOpen() && mayClose ? incident.close(now) : incident);
+                result.add(incident.isOpen() && mayClose && !isUndecided(incident) ? incident.close(now) : incident);
             }
         }
         found.values().forEach(finding -> result.add(Incident.open(finding)));
         return result;
+    }
+
+    private boolean isUndecided(Incident incident) {
+        return detectors.stream().anyMatch(detector -> detector.isUndecided(incident.kind(), incident.subject()));
     }
 
     private void updateGauge(Collection<Incident> incidents) {

@@ -41,6 +41,7 @@ record Criterion(
                 : text.isIn(event.subject())
                         || text.isIn(event.extensions())
                         || text.isIn(event.data())
+                        || text.isIn(event.recordKey())
                         || isInHeader(text, event.request());
     }
 

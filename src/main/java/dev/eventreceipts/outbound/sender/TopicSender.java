@@ -65,10 +65,7 @@ final class TopicSender implements Sender {
         OutboxMessage message = batch.single().message();
         EventSpan span = batch.single().span();
         ValidEvent event = target.eventOf(message, contracts.current());
-        String key = message.findKey(contracts.current())
-                .or(() -> Optional.ofNullable(event.attribute("partitionkey")))
-                .orElse(event.subject());
-        var record = toRecord(key == null ? null : utf8(key), event);
+        var record = toRecord(findKey(message, event), event);
         span.handOver("send", Kind.PRODUCER)
                 .forEach((name, value) -> record.headers().add(name, utf8(value)));
         if (message.overtaken()) {
@@ -86,6 +83,19 @@ final class TopicSender implements Sender {
             AttemptResult result = isTooLarge ? AttemptResult.TOO_LARGE : AttemptResult.NOT_CONFIRMED_BY_KAFKA;
             return result.toAttempt().causedBy(e);
         }
+    }
+
+    /** An event that came from Kafka keeps the bytes of its key, unless the contract orders by another value. */
+    private byte @Nullable [] findKey(OutboxMessage message, ValidEvent event) {
+        String received = ValidEvent.toPartitionKey(event.recordKey());
+        String key = message.findKey(contracts.current())
+                .or(() -> Optional.ofNullable(received))
+                .or(() -> Optional.ofNullable(event.attribute(ValidEvent.PARTITION_KEY)))
+                .orElse(event.subject());
+        if (key == null) {
+            return null;
+        }
+        return key.equals(received) ? event.recordKey() : utf8(key);
     }
 
     private ProducerRecord<byte[], byte[]> toRecord(byte @Nullable [] key, ValidEvent event) {

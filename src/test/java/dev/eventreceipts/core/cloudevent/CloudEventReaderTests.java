@@ -52,6 +52,7 @@ class CloudEventReaderTests {
                         Map.of("correlationid", "c+1", "empty", ""),
                         null,
                         event.json(),
+                        null,
                         null));
         assertThat(event.data()).asString().isEqualTo(Deliveries.DATA);
         assertThat(event.schemaVersion()).hasToString("1");

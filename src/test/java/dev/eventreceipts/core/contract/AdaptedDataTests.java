@@ -80,6 +80,6 @@ class AdaptedDataTests {
 
     private static ValidEvent event(String mediaType, byte[] data, JsonNode json) {
         return new ValidEvent(
-                "1", "urn:a", "paid", null, null, null, mediaType, Map.of(), data, json, JsonValues.parse("1"));
+                "1", "urn:a", "paid", null, null, null, mediaType, Map.of(), data, json, JsonValues.parse("1"), null);
     }
 }

@@ -275,6 +275,7 @@ class VerdictTests {
                 Map.of(),
                 null,
                 JsonValues.parse(data),
-                version == null ? null : JsonValues.parse(version));
+                version == null ? null : JsonValues.parse(version),
+                null);
     }
 }

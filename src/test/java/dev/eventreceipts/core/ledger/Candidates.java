@@ -99,6 +99,7 @@ final class Candidates {
                 Map.of("traceid", 7),
                 data.getBytes(StandardCharsets.UTF_8),
                 json,
-                json.get("schemaVersion"));
+                json.get("schemaVersion"),
+                null);
     }
 }

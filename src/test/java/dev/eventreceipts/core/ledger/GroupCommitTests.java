@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -70,6 +72,25 @@ class GroupCommitTests {
         }
 
         assertThat(groupSizes).containsExactly(1, 2);
+    }
+
+    @Test
+    void idleWriterDoesNotKeepItsLastGroup() {
+        AtomicReference<WeakReference<?>> written = new AtomicReference<>();
+        try (GroupCommit groups = new GroupCommit(
+                1,
+                group -> {
+                    written.set(new WeakReference<>(group.get(0)));
+                    group.get(0).outcomes.complete(List.of());
+                },
+                thread -> {})) {
+            groups.record(List.of(), Ledger.TIMEOUT);
+
+            await().until(() -> {
+                System.gc();
+                return written.get().get() == null;
+            });
+        }
     }
 
     private static Thread send(GroupCommit groups) {

@@ -145,14 +145,15 @@ class ProducerPropertiesTests {
                 .hasMessage("event-receipts.producers.shop needs tokens, jwt, signing-keys, secrets, or a topic");
         assertThatNoException()
                 .isThrownBy(() -> settings(
-                        Map.of("shop", withoutTokens), Map.of("orders", new Topic("orders", "shop", "receivers"))));
+                        Map.of("shop", withoutTokens),
+                        Map.of("orders", new Topic("orders", "shop", "receivers", null))));
     }
 
     @Test
     void topicNeedsAKnownProducer() {
         assertThatThrownBy(() -> settings(
                         Map.of("shop", producer("shop", TOKEN)),
-                        Map.of("orders", new Topic("orders", null, "receivers"))))
+                        Map.of("orders", new Topic("orders", null, "receivers", null))))
                 .hasMessage("event-receipts.topics must name a producer of event-receipts.producers, if there are any");
     }
 

@@ -7,7 +7,14 @@ import dev.eventreceipts.OnH2;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.core.cloudevent.CloudEventWriter;
+import dev.eventreceipts.core.cloudevent.Delivery;
+import dev.eventreceipts.core.ledger.Ledger;
+import dev.eventreceipts.core.ledger.Receipts;
 import dev.eventreceipts.core.producer.ProducerProperties;
+import dev.eventreceipts.core.producer.ProducerProperties.Topic;
+import dev.eventreceipts.core.rejection.Rejections;
+import dev.eventreceipts.inbound.delivery.DeliveryService;
 import dev.eventreceipts.support.host.Host;
 import io.cloudevents.CloudEvent;
 import io.cloudevents.core.builder.CloudEventBuilder;
@@ -23,10 +30,13 @@ import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -43,19 +53,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.kafka.core.ConsumerFactory;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
 import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
 import org.springframework.kafka.test.utils.KafkaTestUtils;
-import org.springframework.test.util.ReflectionTestUtils;
+import org.springframework.transaction.support.TransactionTemplate;
 import tools.jackson.databind.JsonNode;
 
 /** Events that come from a Kafka topic, and go on to another. The CloudEvents SDK writes and reads the records. */
 class TopicIntegrationTests {
 
     private static final String SOURCE = "urn:checkout:shop:1";
-    private static final String READINESS = "/actuator/health/readiness";
 
     /** The schema's id in a registry, {@code order-104} and the first status. */
     private static final byte[] AVRO = "\0\0\0\0\21\22order-104\0".getBytes(StandardCharsets.US_ASCII);
@@ -68,7 +78,7 @@ class TopicIntegrationTests {
 
     @BeforeAll
     static void start() {
-        broker = new EmbeddedKafkaKraftBroker(1, 1, "orders", "events", "steps");
+        broker = new EmbeddedKafkaKraftBroker(1, 1, "orders", "events", "steps", "counts");
         // rejects the classic protocol with Kafka's own session timeout of 45 s
         broker.brokerProperties(
                 Map.of("group.max.session.timeout.ms", "10000", "group.initial.rebalance.delay.ms", "0"));
@@ -79,6 +89,9 @@ class TopicIntegrationTests {
                 "--spring.kafka.bootstrap-servers=" + broker.getBrokersAsString(),
                 "--event-receipts.contracts=src/test/resources/topic-contracts",
                 "--event-receipts.topics.orders.producer=shop",
+                "--event-receipts.topics.counts.producer=warehouse",
+                "--event-receipts.producers.warehouse.webhook.id={count-id}",
+                "--event-receipts.producers.warehouse.webhook.type={/kind}",
                 "--event-receipts.targets.events.topic=events",
                 "--event-receipts.targets.steps.topic=steps");
         producer = running.client().as("Bearer shop-token");
@@ -137,8 +150,11 @@ class TopicIntegrationTests {
             poll.add(read);
         }
 
-        running.bean(TopicDeliveries.class)
-                .receive(running.bean(ProducerProperties.class).topics().get("orders"), poll);
+        new RecordListener(
+                        ordersTopic(),
+                        null,
+                        chunk -> running.bean(DeliveryService.class).storeAll(chunk, Ledger.TIMEOUT))
+                .receive(poll);
 
         for (int i = 0; i < 20; i++) {
             Response receipt =
@@ -146,6 +162,191 @@ class TopicIntegrationTests {
             assertThat(receipt.at("/event/extensions/number") + " " + receipt.at("/repeats"))
                     .isEqualTo(i + " 99");
         }
+    }
+
+    private static Topic ordersTopic() {
+        return running.bean(ProducerProperties.class).topics().get("orders");
+    }
+
+    @Test
+    void largeRecordsReachTheLedgerInChunksOfAboutAMegabyte() {
+        List<Integer> chunks = new ArrayList<>();
+
+        new RecordListener(ordersTopic(), null, chunk -> chunks.add(chunk.size()))
+                .receive(Collections.nCopies(25, new ConsumerRecord<>("orders", 0, 0, null, new byte[110_000])));
+
+        assertThat(chunks).containsExactly(10, 10, 5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4b756e646520c3bc2b2534, Kunde ü+%4", "0000000000000007, 0x0000000000000007", "ff2520, 0xff2520"})
+    void keyBecomesThePartitionKeyAndIsRelayedWithItsBytes(String hex, String partitionKey) {
+        String id = Receiver.newId();
+        byte[] key = HexFormat.of().parseHex(hex);
+        records.send(KafkaMessageFactory.createWriter("orders", key).writeStructured(move(id), new JsonFormat()));
+
+        ConsumerRecord<String, byte[]> relayed = awaitSentOn(id);
+
+        assertThat(relayed.key().getBytes(StandardCharsets.ISO_8859_1)).isEqualTo(key);
+        assertThat(toEvent(relayed).getExtension("partitionkey")).isEqualTo(partitionKey);
+        assertThat(isOrdered(id)).isTrue();
+    }
+
+    @Test
+    @Tag("variant")
+    void eventKeepsItsOwnPartitionKeyAndItsRecordKeepsItsKey() {
+        String id = Receiver.newId();
+        records.send(
+                KafkaMessageFactory.createWriter("orders", new byte[] {'k'}).writeBinary(event(id, SOURCE, 1)));
+
+        ConsumerRecord<String, byte[]> relayed = awaitSentOn(id);
+
+        assertThat(relayed.key()).isEqualTo("k");
+        assertThat(toEvent(relayed).getExtension("partitionkey")).isEqualTo("customer-7");
+    }
+
+    @Test
+    void recordWithoutAKeyHasNoOrderButARequestWithoutOneIsRejected() {
+        String id = Receiver.newId();
+        records.send(KafkaMessageFactory.<byte[]>createWriter("orders", null).writeBinary(move(id)));
+        Response request = producer.post(
+                "/events",
+                Map.of("Content-Type", JsonFormat.CONTENT_TYPE),
+                new JsonFormat().serialize(move(Receiver.newId())));
+
+        assertThat(toEvent(awaitSentOn(id)).getExtensionNames()).isEmpty();
+        assertThat(isOrdered(id)).isFalse();
+        assertThat(request.line()).isEqualTo("422 contract-update-required missing-key-partitionkey");
+    }
+
+    /** A replay reads the stored input or the recorded event, and must know as much as the first delivery. */
+    @ParameterizedTest
+    @Tag("variant")
+    @ValueSource(strings = {"", "ff00"})
+    void storedEventsAndRejectionsRememberTheKey(String hex) {
+        byte[] key = HexFormat.of().parseHex(hex);
+        String recorded = Receiver.newId();
+        String rejected = Receiver.newId();
+        records.send(KafkaMessageFactory.createWriter("orders", key).writeBinary(move(recorded)));
+        String batch =
+                "[" + new String(new JsonFormat().serialize(event(rejected, SOURCE, 7)), StandardCharsets.UTF_8) + "]";
+        var record = new ProducerRecord<>("orders", key, batch.getBytes(StandardCharsets.UTF_8));
+        record.headers().add("content-type", "application/cloudevents-batch+json".getBytes(StandardCharsets.UTF_8));
+        records.send(record);
+
+        List<Delivery> inputs = running.bean(TransactionTemplate.class)
+                .execute(transaction -> List.of(
+                        running.bean(Rejections.class)
+                                .findById(idOf(awaitOne("/rejections", rejected)))
+                                .orElseThrow()
+                                .delivery(),
+                        CloudEventWriter.toReadableDelivery(
+                                running.bean(Receipts.class)
+                                        .findById(idOf(awaitOne("/receipts", recorded)))
+                                        .orElseThrow()
+                                        .event()
+                                        .toCloudEvent(),
+                                "shop")));
+
+        assertThat(inputs).allSatisfy(input -> assertThat(input.recordKey()).isEqualTo(key));
+    }
+
+    @Test
+    @Tag("variant")
+    void erasureFindsAValueInTheKeyAndRemovesTheKey() {
+        String id = Receiver.newId();
+        byte[] key = ("\0\0 " + id + "@example.test").getBytes(StandardCharsets.UTF_8);
+        records.send(KafkaMessageFactory.createWriter("orders", key).writeBinary(event(id, SOURCE, 1)));
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> awaitOne("/receipts", id)
+                        .path("messageState")
+                        .asString()
+                        .equals("confirmed"));
+
+        Response erasure = operator.post(
+                "/erasures",
+                Map.of("Content-Type", "application/json"),
+                "{\"text\":\"%s@example.test\",\"reason\":\"test\"}".formatted(id));
+
+        assertThat(erasure.status()).as(erasure.text()).isLessThan(300);
+        await().until(() -> running.bean(JdbcTemplate.class)
+                .queryForList("select 1 from event_receipts_event where event_id = ? and record_key is not null", id)
+                .isEmpty());
+    }
+
+    private static UUID idOf(JsonNode item) {
+        return UUID.fromString(item.path("id").asString());
+    }
+
+    /** An event for the consumer that orders by {@code partitionkey}, which the event does not have. */
+    private static CloudEvent move(String id) {
+        return CloudEventBuilder.from(event(id, SOURCE, 1))
+                .withType("move")
+                .withoutExtension("partitionkey")
+                .build();
+    }
+
+    private static boolean isOrdered(String id) {
+        return running.bean(JdbcTemplate.class)
+                .queryForList(
+                        "select ordering_key is not null from event_receipts_outbox where receipt = ?",
+                        Boolean.class,
+                        idOf(awaitOne("/receipts", id)))
+                .get(0);
+    }
+
+    @Test
+    void rejectedRecordShowsItsPositionAndItsRepetitionIsTheSameRejection() throws Exception {
+        String id = Receiver.newId();
+        ProducerRecord<byte[], byte[]> invalid = new ProducerRecord<>("orders", null);
+        invalid.headers().add("ce_id", id.getBytes(StandardCharsets.US_ASCII));
+        long offset = records.send(invalid).get().offset();
+        records.send(invalid);
+
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> awaitOne("/rejections", id).path("count").intValue() == 2);
+
+        String path = "/rejections/" + idOf(awaitOne("/rejections", id));
+        assertThat(operator.get(path).body().at("/input/headers"))
+                .extracting(header -> header.path("name").asString() + "="
+                        + header.path("value").asString())
+                .contains("kafka:topic=orders", "kafka:partition=0", "kafka:offset=" + offset);
+        assertThat(running.consolePage("/console" + path).replaceAll("<[^>]+>|\\s", ""))
+                .contains("Kafkarecordtopicorderspartition0offset" + offset);
+    }
+
+    @Test
+    @Tag("variant")
+    void plainJsonRecordWithoutADefinitionGetsAdvice() {
+        records.send(new ProducerRecord<>("orders", "{\"kind\":\"counted\"}".getBytes(StandardCharsets.UTF_8)));
+
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> operator.get("/rejections?reason=missing-id")
+                        .text()
+                        .contains("give the topic's producer a webhook definition"));
+    }
+
+    @Test
+    void plainJsonRecordIsReadWithAWebhookDefinition() throws IOException {
+        String id = Receiver.newId();
+        byte[] json = "{\"kind\":\"counted\",\"article\":\"tea\"}".getBytes(StandardCharsets.UTF_8);
+        var record = new ProducerRecord<>("counts", "tea".getBytes(StandardCharsets.UTF_8), json);
+        record.headers().add("Count-Id", id.getBytes(StandardCharsets.UTF_8));
+        records.send(record);
+        records.send(record);
+
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> awaitOne("/receipts", id).path("repeats").intValue() == 1);
+
+        Response receipt = operator.get(awaitOne("/receipts", id).path("href").asString());
+        assertThat(receipt.at("/projection/article")).isEqualTo("tea");
+        assertThat(receipt.at("/event/source")).isEqualTo("urn:webhook:warehouse");
+        assertThat(receipt.at("/event/extensions/partitionkey")).isEqualTo("tea");
+        assertThat(running.client()
+                        .post("/webhooks/warehouse", Map.of("Count-Id", "forged"), json)
+                        .status())
+                .isEqualTo(401);
+        assertThat(running.consolePage("/console/producer?name=warehouse")).doesNotContain("/webhooks/warehouse");
     }
 
     @Test
@@ -308,6 +509,7 @@ class TopicIntegrationTests {
     private static Consumer<String, byte[]> read(String topic) {
         Map<String, Object> settings = KafkaTestUtils.consumerProps(broker, Receiver.newId(), true);
         settings.put("session.timeout.ms", "10000");
+        settings.put("key.deserializer.encoding", "ISO-8859-1"); // one character for each byte
         Consumer<String, byte[]> consumer = new DefaultKafkaConsumerFactory<>(
                         settings, new StringDeserializer(), new ByteArrayDeserializer())
                 .createConsumer();
@@ -354,40 +556,7 @@ class TopicIntegrationTests {
                 "--event-receipts.topics.orders.group=new-protocol")) {
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> other.client().items("/receipts", id).size() == 1);
-            assertThat(other.client().get(READINESS).status()).isEqualTo(200);
         }
-    }
-
-    @ParameterizedTest
-    @Tag("variant")
-    @CsvSource({
-        "fetch.min.bytes, many, 503, Invalid value many for configuration fetch.min.bytes",
-        "bootstrap.servers, no-port, 503, Invalid url",
-        "bootstrap.servers, 127.0.0.1:1, 200, ''",
-        "bootstrap.servers, kafka.invalid:9092, 200, ''"
-    })
-    void wrongSettingFailsReadinessButAbsentBrokerDoesNot(String key, String value, int status, String reason) {
-        ConsumerFactory<?, ?> consumers =
-                (ConsumerFactory<?, ?>) ReflectionTestUtils.getField(running.bean(TopicDeliveries.class), "consumers");
-        Map<String, Object> before = new HashMap<>(consumers.getConfigurationProperties());
-        consumers.updateConfigs(Map.of(key, value));
-        Response wrong = restartTopics();
-        consumers.removeConfig(key);
-        consumers.updateConfigs(before);
-        Response corrected = restartTopics();
-
-        assertThat(wrong.status()).isEqualTo(status);
-        assertThat(wrong.at("/components/topics/details/reason")).contains(reason);
-        assertThat(corrected.status()).isEqualTo(200);
-    }
-
-    /** Returns readiness after the second check. */
-    private static Response restartTopics() {
-        TopicDeliveries topics = running.bean(TopicDeliveries.class);
-        topics.stop();
-        topics.start();
-        topics.startStoppedContainers();
-        return operator.get(READINESS);
     }
 
     @Test
@@ -400,7 +569,7 @@ class TopicIntegrationTests {
         try {
             send(event(id, SOURCE, 1));
             records.flush();
-            running.bean(TopicDeliveries.class).startStoppedContainers();
+            running.runTasksOf("TopicDeliveries");
 
             await().during(Duration.ofSeconds(2))
                     .until(() -> find("/receipts", id).isEmpty());
@@ -408,25 +577,5 @@ class TopicIntegrationTests {
             application.restart();
         }
         awaitOne("/receipts", id);
-    }
-
-    @Test
-    @Tag("variant")
-    void consumerThatFailsAfterItsStartFailsReadiness() {
-        try (RunningReceiver other = RunningReceiver.start(
-                OnH2.Database.newDatabase(),
-                "--management.endpoint.health.show-details=always",
-                "--spring.kafka.bootstrap-servers=" + broker.getBrokersAsString(),
-                "--spring.kafka.consumer.auto-offset-reset=none",
-                "--event-receipts.topics.orders.group=without-offset",
-                "--event-receipts.topics.illegal.name=..",
-                "--event-receipts.topics.illegal.group=illegal-topic")) {
-            await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(
-                            () -> assertThat(other.client().get(READINESS).text())
-                                    .contains("topic-orders", "NO_OFFSET", "InvalidTopicException"));
-            other.bean(TopicDeliveries.class).startStoppedContainers();
-            assertThat(other.client().get(READINESS).status()).isEqualTo(503);
-        }
     }
 }

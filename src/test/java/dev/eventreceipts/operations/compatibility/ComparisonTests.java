@@ -175,6 +175,7 @@ class ComparisonTests {
                 Map.of(),
                 new byte[0],
                 json,
-                JsonNodeFactory.instance.numberNode(schemaVersion));
+                JsonNodeFactory.instance.numberNode(schemaVersion),
+                null);
     }
 }

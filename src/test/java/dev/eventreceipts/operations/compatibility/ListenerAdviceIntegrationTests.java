@@ -105,7 +105,7 @@ class ListenerAdviceIntegrationTests {
     void adviceNamesTheMethodAndWhatToWrite(String consumer, String type, String data, String expected) {
         JsonNode json = JsonValues.parse(data.replace('\'', '"'));
         var event = new ValidEvent(
-                "1", "urn:a", type, null, null, null, null, Map.of(), null, json, json.get("schemaVersion"));
+                "1", "urn:a", type, null, null, null, null, Map.of(), null, json, json.get("schemaVersion"), null);
 
         assertThat(running.bean(Proposals.class)
                         .describe(event, null, consumer)

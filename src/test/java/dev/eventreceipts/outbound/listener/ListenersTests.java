@@ -198,8 +198,8 @@ class ListenersTests {
     private static void deliver(Books books, String version, boolean isLive, String members) throws Exception {
         var body = JsonValues.parse("{\"livemode\":%s,\"data\":{\"object\":{%s}}}".formatted(isLive, members));
         var named = JsonValues.parse('"' + version + '"');
-        var event =
-                new ValidEvent("evt_1", "urn:a", "invoice.paid", null, null, null, null, Map.of(), null, body, named);
+        var event = new ValidEvent(
+                "evt_1", "urn:a", "invoice.paid", null, null, null, null, Map.of(), null, body, named, null);
         Receipt old = TestReceipts.of("book", Map.of("total", 1));
         var receipt = new Receipt(
                 old.id(), "book", "urn:a", "evt_1", "stripe", 1, null, 1, old.projection(), old.recordedAt(), false);
@@ -251,7 +251,18 @@ class ListenersTests {
                 new Receipt(
                         any.id(), "a", "urn:a", "1", "github", 1, null, 1, any.projection(), any.recordedAt(), false),
                 new ValidEvent(
-                        "1", "urn:a", type, null, null, null, null, Map.of(), null, JsonValues.parse(data), null));
+                        "1",
+                        "urn:a",
+                        type,
+                        null,
+                        null,
+                        null,
+                        null,
+                        Map.of(),
+                        null,
+                        JsonValues.parse(data),
+                        null,
+                        null));
     }
 
     static class Twice {

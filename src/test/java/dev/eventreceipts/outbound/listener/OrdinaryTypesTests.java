@@ -517,7 +517,8 @@ class OrdinaryTypesTests {
 
     private static ValidEvent event(String data) {
         JsonNode json = JsonValues.parse(data.replace('\'', '"'));
-        return new ValidEvent("1", "urn:a", "a", null, null, null, null, Map.of(), null, json, JsonValues.parse("1"));
+        return new ValidEvent(
+                "1", "urn:a", "a", null, null, null, null, Map.of(), null, json, JsonValues.parse("1"), null);
     }
 
     private Listener find(Object bean, String... producers) {

@@ -329,6 +329,7 @@ class RecordBindingTests {
                 Map.of(),
                 null,
                 JsonValues.parse(body),
-                JsonValues.parse("1")));
+                JsonValues.parse("1"),
+                null));
     }
 }

@@ -310,7 +310,7 @@ class SeveralMethodsTests {
     private static ValidEvent event(String type, String data) {
         JsonNode json = JsonValues.parse(data.replace('\'', '"'));
         return new ValidEvent(
-                "1", "urn:a", type, null, null, null, null, Map.of(), null, json, json.get("schemaVersion"));
+                "1", "urn:a", type, null, null, null, null, Map.of(), null, json, json.get("schemaVersion"), null);
     }
 
     private static Listener findOnly(Object bean) {

@@ -136,7 +136,7 @@ class StripeBindingTests {
         JsonNode body = JsonValues.parse("{\"id\": \"evt_1\", %s \"data\": {\"object\": %s}}"
                 .formatted(version == null ? "" : "\"api_version\": \"" + version + "\",", object));
         JsonNode named = version == null ? JsonValues.parse("1") : body.get("api_version");
-        var event = new ValidEvent("evt_1", "urn:a", "a", null, null, null, null, Map.of(), null, body, named);
+        var event = new ValidEvent("evt_1", "urn:a", "a", null, null, null, null, Map.of(), null, body, named, null);
         var receipt = new Receipt(
                 UUID.randomUUID(), "fulfil", "urn:a", "evt_1", "stripe", 0, version, 1, body, Instant.EPOCH, false);
         find(bean).prepare(List.of(new Handler.Input(receipt, event))).run();

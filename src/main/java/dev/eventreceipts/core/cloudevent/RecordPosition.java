@@ -1,0 +1,37 @@
+package dev.eventreceipts.core.cloudevent;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where in Kafka a delivery was read. A {@link Delivery} carries it as three headers, so that it is stored with a
+ * rejection. No request can have these headers, because HTTP forbids a colon in their names.
+ */
+public record RecordPosition(String topic, int partition, long offset) {
+
+    private static final String TOPIC = "kafka:topic";
+    private static final String PARTITION = "kafka:partition";
+    private static final String OFFSET = "kafka:offset";
+
+    static boolean isHeader(String name) {
+        return name.equals(TOPIC) || name.equals(PARTITION) || name.equals(OFFSET);
+    }
+
+    static @Nullable RecordPosition of(Delivery delivery) {
+        List<String> topic = delivery.headers(TOPIC);
+        if (topic.isEmpty()) {
+            return null;
+        }
+        return new RecordPosition(
+                topic.get(0),
+                Integer.parseInt(delivery.headers(PARTITION).get(0)),
+                Long.parseLong(delivery.headers(OFFSET).get(0)));
+    }
+
+    List<Header> toHeaders() {
+        return List.of(
+                new Header(TOPIC, topic),
+                new Header(PARTITION, Integer.toString(partition)),
+                new Header(OFFSET, Long.toString(offset)));
+    }
+}

@@ -1,0 +1,112 @@
+package dev.eventreceipts.inbound.kafka;
+
+import dev.eventreceipts.core.producer.ProducerProperties.Topic;
+import dev.eventreceipts.core.producer.Shard;
+import dev.eventreceipts.support.host.Host;
+import dev.eventreceipts.support.host.InvalidSetupException;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.kafka.core.ConsumerFactory;
+import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
+import org.springframework.kafka.core.MicrometerConsumerListener;
+import org.springframework.util.StringUtils;
+
+/** Derives the settings of the receiver's Kafka consumers from the application's {@code spring.kafka}. */
+final class ConsumerSettings {
+
+    /** The consumer holds one fetch while it requests the next. Kafka's default of 50 MB exhausts a small heap. */
+    private static final int MAX_BYTES_PER_FETCH = 4 << 20;
+
+    /** The name that the standalone program has unless its operator sets another. */
+    private static final String PROGRAM_NAME = "event-receipts";
+
+    private static final Logger log = LoggerFactory.getLogger(ConsumerSettings.class);
+
+    private final Host host;
+    private final Map<String, Object> common = new HashMap<>();
+
+    ConsumerSettings(Host host) {
+        this.host = host;
+        ConsumerFactory<?, ?> configured = host.find(ConsumerFactory.class).orElseThrow(Topic::missingKafka);
+        // If a consumer created its topic, a misspelt name would go unnoticed.
+        common.put("allow.auto.create.topics", false);
+        common.put("fetch.max.bytes", MAX_BYTES_PER_FETCH);
+        common.putAll(configured.getConfigurationProperties());
+        common.putAll(Map.of("isolation.level", "read_committed", "enable.auto.commit", false));
+        if (!letsBrokersAssignPartitions()) {
+            // Other instances take over from a killed one after this time. The new protocol forbids this setting.
+            common.putIfAbsent("session.timeout.ms", 10_000);
+        }
+    }
+
+    /** The settings that do not depend on the topic. */
+    Map<String, Object> common() {
+        return common;
+    }
+
+    /** Where a new consumer group starts. */
+    Offsets.Reset offsetReset() {
+        String value = Objects.toString(common.get("auto.offset.reset"), "earliest");
+        try {
+            return Offsets.Reset.valueOf(value.strip().toUpperCase(Locale.ROOT));
+        } catch (IllegalArgumentException e) {
+            throw new InvalidSetupException(
+                    "With event-receipts.topics, spring.kafka.consumer.auto-offset-reset must be earliest, latest or none.");
+        }
+    }
+
+    /** The name of the consumer group. Each shard has its own, so that no partition can move to another database. */
+    String groupOf(Topic topic) {
+        String application = host.context().getEnvironment().getProperty("spring.application.name");
+        String group = Stream.of(topic.group(), Objects.toString(common.get("group.id"), null), application)
+                .filter(StringUtils::hasText)
+                .findFirst()
+                .orElseThrow(() -> new InvalidSetupException(
+                        "The topic " + topic.name() + " has no consumer group.",
+                        "Set its group under event-receipts.topics, or spring.kafka.consumer.group-id, or"
+                                + " spring.application.name. No other application may use the same name."));
+        if (topic.group() == null && group.equals(PROGRAM_NAME)) {
+            log.warn(
+                    "Set the group of the topic {}. Its default, {}, is the same in every receiver, and two receivers"
+                            + " in one group each get only a part of the events",
+                    topic.name(),
+                    group);
+        }
+        Shard shard = topic.parseShard();
+        return shard == null ? group : group + "-shard-" + shard.number() + "-of-" + shard.count();
+    }
+
+    ConsumerFactory<byte[], byte[]> createConsumerFactory(Topic topic, String group) {
+        Map<String, Object> settings = new HashMap<>(common);
+        settings.put("group.id", group);
+        settings.put("auto.offset.reset", "none"); // Offsets resets them instead, and reports what is skipped.
+        if (topic.shard() != null) {
+            if (letsBrokersAssignPartitions()) {
+                throw new InvalidSetupException(
+                        "The topic " + topic.name() + " has a shard, but with group.protocol=consumer the brokers"
+                                + " would assign all partitions to this database.",
+                        "Set spring.kafka.consumer.properties.group.protocol=classic.");
+            }
+            settings.put("partition.assignment.strategy", ShardAssignor.class.getName());
+            settings.put(ShardAssignor.SHARD, topic.shard());
+        }
+        ConsumerFactory<byte[], byte[]> consumers =
+                new DefaultKafkaConsumerFactory<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        host.find(MeterRegistry.class)
+                .ifPresent(metrics -> consumers.addListener(new MicrometerConsumerListener<>(metrics)));
+        return consumers;
+    }
+
+    /** Whether the consumers use the group protocol of KIP-848. */
+    private boolean letsBrokersAssignPartitions() {
+        return "consumer"
+                .equalsIgnoreCase(String.valueOf(common.get("group.protocol")).strip());
+    }
+}

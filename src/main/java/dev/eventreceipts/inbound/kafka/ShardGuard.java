@@ -1,0 +1,142 @@
+package dev.eventreceipts.inbound.kafka;
+
+import dev.eventreceipts.core.producer.ProducerProperties.Topic;
+import dev.eventreceipts.core.producer.Shard;
+import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.host.InvalidSetupException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.StringUtils;
+
+/**
+ * Makes sure that a key of a topic always reaches the same database. Another database would not recognize a repeated
+ * event as a duplicate. So the database remembers how it has first read the topic, and reading stops if the shard or
+ * the number of partitions has changed since, or if another database reads the same shard.
+ */
+final class ShardGuard {
+
+    /**
+     * A row of the topic table.
+     *
+     * @param owner identifies this database in the metadata of the offsets that it commits; empty without a shard
+     */
+    private record FirstRead(@Nullable String shard, int partitions, String owner) {}
+
+    private final Topic topic;
+    private final String group;
+    private final Database database;
+
+    private volatile String owner = "";
+
+    ShardGuard(Topic topic, String group, Database database) {
+        this.topic = topic;
+        this.group = group;
+        this.database = database;
+    }
+
+    String group() {
+        return group;
+    }
+
+    /** The metadata to commit with each offset. */
+    String owner() {
+        return owner;
+    }
+
+    /** @throws InvalidSetupException if this database has read the topic with another {@code shard} */
+    void requireUnchangedSetting() {
+        find().flatMap(this::compareSetting).ifPresent(conflict -> {
+            throw new InvalidSetupException(conflict);
+        });
+    }
+
+    /** Remembers that the whole topic is read. Returns why it must not be read; empty if it may. */
+    Optional<String> checkWithoutShard() {
+        return compareSetting(find().orElseGet(() -> remember(0, "")));
+    }
+
+    /**
+     * Remembers the shard and the number of partitions.
+     *
+     * @param committed the group's offsets
+     * @return why the topic must not be read; empty if it may
+     */
+    Optional<String> check(Shard shard, int partitions, Map<TopicPartition, OffsetAndMetadata> committed) {
+        if (partitions < shard.count()) {
+            return Optional.of("It has fewer partitions (%d) than shards (%d). Use a topic with more partitions."
+                    .formatted(partitions, shard.count()));
+        }
+        List<String> owners = committed.entrySet().stream()
+                .filter(each -> each.getKey().topic().equals(topic.name()) && each.getValue() != null)
+                .map(each -> each.getValue().metadata())
+                .filter(StringUtils::hasText)
+                .toList();
+        Optional<FirstRead> known = find();
+        if (!owners.stream().allMatch(known.map(FirstRead::owner).orElse("")::equals)) {
+            String conflict =
+                    "Another database has read the shard %s. Give each database its own shard. If this one is to take"
+                            + " over, stop the instances of the other, and run: kafka-consumer-groups.sh --group %s --topic %s"
+                            + " --reset-offsets --to-current --execute";
+            return Optional.of(conflict.formatted(shard, group, topic.name()));
+        }
+        FirstRead first =
+                known.orElseGet(() -> remember(partitions, UUID.randomUUID().toString()));
+        owner = first.owner();
+        return compareSetting(first).or(() -> comparePartitions(first, partitions));
+    }
+
+    private Optional<String> compareSetting(FirstRead first) {
+        if (Objects.equals(first.shard(), topic.shard())) {
+            return Optional.empty();
+        }
+        String conflict = "This database has read the topic %1$s %2$s, but is now configured to read it %3$s. Events"
+                + " could then reach another database than before, and have a second effect. Restore the setting. To"
+                + " change the shards, move the producers to a new topic, and read it once %1$s is drained. If the"
+                + " topic's events have had no effect yet, you can instead run in the database:"
+                + " delete from event_receipts_topic where name = '%1$s'";
+        return Optional.of(conflict.formatted(topic.name(), describe(first.shard()), describe(topic.shard())));
+    }
+
+    private static String describe(@Nullable String shard) {
+        return shard == null ? "without a shard" : "as shard " + shard;
+    }
+
+    private Optional<String> comparePartitions(FirstRead first, int partitions) {
+        if (first.partitions() == partitions) {
+            return Optional.empty();
+        }
+        String conflict = "It has %1$d partitions instead of %2$d, so events can overtake earlier events of their key."
+                + " Unless both numbers are multiples of the number of shards, some keys also belong to another database now,"
+                + " where an event that is sent again has a second effect. The records wait in Kafka. To accept that and continue, run in each database:"
+                + " update event_receipts_topic set partitions = %1$d where name = '%3$s'";
+        return Optional.of(conflict.formatted(partitions, first.partitions(), topic.name()));
+    }
+
+    private Optional<FirstRead> find() {
+        return database
+                .shared()
+                .jdbc()
+                .query(
+                        "select shard, partitions, owner from event_receipts_topic where name = ?",
+                        (row, number) -> new FirstRead(row.getString(1), row.getInt(2), row.getString(3)),
+                        topic.name())
+                .stream()
+                .findFirst();
+    }
+
+    /** Returns the stored row, which is another instance's if that was faster. */
+    private FirstRead remember(int partitions, String newOwner) {
+        @Nullable Object[] row = {topic.name(), topic.shard(), partitions, newOwner};
+        database.runInWriteTransaction(() -> database.shared()
+                .insertMissing(
+                        "insert into event_receipts_topic (name, shard, partitions, owner) values (?, ?, ?, ?)",
+                        List.<@Nullable Object[]>of(row)));
+        return find().orElseThrow();
+    }
+}

@@ -1,0 +1,50 @@
+package dev.eventreceipts.inbound.kafka;
+
+import dev.eventreceipts.core.detection.Finding;
+import dev.eventreceipts.core.detection.IncidentDetector;
+import dev.eventreceipts.core.detection.IncidentKind;
+import dev.eventreceipts.core.revision.Instances;
+import dev.eventreceipts.core.revision.Instances.UnreadableTopic;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.springframework.stereotype.Component;
+
+/**
+ * Detects the topics that a running instance cannot read. Instances without topics have this detector too, because they
+ * would otherwise close the incidents of the others. So it must not use Kafka's classes.
+ */
+@Component
+class TopicDetector implements IncidentDetector {
+
+    private final Instances instances;
+
+    TopicDetector(Instances instances) {
+        this.instances = instances;
+    }
+
+    @Override
+    public List<Finding> detect() {
+        return findReported()
+                .filter(topic -> topic.advice() != null)
+                .map(topic -> new Finding(
+                        IncidentKind.TOPIC_UNREADABLE,
+                        topic.name(),
+                        "The topic %s cannot be read".formatted(topic.name()),
+                        Objects.requireNonNull(topic.advice()),
+                        0,
+                        topic.since()))
+                .toList();
+    }
+
+    /** A restart repairs nothing, so an incident stays open until the new instance has read the topic. */
+    @Override
+    public boolean isUndecided(IncidentKind kind, String subject) {
+        return kind == IncidentKind.TOPIC_UNREADABLE
+                && findReported().anyMatch(topic -> topic.name().equals(subject));
+    }
+
+    private Stream<UnreadableTopic> findReported() {
+        return instances.list().stream().flatMap(instance -> instance.metadata().unreadableTopics().stream());
+    }
+}

@@ -1,0 +1,4 @@
+id: plain@1
+types: [counted]
+reads:
+  - { field: article, type: string }
