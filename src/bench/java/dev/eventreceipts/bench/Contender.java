@@ -6,13 +6,15 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.ToLongBiFunction;
 import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.util.Assert;
 
 /**
- * A running application that inserts a row into the table {@code payment} for each webhook. A row's time is that of its
+ * A running application that inserts a row into the table {@code payment} for each event. A row's time is that of its
  * commit, which PostgreSQL takes just before it writes to the disk.
  *
  * @param path where it takes webhooks
@@ -41,7 +43,8 @@ record Contender(Databases databases, String database, ProcessHandle process, in
         long lastRow = lastRow();
         Map<String, Instant> sentAt = Provider.send(port, webhooks, 32, Duration.ZERO);
         Instant answered = Instant.now();
-        Instant committed = Collections.max(awaitRows(lastRow, sentAt).values());
+        Instant committed = Collections.max(
+                awaitRows(Map.of(this, lastRow), sentAt.keySet()).values());
         double[] after = readCounters();
         jdbc().sql("vacuum analyze").update(); // now, and not while another contender is measured
         Instant start = Collections.min(sentAt.values());
@@ -59,60 +62,76 @@ record Contender(Databases databases, String database, ProcessHandle process, in
         List<Webhook> webhooks = Webhook.create(path, count, customers);
         long lastRow = lastRow();
         Map<String, Instant> sentAt = Provider.send(port, webhooks, 8, Duration.ofMillis(20));
-        Map<String, Instant> committedAt = awaitRows(lastRow, sentAt);
+        Map<String, Instant> committedAt = awaitRows(Map.of(this, lastRow), sentAt.keySet());
         return committedAt.entrySet().stream()
                 .map(row -> 1000 * secondsBetween(sentAt.get(row.getKey()), row.getValue()))
                 .toList();
     }
 
-    /** Waits for the rows of these events, checks that each has exactly one, and returns the times of their commits. */
-    private Map<String, Instant> awaitRows(long lastRow, Map<String, Instant> events) {
+    /**
+     * Waits for the rows of these events, checks that each has exactly one, and returns the times of their commits.
+     *
+     * @param lastRows the contenders that share the events, each with its last row before the events were sent
+     */
+    static Map<String, Instant> awaitRows(Map<Contender, Long> lastRows, Set<String> events) {
+        List<String> names = lastRows.keySet().stream().map(Contender::database).toList();
         Instant deadline = Instant.now().plusSeconds(300);
         // The highest id is cheap enough to be asked for while the contender works.
-        while (lastRow() < lastRow + events.size() || countRowsAfter(lastRow) < events.size()) {
-            Assert.state(Instant.now().isBefore(deadline), "Rows are missing in " + database);
+        while (sum(lastRows, (each, id) -> each.lastRow() - id) < events.size()
+                || sum(lastRows, Contender::countRowsAfter) < events.size()) {
+            Assert.state(Instant.now().isBefore(deadline), "Rows are missing in " + names);
             LockSupport.parkNanos(100_000_000);
         }
         Map<String, Instant> committedAt = new HashMap<>();
         RowCallbackHandler collect =
                 row -> committedAt.put(row.getString(1), row.getTimestamp(2).toInstant());
-        jdbc().sql("select event_id, pg_xact_commit_timestamp(xmin) from payment where id > ?")
-                .param(lastRow)
-                .query(collect);
+        lastRows.forEach((each, id) -> each.jdbc()
+                .sql("select event_id, pg_xact_commit_timestamp(xmin) from payment where id > ?")
+                .param(id)
+                .query(collect));
         Assert.state(
-                committedAt.keySet().equals(events.keySet()) && countRowsAfter(lastRow) == events.size(),
-                "Not every event has exactly one row in " + database);
+                committedAt.keySet().equals(events) && sum(lastRows, Contender::countRowsAfter) == events.size(),
+                "Not every event has exactly one row in " + names);
         return committedAt;
     }
 
-    private long lastRow() {
+    private static long sum(Map<Contender, Long> lastRows, ToLongBiFunction<Contender, Long> count) {
+        return lastRows.entrySet().stream()
+                .mapToLong(each -> count.applyAsLong(each.getKey(), each.getValue()))
+                .sum();
+    }
+
+    long lastRow() {
         return jdbc().sql("select coalesce(max(id), 0) from payment")
                 .query(Long.class)
                 .single();
     }
 
-    private long countRowsAfter(long id) {
+    long countRowsAfter(long id) {
         return jdbc().sql("select count(*) from payment where id > ?")
                 .param(id)
                 .query(Long.class)
                 .single();
     }
 
-    private double[] readCounters() {
-        long statements = databases
+    long countStatements() {
+        return databases
                 .jdbc("postgres")
                 .sql(COUNT_STATEMENTS)
                 .param(database)
                 .query(Long.class)
                 .single();
-        return new double[] {statements, Databases.cpuSeconds(process), databases.cpuSeconds()};
     }
 
-    private JdbcClient jdbc() {
+    private double[] readCounters() {
+        return new double[] {countStatements(), Databases.cpuSeconds(process), databases.cpuSeconds()};
+    }
+
+    JdbcClient jdbc() {
         return databases.jdbc(database);
     }
 
-    private static double secondsBetween(Instant start, Instant end) {
+    static double secondsBetween(Instant start, Instant end) {
         return Duration.between(start, end).toNanos() / 1e9;
     }
 }
