@@ -59,7 +59,13 @@ class MessageCounts {
         this.jdbc = JdbcClient.create(jdbc);
     }
 
-    /** Finds the groups that have one of these states. It jumps from each group to the next, and counts nothing. */
+    /**
+     * Finds the groups that have one of these states. It jumps from each group to the next, and counts nothing.
+     *
+     * <p>Periodic tasks use {@link MessageRoutes#findRoutes} instead. Until the next vacuum, both methods pass a dead
+     * index entry for each message that has left a state. After 60,000 messages, those filled 750 pages of this
+     * method's index, but only 30 of the routes' index, whose equal keys PostgreSQL deduplicates.
+     */
     List<Group> findGroups(List<MessageState> states) {
         List<Group> beforeFirst = states.stream()
                 .map(state -> new Group("", state, Instant.EPOCH))
@@ -91,6 +97,16 @@ class MessageCounts {
 
     CappedCount count(String target, List<MessageState> states) {
         return countChangedSince(target, states, Instant.EPOCH);
+    }
+
+    CappedCount count(Route route) {
+        return new CappedCount(jdbc.sql("""
+                        select count(*) from (
+                            select 1 as one from event_receipts_outbox where %s order by %s limit :limit) counted""".formatted(Route.CONDITION, Route.INDEX_KEY))
+                .params(route.parameters())
+                .param("limit", CappedCount.LIMIT)
+                .query(Long.class)
+                .single());
     }
 
     /** Whether the target itself, and not an operator, has confirmed a message since this time. */

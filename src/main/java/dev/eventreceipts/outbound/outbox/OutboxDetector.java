@@ -4,7 +4,6 @@ import dev.eventreceipts.core.detection.Finding;
 import dev.eventreceipts.core.detection.IncidentDetector;
 import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.outbound.outbox.MessageCounts.Failure;
-import dev.eventreceipts.outbound.outbox.MessageCounts.Group;
 import dev.eventreceipts.outbound.outbox.MessageCounts.Overdue;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.web.CappedCount;
@@ -76,8 +75,8 @@ class OutboxDetector implements IncidentDetector {
     @Override
     public List<Finding> detect() {
         Instant now = clock.instant();
-        List<String> targets = counts.findGroups(MessageState.UNFINISHED).stream()
-                .map(Group::target)
+        List<String> targets = routes.findRoutes(MessageState.UNFINISHED).stream()
+                .map(Route::target)
                 .distinct()
                 .toList();
         if (targets.isEmpty()) {

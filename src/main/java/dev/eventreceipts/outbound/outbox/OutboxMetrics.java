@@ -1,12 +1,13 @@
 package dev.eventreceipts.outbound.outbox;
 
-import dev.eventreceipts.outbound.outbox.MessageCounts.Group;
 import dev.eventreceipts.support.web.CappedCount;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
@@ -16,9 +17,11 @@ import org.springframework.stereotype.Component;
 class OutboxMetrics {
 
     private final MessageCounts counts;
+    private final MessageRoutes routes;
     private final MultiGauge unfinished;
 
-    OutboxMetrics(MessageCounts counts, MeterRegistry registry) {
+    OutboxMetrics(MessageCounts counts, MessageRoutes routes, MeterRegistry registry) {
+        this.routes = routes;
         this.counts = counts;
         this.unfinished = MultiGauge.builder("event_receipts.outbox.messages")
                 .description("Messages that are not finished")
@@ -27,12 +30,13 @@ class OutboxMetrics {
 
     @Scheduled(initialDelay = 5, fixedDelay = 15, timeUnit = TimeUnit.SECONDS)
     void refreshGauges() {
-        List<MultiGauge.Row<?>> sizes = new ArrayList<>();
-        for (Group group : counts.findGroups(MessageState.UNFINISHED)) {
-            Tags target = Tags.of("target", group.target());
-            CappedCount size = counts.count(group.target(), List.of(group.state()));
-            sizes.add(MultiGauge.Row.of(target.and("state", group.state().toString()), size.value()));
+        Map<Tags, CappedCount> sizes = new HashMap<>();
+        for (Route route : routes.findRoutes(MessageState.UNFINISHED)) {
+            Tags tags = Tags.of("target", route.target(), "state", route.state().toString());
+            sizes.merge(tags, counts.count(route), CappedCount::plus);
         }
-        unfinished.register(sizes, true);
+        List<MultiGauge.Row<?>> rows = new ArrayList<>();
+        sizes.forEach((tags, size) -> rows.add(MultiGauge.Row.of(tags, size.value())));
+        unfinished.register(rows, true);
     }
 }

@@ -153,6 +153,41 @@ class SendingIntegrationTests {
             });
         }
 
+        /** The index by state has a unique key for each message, so its dead entries fill many pages. */
+        @Test
+        @Tag("plan")
+        void periodicChecksSkipTheDeadEntriesOfTheIndexByState(
+                @ReceiverBean TransactionTemplate transactions,
+                @ReceiverBean OutboxDetector detector,
+                @ReceiverBean MessageCounts counts,
+                @ReceiverBean MessageRoutes routes) {
+            var registry = new SimpleMeterRegistry();
+            var metrics = new OutboxMetrics(counts, routes, registry);
+            String entriesRead = "select pg_stat_get_xact_tuples_returned('event_receipts_outbox_by_state'::regclass)";
+            transactions.executeWithoutResult(transaction -> {
+                transaction.setRollbackOnly();
+                jdbc.execute("""
+                        insert into event_receipts_outbox (receipt, target, consumer, changed_at)
+                        select gen_random_uuid(), 'busy', 'busy@1', now() - interval '1 minute' from generate_series(1, 4000);
+                        update event_receipts_outbox set state = 'confirmed' where target = 'busy';
+                        insert into event_receipts_outbox (receipt, target, consumer)
+                        select gen_random_uuid(), 'busy', 'busy@' || n % 2 from generate_series(1, 200) n;
+                        analyze event_receipts_outbox""");
+                long before = jdbc.queryForList(entriesRead, Long.class).get(0);
+
+                detector.detect();
+                metrics.refreshGauges();
+
+                assertThat(jdbc.queryForList(entriesRead, Long.class).get(0) - before)
+                        .isLessThan(100);
+                assertThat(registry.get("event_receipts.outbox.messages")
+                                .tags("target", "busy", "state", "pending")
+                                .gauge()
+                                .value())
+                        .isEqualTo(200);
+            });
+        }
+
         private long countIndexEntriesRead() {
             return jdbc.queryForList("""
                     select sum(pg_stat_get_xact_tuples_returned(oid)) from pg_class
