@@ -95,3 +95,17 @@ tests:
               summary: A contract file is invalid, so the previous contracts stay active
               console: https://receipts.example/console
               runbook_url: https://receipts.example/console/runbooks#contractinvalid
+
+  - interval: 1m
+    input_series:
+      - { series: 'event_receipts_retention_lag_seconds{job="event-receipts"}', values: 60x69 3660+60x70 }
+    alert_rule_test:
+      - { alertname: RetentionBehind, eval_time: 125m }
+      - alertname: RetentionBehind
+        eval_time: 135m
+        exp_alerts:
+          - exp_labels: { job: event-receipts, severity: warning }
+            exp_annotations:
+              summary: Retention is more than an hour behind, so expired data is still stored
+              console: https://receipts.example/console
+              runbook_url: https://receipts.example/console/runbooks#retentionbehind

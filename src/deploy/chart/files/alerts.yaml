@@ -62,3 +62,12 @@ groups:
           summary: A contract file is invalid, so the previous contracts stay active
           console: https://receipts.example/console
           runbook_url: https://receipts.example/console/runbooks#contractinvalid
+
+      - alert: RetentionBehind
+        expr: max by (job) (event_receipts_retention_lag_seconds{job="event-receipts"}) > 3600
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: Retention is more than an hour behind, so expired data is still stored
+          console: https://receipts.example/console
+          runbook_url: https://receipts.example/console/runbooks#retentionbehind

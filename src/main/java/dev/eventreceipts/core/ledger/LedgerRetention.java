@@ -43,10 +43,14 @@ public class LedgerRetention {
 
     /** Events that were recorded up to this time have lost their data, unless an outbox message still needs it. */
     public Instant dataRemovedUntil() {
-        return jdbc.sql("select recorded_at from event_receipts_retention")
-                .query(OffsetDateTime.class)
-                .single()
-                .toInstant();
+        return findProgress().time();
+    }
+
+    /** Returns the position of the last receipt whose event has lost its data. */
+    public Position findProgress() {
+        return jdbc.sql("select recorded_at, receipt from event_receipts_retention")
+                .query(LedgerRetention::readProgress)
+                .single();
     }
 
     /**
@@ -55,8 +59,7 @@ public class LedgerRetention {
      */
     public Optional<Position> lockProgress() {
         return jdbc.sql("select recorded_at, receipt from event_receipts_retention for update skip locked")
-                .query((row, number) ->
-                        new Position(SqlValues.readInstant(row, "recorded_at"), row.getObject("receipt", UUID.class)))
+                .query(LedgerRetention::readProgress)
                 .optional();
     }
 
@@ -165,6 +168,19 @@ public class LedgerRetention {
                 .list();
     }
 
+    /** Returns the earliest last delivery among those of the receipts that {@link #lockExpired} would accept. */
+    public Optional<Instant> findOldestExpired(List<OldReceipt> some, Instant lastDeliveryBefore) {
+        String sql = """
+                select coalesce(last_duplicate_at, recorded_at) as delivered_at from event_receipts_receipt
+                where id = any(?) and coalesce(last_duplicate_at, recorded_at) < ? and %s is not true
+                order by delivered_at limit 1""";
+        return jdbc.sql(sql.formatted(messages.needsReceiptSql("event_receipts_receipt.id")))
+                .param(SqlValues.ids(some.stream().map(OldReceipt::id).toList()))
+                .param(SqlValues.timestamp(lastDeliveryBefore))
+                .query((row, number) -> SqlValues.readInstant(row, "delivered_at"))
+                .optional();
+    }
+
     /** Removes receipts, and their events unless another consumer's receipt refers to them. */
     public void remove(List<OldReceipt> old) {
         jdbc.sql("delete from event_receipts_receipt where id = any(?)")
@@ -181,6 +197,14 @@ public class LedgerRetention {
     /** Removes the oldest tombstones that were added before a time, and returns how many. */
     public int removeTombstones(Instant before, int limit) {
         return writer.deleteOldest("event_receipts_tombstone", "erased_at", before, limit);
+    }
+
+    public Optional<Instant> findOldestTombstone(Instant before) {
+        return writer.findOldest("event_receipts_tombstone", "erased_at", before);
+    }
+
+    private static Position readProgress(ResultSet row, int number) throws SQLException {
+        return new Position(SqlValues.readInstant(row, "recorded_at"), row.getObject("receipt", UUID.class));
     }
 
     private static OldReceipt read(ResultSet row, int number) throws SQLException {

@@ -32,6 +32,15 @@ class Retention {
     /** A million old receipts may have to stay for their messages. One batch examines only this many. */
     private static final int MAX_RECEIPTS_TO_SEARCH = 10_000;
 
+    /** What is left to do after a batch. */
+    enum Result {
+        CAUGHT_UP,
+        /** More has expired, or the search for expired receipts has not reached its end. */
+        BEHIND,
+        /** The batch has done nothing, because of a job or another instance. */
+        BLOCKED
+    }
+
     private final Database database;
     private final LedgerRetention ledger;
     private final RejectionRetention rejections;
@@ -40,7 +49,7 @@ class Retention {
     private final AuditRetention audit;
     private final Traffic traffic;
 
-    /** Where the search for expired receipts continues. */
+    /** Where the search for expired receipts continues. It is the epoch between two searches. */
     private Instant searchFrom = Instant.EPOCH;
 
     Retention(
@@ -65,21 +74,20 @@ class Retention {
      * another job runs, because a replay may need the data.
      *
      * @param now the database's time
-     * @return whether there is more to remove
      */
-    boolean removeBatch(RetentionLimits limits, Instant now) {
+    Result removeBatch(RetentionLimits limits, Instant now) {
         Instant dataCutoff = cutoff(now, limits.data());
         Instant auditCutoff = cutoff(now, limits.audit());
         return database.inWriteTransaction(() -> {
             Optional<Position> progress = ledger.lockProgress();
             if (progress.isEmpty() || jobs.isAnyRunning()) {
-                return false;
+                return Result.BLOCKED;
             }
             if (progress.get().time().isAfter(now)) { // The database's clock has been set back.
                 ledger.saveProgress(new Position(dataCutoff));
-                return true;
+                return Result.BEHIND;
             }
-            return IntStream.of(
+            boolean isAnyBatchFull = IntStream.of(
                             removeExpiredData(progress.get(), dataCutoff),
                             removeReleasedData(),
                             removeReceipts(cutoff(now, limits.receipts())),
@@ -89,6 +97,7 @@ class Retention {
                             jobs.removeEnded(auditCutoff, BATCH_SIZE),
                             audit.removeEntries(auditCutoff, BATCH_SIZE))
                     .anyMatch(removed -> removed == BATCH_SIZE);
+            return isAnyBatchFull || searchFrom.isAfter(Instant.EPOCH) ? Result.BEHIND : Result.CAUGHT_UP;
         });
     }
 
@@ -136,6 +145,8 @@ class Retention {
         if (batch.size() < BATCH_SIZE) {
             searchFrom = searchTo.equals(cutoff) ? Instant.EPOCH : searchTo;
             traffic.removeUnusedKinds(cutoff);
+        } else {
+            searchFrom = batch.get(BATCH_SIZE - 1).recordedAt();
         }
         return batch.size();
     }

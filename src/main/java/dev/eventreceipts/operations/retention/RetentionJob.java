@@ -1,5 +1,6 @@
 package dev.eventreceipts.operations.retention;
 
+import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
 import java.time.Duration;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
@@ -7,24 +8,28 @@ import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.stereotype.Component;
 
 /**
- * Runs {@link Retention} every minute, and batch after batch while there is more to remove. Deliveries may have to wait
- * for a batch, so each batch is followed by a pause of the same length.
+ * Runs {@link Retention} every minute, and batch after batch while it is behind. Each batch is scheduled separately, so
+ * that other periodic tasks that are due get the thread first. Where writers take turns, deliveries wait for a batch,
+ * so each batch is followed by a pause of the same length.
  */
 @Component
 class RetentionJob implements SchedulingConfigurer {
 
     private static final Duration INTERVAL = Duration.ofMinutes(1);
+    private static final Duration INTERVAL_WHILE_BLOCKED = Duration.ofSeconds(1);
 
     private final RetentionLimits limits;
     private final Retention retention;
     private final DatabaseClock clock;
+    private final boolean writersTakeTurns;
 
     private Duration pause = INTERVAL;
 
-    RetentionJob(RetentionLimits limits, Retention retention, DatabaseClock clock) {
+    RetentionJob(RetentionLimits limits, Retention retention, DatabaseClock clock, Database database) {
         this.limits = limits;
         this.retention = retention;
         this.clock = clock;
+        this.writersTakeTurns = database.dialect().writersTakeTurns();
     }
 
     @Override
@@ -35,9 +40,11 @@ class RetentionJob implements SchedulingConfigurer {
 
     void run() {
         long start = System.nanoTime();
-        pause = INTERVAL;
-        if (retention.removeBatch(limits, clock.instant())) {
-            pause = Duration.ofNanos(System.nanoTime() - start);
-        }
+        pause = INTERVAL; // This pause applies if the batch fails.
+        pause = switch (retention.removeBatch(limits, clock.instant())) {
+            case CAUGHT_UP -> INTERVAL;
+            case BLOCKED -> INTERVAL_WHILE_BLOCKED;
+            case BEHIND -> writersTakeTurns ? Duration.ofNanos(System.nanoTime() - start) : Duration.ZERO;
+        };
     }
 }

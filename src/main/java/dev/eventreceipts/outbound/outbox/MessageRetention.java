@@ -4,7 +4,6 @@ import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.FreeTexts;
 import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.database.SqlWriter;
-import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
@@ -35,12 +34,17 @@ public class MessageRetention implements FreeTexts {
 
     /** Releases the data of messages that have finished while they retained them. Returns those messages. */
     public List<UUID> releaseFinished(int limit) {
+        List<UUID> finished = findFinishedHolding(limit);
+        updates.releaseDataIfFinished(finished);
+        return finished;
+    }
+
+    /** Returns messages that have finished, but still retain data. */
+    public List<UUID> findFinishedHolding(int limit) {
         String select = """
                 select receipt from event_receipts_outbox where retains_data = true and %s
                 order by retains_data, state limit ?""";
-        List<UUID> finished = jdbc.queryForList(select.formatted(MessageState.IS_FINISHED_SQL), UUID.class, limit);
-        updates.releaseDataIfFinished(finished);
-        return finished;
+        return jdbc.queryForList(select.formatted(MessageState.IS_FINISHED_SQL), UUID.class, limit);
     }
 
     /** Returns those of the messages that retain data. */
@@ -64,9 +68,14 @@ public class MessageRetention implements FreeTexts {
         return jdbc.queryForList(select.formatted(states), UUID.class, limit);
     }
 
+    /** Returns those of the messages that are unfinished. */
+    public List<UUID> findUnfinished(List<UUID> receipts) {
+        String select = "select receipt from event_receipts_outbox where receipt = any(?) and %s is not true";
+        return jdbc.queryForList(select.formatted(MessageState.IS_FINISHED_SQL), UUID.class, SqlValues.ids(receipts));
+    }
+
     public int countUnfinished(List<UUID> receipts) {
-        String select = "select " + MessageState.IS_FINISHED_SQL + " from event_receipts_outbox where receipt = any(?)";
-        return Collections.frequency(jdbc.queryForList(select, Boolean.class, SqlValues.ids(receipts)), false);
+        return findUnfinished(receipts).size();
     }
 
     /**

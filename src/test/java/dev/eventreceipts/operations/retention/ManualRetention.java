@@ -25,7 +25,7 @@ public final class ManualRetention {
         Instant later = Instant.now().plus(day.multipliedBy(2));
         boolean hasMore = true;
         while (hasMore) {
-            hasMore = running.bean(Retention.class).removeBatch(limits, later);
+            hasMore = running.bean(Retention.class).removeBatch(limits, later) == Retention.Result.BEHIND;
         }
     }
 }

@@ -8,10 +8,17 @@ import dev.eventreceipts.OnPostgres;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.ReceiverBean;
 import dev.eventreceipts.core.ledger.LedgerRetention;
+import dev.eventreceipts.core.rejection.RejectionRetention;
 import dev.eventreceipts.operations.replay.Dismissals;
+import dev.eventreceipts.operations.retention.Retention.Result;
 import dev.eventreceipts.operations.search.RejectionFilter;
+import dev.eventreceipts.outbound.outbox.MessageRetention;
+import dev.eventreceipts.support.audit.AuditRetention;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.job.JobRetention;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -21,7 +28,10 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
@@ -29,9 +39,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.scheduling.config.TriggerTask;
+import org.springframework.scheduling.support.SimpleTriggerContext;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.util.ReflectionTestUtils;
 
@@ -56,13 +71,14 @@ class RetentionIntegrationTests {
         void storedTimesAndRetentionFollowTheDatabase(
                 @LocalServerPort int port,
                 @ReceiverBean Retention retention,
+                @ReceiverBean Database database,
                 @ReceiverBean DatabaseClock databaseClock) {
             ReflectionTestUtils.setField(databaseClock, "local", wrongClock());
             Receiver receiver = new Receiver(port);
             String receipt =
                     receiver.binary(Receiver.newId(), Receiver.data(1, "paid")).at("/receipts/0/href");
 
-            new RetentionJob(RetentionBehaviour.LIMITS, retention, databaseClock).run();
+            new RetentionJob(RetentionBehaviour.LIMITS, retention, databaseClock, database).run();
 
             assertThat(receiver.get(receipt).at("/event/data/status")).isEqualTo("paid");
             assertThat(Instant.parse(receiver.get(receipt).at("/recordedAt")))
@@ -79,6 +95,9 @@ class RetentionIntegrationTests {
         private static final RetentionLimits LIMITS =
                 new RetentionLimits(Duration.ofDays(10), Duration.ofDays(30), Duration.ofDays(20), Duration.ofDays(7));
 
+        private static final RetentionLimits RECEIPTS_ONLY =
+                new RetentionLimits(null, Duration.ofDays(30), null, Duration.ofDays(7));
+
         @LocalServerPort
         private int port;
 
@@ -90,6 +109,27 @@ class RetentionIntegrationTests {
 
         @ReceiverBean
         private JdbcTemplate jdbc;
+
+        @ReceiverBean
+        private Database database;
+
+        @ReceiverBean
+        private DatabaseClock clock;
+
+        @ReceiverBean
+        private LedgerRetention ledger;
+
+        @ReceiverBean
+        private RejectionRetention rejections;
+
+        @ReceiverBean
+        private MessageRetention messages;
+
+        @ReceiverBean
+        private JobRetention jobs;
+
+        @ReceiverBean
+        private AuditRetention audit;
 
         private Receiver receiver;
 
@@ -109,6 +149,10 @@ class RetentionIntegrationTests {
             jdbc.execute("delete from event_receipts_event");
             jdbc.execute("delete from event_receipts_rejection");
             jdbc.execute("delete from event_receipts_audit_entry");
+            jdbc.execute("delete from event_receipts_audit_item");
+            jdbc.execute("delete from event_receipts_job");
+            jdbc.execute("delete from event_receipts_tombstone");
+            jdbc.execute("delete from event_receipts_outbox");
             jdbc.execute(
                     "update event_receipts_retention set recorded_at = timestamp with time zone '1970-01-01 00:00:00+00'");
         }
@@ -319,8 +363,7 @@ class RetentionIntegrationTests {
 
         /** Otherwise, nothing would revisit the event if another consumer's receipt keeps it. */
         @Test
-        void receiptStaysUntilItsMessageHasReleasedTheData(
-                @ReceiverBean LedgerRetention ledger, @ReceiverBean Database database) {
+        void receiptStaysUntilItsMessageHasReleasedTheData() {
             receiver.binary(Receiver.newId(), Receiver.data(1, "paid"));
             jdbc.update("""
                     insert into event_receipts_outbox (receipt, consumer, target, state, retains_data)
@@ -347,9 +390,9 @@ class RetentionIntegrationTests {
                     .collect(Collectors.joining(",", "[", "]"));
             receiver.post("/events", Map.of("Content-Type", "application/cloudevents-batch+json"), events);
 
-            assertThat(removeBatch(31)).isTrue();
+            assertThat(removeBatch(31)).isEqualTo(Result.BEHIND);
             assertThat(count("event")).isEqualTo(50);
-            assertThat(removeBatch(31)).isFalse();
+            assertThat(removeBatch(31)).isEqualTo(Result.CAUGHT_UP);
             assertThat(count("event")).isZero();
         }
 
@@ -367,6 +410,155 @@ class RetentionIntegrationTests {
             assertThat(count("receipt")).isEqualTo(10_101);
             retention.removeBatch(LIMITS, later);
             assertThat(count("receipt")).isEqualTo(10_100);
+        }
+
+        @Test
+        void nextBatchFollowsAtOnceUnlessWritersTakeTurns() {
+            addReceipts(1, 250, 40);
+
+            Duration pause = runJob();
+
+            assertThat(pause.isZero()).isEqualTo(!database.dialect().writersTakeTurns());
+            assertThat(runJob()).isEqualTo(Duration.ofMinutes(1));
+            assertThat(count("receipt")).isZero();
+        }
+
+        @Test
+        void retentionIsBehindUntilItHasSearchedAllOldReceipts() {
+            addReceipts(1, 10_100, 40);
+            jdbc.update("update event_receipts_receipt set last_duplicate_at = current_timestamp");
+
+            assertThat(retention.removeBatch(RECEIPTS_ONLY, Instant.now())).isEqualTo(Result.BEHIND);
+            assertThat(retention.removeBatch(RECEIPTS_ONLY, Instant.now())).isEqualTo(Result.CAUGHT_UP);
+        }
+
+        @Test
+        void nextBatchDoesNotExamineKeptReceiptsAgain() {
+            addReceipts(1, 1, 50);
+            jdbc.update("update event_receipts_receipt set last_duplicate_at = current_timestamp");
+            addReceipts(2, 250, 40);
+            removeBatch(0);
+            jdbc.update("update event_receipts_receipt set last_duplicate_at = null");
+
+            removeAfter(0);
+            assertThat(count("receipt")).isOne();
+            removeAfter(0);
+            assertThat(count("receipt")).isZero();
+        }
+
+        @Test
+        void blockedInstanceReportsTheLagAndRetriesAfterASecond() throws SQLException {
+            addReceipts(1, 1, 12);
+            LongSupplier lag = createLagInDays(LIMITS);
+            try (Connection other = dataSource.getConnection();
+                    Statement lock = other.createStatement()) {
+                other.setAutoCommit(false);
+                lock.execute("select * from event_receipts_retention for update");
+
+                assertThat(runJob()).isEqualTo(Duration.ofSeconds(1));
+                assertThat(lag.getAsLong()).isEqualTo(2);
+                other.rollback();
+            }
+            removeAfter(0);
+            assertThat(lag.getAsLong()).isZero();
+        }
+
+        @ParameterizedTest
+        @CsvSource(delimiter = '|', textBlock = """
+                40 | update event_receipts_receipt set recorded_at = %s
+                40 | update event_receipts_rejection set closed_at = %s
+                43 | update event_receipts_rejection set unhandled = true, resolution = 'open', closed_at = null, first_seen_at = %s
+                30 | update event_receipts_audit_entry set at = %s
+                30 | update event_receipts_audit_item set at = %s
+                30 | update event_receipts_job set ended_at = %s
+                20 | insert into event_receipts_tombstone (id, erased_at) select id, %s from event_receipts_receipt""")
+        void lagCoversEverythingThatExpires(int days, String backdate, @ReceiverBean Dismissals dismissals) {
+            String id = Receiver.newId();
+            receiver.binary(id, Receiver.data(3, "paid"));
+            dismissals.dismissAll(RejectionFilter.ALL.withId(id), "ada", "a test");
+            addReceipts(1, 1, 0);
+            LongSupplier lag = createLagInDays(LIMITS);
+            assertThat(lag.getAsLong()).isZero();
+
+            jdbc.update(backdate.formatted("current_timestamp - interval '50' day"));
+
+            assertThat(lag.getAsLong()).isEqualTo(days);
+            removeAfter(0);
+            assertThat(lag.getAsLong()).isZero();
+        }
+
+        @Test
+        void lagIsZeroWithoutPeriods() {
+            addReceipts(1, 1, 40);
+
+            assertThat(createLagInDays(new RetentionLimits(null, null, null, Duration.ofDays(7)))
+                            .getAsLong())
+                    .isZero();
+        }
+
+        @Test
+        void lagIgnoresAnEventUntilTheMessagesOfAllConsumersAreFinished() {
+            addReceipts(1, 2, 12);
+            UUID sibling = new UUID(1, Long.MIN_VALUE + 1);
+            jdbc.update("update event_receipts_receipt set id = ? where id = ?", sibling, new UUID(2, Long.MIN_VALUE));
+            jdbc.update(
+                    "insert into event_receipts_outbox (receipt, consumer, target, state) values (?, 'a', 'billing', 'uncertain')",
+                    sibling);
+            LongSupplier lag = createLagInDays(LIMITS);
+
+            assertThat(lag.getAsLong()).isZero();
+            removeAfter(0);
+            assertThat(lag.getAsLong()).isZero();
+
+            jdbc.update("update event_receipts_outbox set state = 'confirmed'");
+            assertThat(lag.getAsLong()).isEqualTo(2);
+        }
+
+        @Test
+        void lagSkipsKeptReceiptsInParts() {
+            addReceipts(1, 10_100, 60);
+            jdbc.update("update event_receipts_receipt set last_duplicate_at = current_timestamp");
+            addReceipts(20_000, 20_000, 50);
+            jdbc.update(
+                    "insert into event_receipts_outbox (receipt, consumer, target, state) values (?, 'a', 'billing', 'uncertain')",
+                    new UUID(0x20000, Long.MIN_VALUE));
+            addReceipts(30_000, 30_000, 33);
+            LongSupplier lag = createLagInDays(RECEIPTS_ONLY);
+
+            assertThat(lag.getAsLong()).isZero();
+            assertThat(lag.getAsLong()).isEqualTo(3);
+            assertThat(lag.getAsLong()).isEqualTo(3);
+        }
+
+        /** Adds receipts of one event row. The first half of each id has the digits of a number from first to last. */
+        private void addReceipts(int first, int last, int daysAgo) {
+            jdbc.update("""
+                    insert into event_receipts_receipt (id, event, recorded_at, kind, schema_version, result_version, consumer, projection)
+                    select cast(lpad(cast(n as varchar), 16, '0') || '8000000000000000' as uuid), cast(repeat('0', 32) as uuid),
+                        current_timestamp - interval '%d' day - n * interval '0.001' second, 0, 1, 1, 'a', '{}'
+                    from generate_series(%d, %d) as s (n)""".formatted(daysAgo, first, last));
+        }
+
+        /** Runs one batch as the scheduler does, and returns the pause before the next batch. */
+        private Duration runJob() {
+            var registrar = new ScheduledTaskRegistrar();
+            new RetentionJob(LIMITS, retention, clock, database).configureTasks(registrar);
+            TriggerTask task = registrar.getTriggerTaskList().get(0);
+            task.getRunnable().run();
+            var context = new SimpleTriggerContext(Clock.fixed(Instant.EPOCH, ZoneOffset.UTC));
+            return Duration.between(
+                    Instant.EPOCH, Objects.requireNonNull(task.getTrigger().nextExecution(context)));
+        }
+
+        /** Creates the gauge of another instance. Each reading refreshes the gauge once. */
+        private LongSupplier createLagInDays(RetentionLimits limits) {
+            MeterRegistry registry = new SimpleMeterRegistry();
+            var metrics = new RetentionMetrics(limits, ledger, rejections, messages, jobs, audit, clock, registry);
+            return () -> {
+                metrics.refreshGauge();
+                return Math.round(
+                        registry.get("event_receipts.retention.lag").timeGauge().value(TimeUnit.DAYS));
+            };
         }
 
         @Test
@@ -408,10 +600,10 @@ class RetentionIntegrationTests {
         }
 
         private void removeAfter(int days) {
-            assertThat(removeBatch(days)).isFalse();
+            assertThat(removeBatch(days)).isNotEqualTo(Result.BEHIND);
         }
 
-        private boolean removeBatch(int daysLater) {
+        private Result removeBatch(int daysLater) {
             return retention.removeBatch(LIMITS, Instant.now().plus(Duration.ofDays(daysLater)));
         }
     }
