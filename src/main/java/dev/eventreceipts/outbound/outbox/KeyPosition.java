@@ -3,7 +3,6 @@ package dev.eventreceipts.outbound.outbox;
 import dev.eventreceipts.EventOrder;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -13,13 +12,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isCounted whether the version is a count from the event's data, and not a time
  * @param version see {@link #versionOf}
+ * @param place among the messages that arrived together
  */
-record KeyPosition(EventOrder mode, boolean isCounted, long version, Instant arrivedAt) {
+record KeyPosition(EventOrder mode, boolean isCounted, long version, Instant arrivedAt, int place) {
 
     /** The version of a message that is ordered only by its arrival. */
-    private static final long NO_VERSION = Long.MIN_VALUE;
+    static final long NO_VERSION = Long.MIN_VALUE;
 
-    /** What happens to a waiting message when it is the first of its key. */
+    /** What happens to a waiting message when it is the first of its key, from the best to the worst. */
     enum Turn {
         /** It is sent. */
         IN_ORDER,
@@ -51,17 +51,28 @@ record KeyPosition(EventOrder mode, boolean isCounted, long version, Instant arr
         if (!isOlderThan(newestConfirmed)) {
             return Turn.IN_ORDER;
         }
-        boolean hasFraction = version != NO_VERSION && version % 1_000_000 != 0;
-        boolean isCertainlyOlder = isCounted || hasFraction || second().isBefore(newestConfirmed.second());
+        boolean isCertainlyOlder = isComparedByArrival(newestConfirmed)
+                ? arrivedAt.getEpochSecond() < newestConfirmed.arrivedAt.getEpochSecond()
+                : isCounted || version % 1_000_000 != 0 || second() < newestConfirmed.second();
         return mode == EventOrder.LATEST && isCertainlyOlder ? Turn.SUPERSEDED : Turn.OVERTAKEN;
     }
 
-    private boolean isOlderThan(KeyPosition other) {
-        return version == NO_VERSION ? arrivedAt.isBefore(other.arrivedAt) : version < other.version;
+    boolean isOlderThan(KeyPosition other) {
+        if (!isComparedByArrival(other)) {
+            return version < other.version;
+        }
+        return arrivedAt.equals(other.arrivedAt) ? place < other.place : arrivedAt.isBefore(other.arrivedAt);
     }
 
-    private Instant second() {
-        Instant time = version == NO_VERSION ? arrivedAt : Instant.EPOCH.plus(version, ChronoUnit.MICROS);
-        return time.truncatedTo(ChronoUnit.SECONDS);
+    /**
+     * If one of two events has no time, the arrivals of both count. One's arrival cannot be compared with the other's
+     * time, because a delivery may take any time.
+     */
+    private boolean isComparedByArrival(KeyPosition other) {
+        return !isCounted && (version == NO_VERSION || other.version == NO_VERSION);
+    }
+
+    private long second() {
+        return Math.floorDiv(version, 1_000_000);
     }
 }

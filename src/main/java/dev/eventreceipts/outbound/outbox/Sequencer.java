@@ -9,14 +9,16 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
@@ -40,21 +42,30 @@ class Sequencer {
             order by consumer, check_at limit\s""" + BATCH;
 
     /**
-     * For each key without a head, its first waiting message and its newest confirmed one. The subqueries hide the
-     * states from PostgreSQL: if nothing waited when it last took statistics, it would read all waiting messages for
-     * each key.
+     * For each key without a head, its first waiting message and its newest confirmed one. The index puts messages
+     * without a version before all others, so each of the two is searched once with a version and once without. The
+     * subqueries hide the states from PostgreSQL: if nothing waited when it last took statistics, it would read all
+     * waiting messages for each key.
      */
     private static final String FIND_CANDIDATES = """
             select
-                (select receipt from event_receipts_outbox where ordering_key = k.id and state = (select 'waiting')
+                                (select receipt from event_receipts_outbox
+                    where ordering_key = k.id and state = (select 'waiting') and version > :none
                     order by ordering_key, state, version, arrived_at, place limit 1),
-                (select receipt from event_receipts_outbox where ordering_key = k.id and state = (select 'confirmed')
+                (select receipt from event_receipts_outbox
+                    where ordering_key = k.id and state = (select 'waiting') and version <= :none
+                    order by ordering_key, state, version, arrived_at, place limit 1),
+                (select receipt from event_receipts_outbox
+                    where ordering_key = k.id and state = (select 'confirmed') and version > :none
+                    order by ordering_key desc, state desc, version desc, arrived_at desc, place desc limit 1),
+                (select receipt from event_receipts_outbox
+                    where ordering_key = k.id and state = (select 'confirmed') and version <= :none
                     order by ordering_key desc, state desc, version desc, arrived_at desc, place desc limit 1)
             from unnest(cast(? as uuid array)) k (id)
-            where (select 1 from event_receipts_outbox where head_of = k.id) is null""";
+            where (select 1 from event_receipts_outbox where head_of = k.id) is null""".replace(":none", Long.toString(KeyPosition.NO_VERSION));
 
     private static final String READ_POSITIONS = """
-            select receipt, order_mode, is_counted, version, arrived_at from event_receipts_outbox
+            select receipt, order_mode, is_counted, version, arrived_at, place from event_receipts_outbox
             where receipt = any(?)""";
 
     private final Database database;
@@ -81,8 +92,13 @@ class Sequencer {
         }
     }
 
-    /** The first waiting message of a key that has no head. */
-    private record Candidate(UUID id, @Nullable UUID newestConfirmed) {}
+    /**
+     * A key that has no head.
+     *
+     * @param waiting one or two messages, of which one is the first that waits
+     * @param confirmed up to two messages, of which one is the newest that is confirmed
+     */
+    private record Candidate(List<UUID> waiting, List<UUID> confirmed) {}
 
     Sequencer(Database database, JdbcTemplate jdbc, MessageUpdates updates) {
         this.database = database;
@@ -150,16 +166,20 @@ class Sequencer {
         List<UUID> overtaken = new ArrayList<>();
         List<UUID> superseded = new ArrayList<>();
         for (Candidate candidate : candidates) {
-            KeyPosition own = positions.get(candidate.id);
-            KeyPosition confirmed = positions.get(candidate.newestConfirmed);
-            Turn turn = own == null || confirmed == null ? Turn.IN_ORDER : own.turnAfter(confirmed);
+            UUID first = findFirst(candidate.waiting, positions);
+            KeyPosition own = positions.get(first);
+            Turn turn = candidate.confirmed.stream()
+                    .map(positions::get)
+                    .map(confirmed -> own == null || confirmed == null ? Turn.IN_ORDER : own.turnAfter(confirmed))
+                    .max(Comparator.naturalOrder())
+                    .orElse(Turn.IN_ORDER);
             switch (turn) {
-                case IN_ORDER -> heads.add(candidate.id);
+                case IN_ORDER -> heads.add(first);
                 case OVERTAKEN -> {
-                    heads.add(candidate.id);
-                    overtaken.add(candidate.id);
+                    heads.add(first);
+                    overtaken.add(first);
                 }
-                case SUPERSEDED -> superseded.add(candidate.id);
+                case SUPERSEDED -> superseded.add(first);
             }
         }
         if (!heads.isEmpty()) {
@@ -171,26 +191,41 @@ class Sequencer {
         return superseded;
     }
 
+    private static UUID findFirst(List<UUID> oneOrTwo, Map<UUID, KeyPosition> positions) {
+        UUID first = oneOrTwo.get(0);
+        UUID last = oneOrTwo.get(oneOrTwo.size() - 1);
+        KeyPosition ofFirst = positions.get(first);
+        KeyPosition ofLast = positions.get(last);
+        return ofFirst != null && ofLast != null && ofLast.isOlderThan(ofFirst) ? last : first;
+    }
+
     private List<Candidate> findCandidates(Set<UUID> keys) {
         List<Candidate> found = new ArrayList<>();
         jdbc.query(
                 FIND_CANDIDATES,
                 row -> {
-                    UUID first = row.getObject(1, UUID.class);
-                    if (first != null) {
-                        found.add(new Candidate(first, row.getObject(2, UUID.class)));
+                    List<UUID> waiting = readTwoIds(row, 1);
+                    if (!waiting.isEmpty()) {
+                        found.add(new Candidate(waiting, readTwoIds(row, 3)));
                     }
                 },
                 SqlValues.ids(keys));
         return found;
     }
 
-    /** Leaves out the keys without a confirmed message, because there is nothing to compare. */
+    private static List<UUID> readTwoIds(ResultSet row, int firstColumn) throws SQLException {
+        return Stream.of(row.getObject(firstColumn, UUID.class), row.getObject(firstColumn + 1, UUID.class))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** Leaves out the keys with only one message, because there is nothing to compare. */
     private Map<UUID, KeyPosition> readPositions(List<Candidate> candidates) {
         List<UUID> ids = new ArrayList<>();
         for (Candidate candidate : candidates) {
-            if (candidate.newestConfirmed != null) {
-                Collections.addAll(ids, candidate.id, candidate.newestConfirmed);
+            if (candidate.waiting.size() + candidate.confirmed.size() > 1) {
+                ids.addAll(candidate.waiting);
+                ids.addAll(candidate.confirmed);
             }
         }
         Map<UUID, KeyPosition> positions = new HashMap<>();
@@ -210,6 +245,7 @@ class Sequencer {
                 EventOrder.valueOf(row.getString("order_mode")),
                 row.getBoolean("is_counted"),
                 row.getLong("version"),
-                SqlValues.readInstant(row, "arrived_at"));
+                SqlValues.readInstant(row, "arrived_at"),
+                row.getInt("place"));
     }
 }

@@ -20,7 +20,7 @@ class KeyPositionTests {
     private static KeyPosition position(EventOrder mode, @Nullable Long count, @Nullable Integer time, int arrival) {
         OffsetDateTime eventTime = time == null ? null : NOON.plusMillis(time).atOffset(ZoneOffset.UTC);
         long version = KeyPosition.versionOf(mode, count, eventTime, NOON.plusMillis(arrival));
-        return new KeyPosition(mode, count != null, version, NOON.plusMillis(arrival));
+        return new KeyPosition(mode, count != null, version, NOON.plusMillis(arrival), 0);
     }
 
     @ParameterizedTest

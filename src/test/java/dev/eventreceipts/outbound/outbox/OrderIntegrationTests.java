@@ -237,7 +237,12 @@ class OrderIntegrationTests {
         }
 
         private void deliver(String consumer, String name, double second) {
-            Response response = post(event(consumer, name, second, 1));
+            deliverAsIs(name, event(consumer, name, second, 1));
+        }
+
+        private void deliverAsIs(String name, String event) {
+            Response response = post(event);
+
             assertThat(response.status()).as(response.text()).isEqualTo(201);
             messages.put(key + name, "/outbox/" + response.at("/receipts/0/id"));
         }
@@ -284,6 +289,24 @@ class OrderIntegrationTests {
                 assertThat(request.isOvertaken).isEqualTo(name.equals("oldest"));
                 request.answer(200);
             }
+        }
+
+        @ParameterizedTest
+        @ValueSource(strings = {"one-at-a-time", "latest"})
+        void eventWithoutATimeIsOrderedByItsArrival(String consumer) throws InterruptedException {
+            deliver(consumer, "created", 1);
+            Request created = expect("created");
+            deliver(consumer, "updated", 2);
+            deliverAsIs("deleted", event(consumer, "deleted", 0, 1).replaceFirst("\"time\":\"[^\"]+\",", ""));
+            deliver(consumer, "restored", 3); // Its time is long before the arrival of the deletion.
+
+            created.answer(200);
+
+            expect("updated").answer(200);
+            expect("deleted").answer(200);
+            Request restored = expect("restored");
+            assertThat(restored.isOvertaken).isFalse();
+            restored.answer(200);
         }
 
         @Test
