@@ -5,6 +5,7 @@
 # Changing an id, a type or a subject turns retries of recorded events into new events or identity conflicts.
 # A time must grow with each change of the object: the mode "latest" drops an event whose time is older.
 # signature.tolerance must cover the provider's whole retry period, unless the provider is known to re-sign each retry.
+# Set retries only with a source in its comment: without it, an outage opens an incident instead of losing events unnoticed.
 
 standard:
   signature: &standard
@@ -39,6 +40,7 @@ adyen:
   subject: "{/NotificationRequestItem/originalReference|/NotificationRequestItem/pspReference|/data/id}"
   extensions: { live: "{../live}" }
   changes-in-retries: [/NotificationRequestItem/eventDate, /NotificationRequestItem/additionalData/hmacSignature]
+  retries: true # https://docs.adyen.com/development-resources/webhooks/troubleshoot
   payload: { object: /NotificationRequestItem, names: camel-case }
 
 anthropic:
@@ -125,6 +127,7 @@ calendly:
   type: "{/event}"
   time: "{/created_at}"
   subject: "{/payload/uri}"
+  retries: true # https://developer.calendly.com/api-docs/overview/webhooks/webhook-errors
   payload: { object: /payload, names: snake_case }
 
 cashfree:
@@ -142,6 +145,7 @@ chargebee:
   time: "{/occurred_at}"
   schema-version: "{/api_version}"
   changes-in-retries: [/webhook_status, /webhook_failure_reason, /webhooks]
+  retries: true # https://github.com/hookdeck/webhook-skills/blob/main/skills/chargebee-webhooks/references/
   payload: { object: /content, names: snake_case, times: seconds }
 
 checkout-com:
@@ -166,6 +170,7 @@ clerk:
   type: "{/type}"
   time: "{/timestamp}"
   subject: "{/data/id}"
+  retries: true # https://github.com/hookdeck/webhook-skills/blob/main/skills/clerk-webhooks/references/
   payload: { object: /data, names: snake_case, times: milliseconds }
 
 close:
@@ -221,6 +226,7 @@ deepgram:
   type: "callback"
   time: "{/metadata/created}"
   subject: "{/metadata/request_id|/request_id}"
+  retries: true # https://github.com/hookdeck/webhook-skills/blob/main/skills/deepgram-webhooks/references/
   payload: { names: snake_case }
 
 discord:
@@ -298,7 +304,6 @@ github:
     /forkee/id|/package/id|/registry_package/id|/project/id|/project_card/id|/project_column/id|/projects_v2_item/id|\
     /merge_group/head_sha|/alert/id|/member/login|/membership/user/login|/blocked_user/login|/team/slug|/sponsorship/sponsor/login}]"
   extensions: { repository: "{/repository/full_name}" }
-  retries: false
   payload: { names: snake_case, times: seconds }
 
 gitlab:
@@ -310,7 +315,6 @@ gitlab:
   time: "{/object_attributes/updated_at|/status_changed_at|/build_finished_at|/build_started_at|/build_created_at}"
   subject: "{/project/path_with_namespace}"
   extensions: { instance: "{X-Gitlab-Instance}" }
-  retries: false
   payload: { names: snake_case }
 
 gocardless:
@@ -353,6 +357,7 @@ hubspot:
   time: "{/occurredAt}"
   subject: "{/objectId|/fromObjectId|/vid}"
   changes-in-retries: [/attemptNumber]
+  retries: true # https://github.com/hookdeck/webhook-skills/blob/main/skills/hubspot-webhooks/references/overview.md
   payload: { names: camel-case, times: milliseconds }
 
 imagekit:
@@ -457,6 +462,7 @@ linear:
   time: "{/createdAt}"
   subject: "{/data/id}"
   changes-in-retries: [/webhookTimestamp]
+  retries: true # https://developers.linear.app/docs/graphql/webhooks
   payload: { names: camel-case, times: milliseconds }
 
 linq:
@@ -527,6 +533,7 @@ meta:
   subject: "{/id}"
   extensions: { object: "{../object}" }
   verification: { method: GET, secret: "{?hub.verify_token}", answer: "{?hub.challenge}" }
+  retries: true # https://github.com/hookdeck/webhook-skills/blob/main/skills/whatsapp-webhooks/references/overview.md
   payload: { names: snake_case }
 
 metronome:
@@ -601,6 +608,7 @@ openai:
   type: "{/type}"
   time: "{/created_at}"
   subject: "{/data/id}"
+  retries: true # https://github.com/hookdeck/webhook-skills/blob/main/skills/openai-webhooks/references/
   payload: { object: /data, names: snake_case, times: seconds }
 
 orb:
@@ -617,6 +625,7 @@ paddle:
   time: "{/occurred_at}"
   subject: "{/data/id}"
   changes-in-retries: [/notification_id] # changes when Paddle replays an event
+  retries: true # https://developer.paddle.com/webhooks/about/respond-to-webhooks
   payload: { object: /data, names: snake_case }
 
 pagerduty:
@@ -684,6 +693,7 @@ postmark:
   type: "{/RecordType|'Inbound'}"
   time: "{/DeliveredAt|/BouncedAt|/ReceivedAt|/ChangedAt}"
   subject: "{/MessageID}"
+  retries: true # https://github.com/hookdeck/webhook-skills/blob/main/skills/postmark-webhooks/references/
   payload: { names: pascal-case }
 
 pusher:
@@ -700,6 +710,7 @@ razorpay:
   id: "{x-razorpay-event-id|hash}"
   type: "{/event}"
   time: "{/created_at}"
+  retries: true # https://razorpay.com/docs/webhooks/best-practices
   payload: { object: /payload, names: snake_case, times: seconds }
 
 recall-ai:
@@ -732,6 +743,7 @@ resend:
   type: "{/type}"
   time: "{/created_at}"
   subject: "{/data/email_id|/data/id}"
+  retries: true # https://github.com/hookdeck/webhook-skills/blob/main/skills/resend-webhooks/references/
   payload: { object: /data, names: snake_case }
 
 retell:
@@ -785,6 +797,7 @@ shopify:
     /collection_listing/collection_id|/app_subscription/admin_graphql_api_id}"
   schema-version: "{X-Shopify-API-Version|Shopify-API-Version}"
   extensions: { shop: "{X-Shopify-Shop-Domain|Shopify-Shop-Domain}", test: "{X-Shopify-Test}" }
+  retries: true # https://shopify.dev/changelog/updates-to-webhook-retry-mechanism
   payload: { names: snake_case }
 
 slack:
@@ -806,6 +819,7 @@ square:
   subject: "{/data/id}"
   schema-version: "{square-version}"
   extensions: { environment: "{square-environment}" }
+  retries: true # https://developer.squareup.com/docs/webhooks/troubleshooting
   payload: { object: /data, names: snake_case }
 
 stream:
@@ -822,10 +836,11 @@ stripe:
   id: "{/id}"
   type: "{/type}"
   time: "{/created}"
-  subject: "{/data/object/id|/related_object/id}"
+  subject: "{/data/object/id|/related_object/id|/data/object/customer|/data/object/object|/object}" # invoice.upcoming has no id
   schema-version: "{/api_version}"
   changes-in-retries: [/pending_webhooks]
   same-id-in-all-versions: true # during an upgrade, two endpoints get each event: https://docs.stripe.com/webhooks/versioning
+  retries: true # https://docs.stripe.com/webhooks/process-undelivered-events
   payload: { object: /data/object, names: snake_case, times: seconds }
 
 supabase:
@@ -848,6 +863,7 @@ svix:
   signature: *standard
   id: "{webhook-id|svix-id}"
   type: "{/type|/event_type|/eventType|/event|'message'}"
+  retries: true # https://docs.svix.com/retries
 
 tailscale:
   signature: { header: Tailscale-Webhook-Signature, value: "v1={hex}", content: "{Tailscale-Webhook-Signature:t}.{body}", timestamp: "{Tailscale-Webhook-Signature:t}" }
@@ -884,13 +900,12 @@ twilio:
   subject: "{/MessageSid|/CallSid}"
   extensions: { query: "{signed query}" }
   answer: { when: "{/SmsStatus=received}", body: "<Response/>", content-type: text/xml }
-  retries: false
   payload: { names: pascal-case }
 
 twitch:
   signature: { header: Twitch-Eventsub-Message-Signature, value: "sha256={hex}", content: "{Twitch-Eventsub-Message-Id}{Twitch-Eventsub-Message-Timestamp}{body}", timestamp: "{Twitch-Eventsub-Message-Timestamp}", timestamp-format: rfc-3339, tolerance: 10m }
   id: "{Twitch-Eventsub-Message-Id}"
-  type: "{/subscription/type}"
+  type: "[{Twitch-Eventsub-Message-Type=revocation}revocation.]{/subscription/type}"
   time: "{Twitch-Eventsub-Message-Timestamp}"
   subject: "{/event/broadcaster_user_id}"
   schema-version: "{/subscription/version}"
@@ -921,6 +936,7 @@ vercel:
   type: "{/type}"
   time: "{/createdAt}"
   subject: "{/payload/deployment/id|/payload/project/id}"
+  retries: true # https://github.com/hookdeck/webhook-skills/blob/main/skills/vercel-webhooks/references/
   payload: { object: /payload, names: camel-case, times: milliseconds }
 
 viber:
@@ -934,6 +950,7 @@ webflow:
   signature: { header: X-Webflow-Signature, content: "{X-Webflow-Timestamp}:{body}", timestamp: "{X-Webflow-Timestamp}", timestamp-format: milliseconds }
   type: "{/triggerType}"
   subject: "{/payload/id}"
+  retries: true # https://github.com/hookdeck/webhook-skills/blob/main/skills/webflow-webhooks/references/
   payload: { object: /payload, names: camel-case }
 
 whatsapp:
@@ -948,6 +965,7 @@ whatsapp:
     message: "{/changes/0/value/messages/0/id|/changes/0/value/statuses/0/id}"
     status: "{/changes/0/value/statuses/0/status}"
   verification: { method: GET, secret: "{?hub.verify_token}", answer: "{?hub.challenge}" }
+  retries: true # https://github.com/hookdeck/webhook-skills/blob/main/skills/whatsapp-webhooks/references/overview.md
   payload: { names: snake_case, times: seconds }
 
 whop:
@@ -963,7 +981,7 @@ whop:
 wise:
   # Wise signs for all its customers with one key: check that subscription_id is yours.
   signature: { header: X-Signature-SHA256, value: "{base64}", algorithm: SHA256withRSA, key: "{base64}" }
-  type: "{/event_type}"
+  type: "[{X-Test-Notification=true}test.]{/event_type}"
   time: "{/data/occurred_at}"
   subject: "{/data/resource/id}"
   schema-version: "{/schema_version}"
@@ -979,7 +997,6 @@ woocommerce:
   time: "{/date_modified_gmt}Z"
   subject: "{/id}"
   extensions: { shop: "{X-WC-Webhook-Source}" }
-  retries: false
   payload: { names: snake_case }
 
 workos:
@@ -1016,4 +1033,5 @@ zoom:
   time: "{/event_ts}"
   subject: "{/payload/object/id}"
   verification: { when: "{/event=endpoint.url_validation}", content: "{/payload/plainToken}", answer: '{"plainToken":"{/payload/plainToken}","encryptedToken":"{hex}"}' }
+  retries: true # https://developers.zoom.us/blog/webhook-delays.md
   payload: { object: /payload, names: snake_case }

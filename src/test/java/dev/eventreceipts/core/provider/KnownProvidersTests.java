@@ -160,6 +160,52 @@ class KnownProvidersTests {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"data":{"object":{"id":"in_1","object":"invoice","customer":"cus_1"}}}  | in_1
+            {"data":{"object":{"object":"invoice","customer":"cus_1"}}}              | cus_1
+            {"data":{"object":{"object":"balance","available":[]}}}                  | balance
+            {"object":"v2.core.event","related_object":null}                         | v2.core.event
+            """)
+    void everyEventOfStripeHasASubject(String body, String subject) {
+        var request = new IncomingWebhook(name -> null, null, null, body.getBytes(UTF_8));
+
+        assertThat(ProviderDefinition.valueOf("stripe").attributes("urn:test:a", request))
+                .containsEntry("subject", subject);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            twitch | Twitch-Eventsub-Message-Type | revocation | {"subscription":{"type":"stream.online"}} | revocation.stream.online
+            wise   | X-Test-Notification          | true       | {"event_type":"balances#credit"}          | test.balances#credit
+            """)
+    void controlMessageHasATypeOfItsOwn(String provider, String header, String value, String body, String type) {
+        ProviderDefinition definition = ProviderDefinition.valueOf(provider);
+        var request = new IncomingWebhook(Map.of(header, value)::get, null, null, body.getBytes(UTF_8));
+
+        assertThat(definition.attributes("urn:test:a", request)).containsEntry("type", type);
+        assertThat(definition.typeHeader())
+                .as("the test kit writes the type into the body")
+                .isEmpty();
+    }
+
+    /** If a provider is wrongly believed to retry, an outage loses its events without an incident. */
+    @Test
+    void providerRetriesOnlyIfItsDefinitionNamesASource() throws IOException {
+        List<String> claims =
+                Files.readAllLines(Path.of("src/main/resources/dev/eventreceipts/core/provider/providers.yaml"))
+                        .stream()
+                        .filter(line -> line.startsWith("  retries: true"))
+                        .toList();
+
+        assertThat(claims).allMatch(line -> line.matches(".* # .{10,}"));
+        assertThat(ProviderDefinition.knownProviders())
+                .filteredOn(name -> ProviderDefinition.valueOf(name).retries())
+                .hasSameSizeAs(claims)
+                .contains("stripe")
+                .doesNotContain("supabase");
+    }
+
+    @ParameterizedTest
     @MethodSource("events")
     void requestThatADefinitionSignsWithARandomKeyIsAuthentic(Sample sample) {
         ProviderDefinition webhook = ProviderDefinition.valueOf(sample.provider);
