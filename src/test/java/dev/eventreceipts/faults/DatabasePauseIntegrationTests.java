@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -63,6 +64,7 @@ class DatabasePauseIntegrationTests {
                 "--event-receipts.producers.github.webhook=github",
                 "--event-receipts.producers.retrying.secrets=" + SECRET,
                 "--event-receipts.producers.retrying.webhook.type=push",
+                "--event-receipts.producers.retrying.webhook.retries=true",
                 "--event-receipts.producers.retrying.webhook.signature.header=X-Hub-Signature-256",
                 "--event-receipts.producers.retrying.webhook.signature.value=sha256={hex}");
     }
@@ -114,6 +116,7 @@ class DatabasePauseIntegrationTests {
     void longerOutageOpensAnIncidentOnlyForVerifiedWebhooksThatAreNotRetried(CapturedOutput output)
             throws GeneralSecurityException {
         proxy.set(Network.CUT);
+        Instant sentAt = Instant.now();
         var responses = List.of(send("github", SECRET), send("retrying", SECRET), send("github", "forged"));
         assertThat(responses).extracting(CompletableFuture::join).containsExactly(503, 503, 401);
         proxy.set(Network.UP);
@@ -121,6 +124,11 @@ class DatabasePauseIntegrationTests {
         await().atMost(TIMEOUT).until(() -> output.getAll().contains("Events from github may be missing"));
         ProducerActivity activity = running.bean(ProducerActivity.class);
         assertThat(activity.findGaps("github")).map(Gap::deliveries).containsExactly(1L);
+        Gap gap = activity.findGaps("github").get(0);
+        assertThat(gap.from())
+                .isAfter(sentAt.minusSeconds(1))
+                .isBefore(gap.until().minusSeconds(4));
+        assertThat(output).contains("The database was unavailable or too slow (503). Have those events sent again");
         assertThat(activity.findGaps("retrying")).isEmpty();
     }
 

@@ -125,10 +125,11 @@ public final class CloudEventReader {
             if (undeclared != null) {
                 return undeclared;
             }
-            if (event.attributes().isEmpty() && delivery.recordKey() != null) {
-                return addAdvice(
-                        readSingle(event, delivery),
-                        "This record is not a CloudEvent. To read plain JSON, give the topic's producer a webhook definition.");
+            if (event.attributes().isEmpty()) {
+                String advice = delivery.recordKey() == null
+                        ? "This request is not a CloudEvent. Send plain JSON to /webhooks/<producer>, and give that producer a webhook definition."
+                        : "This record is not a CloudEvent. To read plain JSON, give the topic's producer a webhook definition.";
+                return addAdvice(readSingle(event, delivery), advice);
             }
         }
         return readSingle(event, delivery);

@@ -3,6 +3,7 @@ package dev.eventreceipts.core.traffic;
 import dev.eventreceipts.core.producer.CloudEventsProducer;
 import dev.eventreceipts.core.producer.Producer;
 import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.traffic.ProducerState.Dropped;
 import dev.eventreceipts.core.traffic.ProducerState.Requests;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -51,7 +53,7 @@ public class ProducerActivity implements AutoCloseable {
     // What is not written yet, by producer.
     private final Map<String, Instant> events = new ConcurrentHashMap<>();
     private final Map<String, Requests> unauthorized = new ConcurrentHashMap<>();
-    private final Map<String, Requests> dropped = new ConcurrentHashMap<>();
+    private final Map<String, Dropped> dropped = new ConcurrentHashMap<>();
 
     private Instant renewAt = Instant.EPOCH;
 
@@ -92,21 +94,16 @@ public class ProducerActivity implements AutoCloseable {
         traffic.add(Measure.UNAUTHORIZED, producer, 1);
     }
 
-    /** Notes a delivery that has just been answered with an error and not stored. */
-    public void noteMissing(String producer) {
-        noteMissing(producer, clock.instant());
-    }
-
-    /** Notes an event that the producer sent at this time, and that only a person can still get redelivered. */
-    public void noteMissing(String producer, Instant sentAt) {
-        dropped.merge(producer, Requests.one(sentAt), Requests::plus);
+    /** Notes a delivery that was not stored, and whose request has lasted from one time until another. */
+    public void noteMissing(String producer, GapCause cause, Instant from, Instant until) {
+        dropped.merge(producer, new Dropped(new Requests(1, from, until), Set.of(cause)), Dropped::plus);
     }
 
     /** Stores that Kafka has removed this many records before they were read. Returns after the commit. */
     public void storeRemovedRecords(String topic, long count) {
         Instant now = clock.instant();
-        database.runInWriteTransaction(
-                () -> store(lock(TOPIC_PREFIX + topic).withDropped(new Requests(count, now, now))));
+        var removed = new Dropped(new Requests(count, now, now), Set.of(GapCause.REMOVED_BY_KAFKA));
+        database.runInWriteTransaction(() -> store(lock(TOPIC_PREFIX + topic).withDropped(removed)));
     }
 
     /** Whether the producer's requests keep failing authentication, on any instance. It reads one row. */
@@ -147,7 +144,8 @@ public class ProducerActivity implements AutoCloseable {
     private List<ProducerState> select(String condition, Object... values) {
         String select = """
                 select name, created_at, last_event_at, expect_every_seconds, expected_until,
-                    failure_count, failure_from, failure_until, gap_count, gap_from, gap_until,
+                    failure_count, failure_from, failure_until, gap_count, gap_from, gap_until, gap_causes,
+
                     mismatch_count, mismatch_from, mismatch_until, mismatch_after, mismatch_confirmed
                 from event_receipts_producer\s""";
         return database.shared().jdbc().query(select + condition, ProducerState::read, values);
@@ -175,7 +173,7 @@ public class ProducerActivity implements AutoCloseable {
     private void write(String producer) {
         Instant event = events.get(producer);
         Requests failures = Objects.requireNonNullElse(unauthorized.remove(producer), Requests.NONE);
-        Requests lost = Objects.requireNonNullElse(dropped.remove(producer), Requests.NONE);
+        Dropped lost = Objects.requireNonNullElse(dropped.remove(producer), Dropped.NONE);
         try {
             database.runInWriteTransaction(() -> {
                 ProducerState before = lock(producer).withDropped(lost);
@@ -186,7 +184,7 @@ public class ProducerActivity implements AutoCloseable {
             });
         } catch (RuntimeException e) {
             unauthorized.merge(producer, failures, Requests::plus);
-            dropped.merge(producer, lost, Requests::plus);
+            dropped.merge(producer, lost, Dropped::plus);
             throw e;
         }
         if (event != null) {
@@ -211,7 +209,7 @@ public class ProducerActivity implements AutoCloseable {
     private void store(ProducerState state) {
         String update = """
                 update event_receipts_producer set last_event_at = ?, failure_count = ?, failure_from = ?,
-                    failure_until = ?, gap_count = ?, gap_from = ?, gap_until = ?, mismatch_count = ?,
+                    failure_until = ?, gap_count = ?, gap_from = ?, gap_until = ?, gap_causes = ?, mismatch_count = ?,
                     mismatch_from = ?, mismatch_until = ?, mismatch_after = ?, mismatch_confirmed = ?
                 where name = ?""";
         database.shared()
@@ -222,9 +220,10 @@ public class ProducerActivity implements AutoCloseable {
                         state.failures().count(),
                         SqlValues.timestamp(state.failures().first()),
                         SqlValues.timestamp(state.failures().last()),
-                        state.gap().count(),
-                        SqlValues.timestamp(state.gap().first()),
-                        SqlValues.timestamp(state.gap().last()),
+                        state.gap().requests().count(),
+                        SqlValues.timestamp(state.gap().requests().first()),
+                        SqlValues.timestamp(state.gap().requests().last()),
+                        state.gap().causesAsText(),
                         state.mismatch().requests().count(),
                         SqlValues.timestamp(state.mismatch().requests().first()),
                         SqlValues.timestamp(state.mismatch().requests().last()),

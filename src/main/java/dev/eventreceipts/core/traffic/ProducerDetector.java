@@ -6,6 +6,7 @@ import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.core.producer.Producer;
 import dev.eventreceipts.core.producer.ProducerProperties;
 import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.traffic.ProducerState.Dropped;
 import dev.eventreceipts.core.traffic.ProducerState.Requests;
 import dev.eventreceipts.support.database.DatabaseClock;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.springframework.format.annotation.DurationFormat;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.stereotype.Component;
@@ -55,9 +57,8 @@ class ProducerDetector implements IncidentDetector {
             if (state.hasSecretIncident()) {
                 findings.add(describeWrongSecret(state));
             }
-            if (state.gap().count() > 0) {
-                boolean isTopic = state.name().startsWith(ProducerActivity.TOPIC_PREFIX);
-                findings.add(isTopic ? describeRemovedRecords(state) : describeGap(state.name(), state.gap()));
+            if (state.gap().requests().count() > 0) {
+                findings.add(describeGap(state.name(), state.gap()));
             }
             Duration limit = producer.map(Producer::expectEvery)
                     .orElse(state.expectedUntil().isBefore(now) ? null : state.expectEvery());
@@ -94,31 +95,24 @@ class ProducerDetector implements IncidentDetector {
                 wrong.first());
     }
 
-    private static Finding describeGap(String producer, Requests gap) {
-        String detail =
-                "Deliveries from %s to %s were not stored, because they got an error that producers may not retry"
-                        + " (such as 413 or 403; the log has the details), or they could not be"
-                        + " redelivered automatically. Have the events of that period redelivered, and then dismiss this incident.";
+    /** Nobody knows when the records that Kafka has removed were sent, so their incident names no period. */
+    private static Finding describeGap(String producer, Dropped gap) {
+        Requests requests = gap.requests();
+        String causes =
+                gap.causes().stream().sorted().map(GapCause::explanation).collect(Collectors.joining(" "));
+        String period = gap.causes().contains(GapCause.REMOVED_BY_KAFKA)
+                ? ""
+                : "Deliveries from %s to %s were not stored, and may not be retried. "
+                        .formatted(
+                                Finding.format(requests.first()),
+                                Finding.format(requests.last().plusSeconds(1)));
         return new Finding(
                 IncidentKind.EVENTS_MISSING,
                 producer,
                 "Events%s may be missing".formatted(producer.isEmpty() ? "" : " from " + producer),
-                detail.formatted(
-                        Finding.format(gap.first()), Finding.format(gap.last().plusSeconds(1))),
-                gap.count(),
-                gap.first());
-    }
-
-    private static Finding describeRemovedRecords(ProducerState topic) {
-        return new Finding(
-                IncidentKind.EVENTS_MISSING,
-                topic.name(),
-                "Events from %s may be missing".formatted(topic.name()),
-                "Kafka has removed records before they were read, usually because their retention had passed. The log"
-                        + " has their partitions and offsets. Have the producer send the events again, and then dismiss"
-                        + " this incident.",
-                topic.gap().count(),
-                topic.gap().first());
+                period + causes + " Have those events sent again, and then dismiss this incident.",
+                requests.count(),
+                requests.first());
     }
 
     private static Finding describeSilence(ProducerState state, Duration limit, Instant lastFailure) {

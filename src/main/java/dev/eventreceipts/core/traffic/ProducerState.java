@@ -8,7 +8,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.StringUtils;
 
 /**
  * What all instances know about the requests of a producer: a row of the producer table.
@@ -25,7 +29,7 @@ record ProducerState(
         Instant expectedUntil,
         Requests failures,
         Mismatch mismatch,
-        Requests gap) {
+        Dropped gap) {
 
     private static final int FAILURES_UNTIL_WRONG = 3;
     private static final Duration TIME_UNTIL_WRONG = Duration.ofMinutes(1);
@@ -44,6 +48,29 @@ record ProducerState(
     record Mismatch(Requests requests, Instant after, boolean isConfirmed) {
 
         static final Mismatch NONE = new Mismatch(Requests.NONE, Instant.EPOCH, false);
+    }
+
+    /** Deliveries that were not stored, with each cause that has occurred. */
+    record Dropped(Requests requests, Set<GapCause> causes) {
+
+        static final Dropped NONE = new Dropped(Requests.NONE, Set.of());
+
+        Dropped plus(Dropped other) {
+            return new Dropped(
+                    requests.plus(other.requests),
+                    Stream.concat(causes.stream(), other.causes.stream()).collect(Collectors.toSet()));
+        }
+
+        String causesAsText() {
+            return causes.stream().map(GapCause::name).collect(Collectors.joining(","));
+        }
+
+        private static Dropped read(ResultSet row) throws SQLException {
+            Set<String> names = StringUtils.commaDelimitedListToSet(row.getString("gap_causes"));
+            return new Dropped(
+                    Requests.read(row, "gap"),
+                    names.stream().map(GapCause::valueOf).collect(Collectors.toSet()));
+        }
     }
 
     /** A number of requests, and the times of the first and the last one. */
@@ -85,7 +112,7 @@ record ProducerState(
                         Requests.read(row, "mismatch"),
                         SqlValues.readInstant(row, "mismatch_after"),
                         row.getBoolean("mismatch_confirmed")),
-                Requests.read(row, "gap"));
+                Dropped.read(row));
     }
 
     /** The time of the last event; without one, when monitoring began. */
@@ -127,7 +154,7 @@ record ProducerState(
                 gap);
     }
 
-    ProducerState withDropped(Requests dropped) {
+    ProducerState withDropped(Dropped dropped) {
         return with(lastEventAt, failures, mismatch, gap.plus(dropped));
     }
 
@@ -137,8 +164,9 @@ record ProducerState(
             Requests wrong = mismatch.requests;
             gaps.add(new Gap(IncidentKind.SECRET_MISMATCH, name, wrong.first, wrong.last, wrong.count));
         }
-        if (gap.count > 0) {
-            gaps.add(new Gap(IncidentKind.EVENTS_MISSING, name, gap.first, gap.last, gap.count));
+        Requests dropped = gap.requests;
+        if (dropped.count > 0) {
+            gaps.add(new Gap(IncidentKind.EVENTS_MISSING, name, dropped.first, dropped.last, dropped.count));
         }
         return gaps;
     }
@@ -146,10 +174,10 @@ record ProducerState(
     ProducerState without(Gap closed) {
         return closed.kind() == IncidentKind.SECRET_MISMATCH
                 ? with(lastEventAt, new Requests(0, Instant.EPOCH, failures.last), Mismatch.NONE, gap)
-                : with(lastEventAt, failures, mismatch, Requests.NONE);
+                : with(lastEventAt, failures, mismatch, Dropped.NONE);
     }
 
-    private ProducerState with(Instant lastEventAt, Requests failures, Mismatch mismatch, Requests gap) {
+    private ProducerState with(Instant lastEventAt, Requests failures, Mismatch mismatch, Dropped gap) {
         return new ProducerState(name, createdAt, lastEventAt, expectEvery, expectedUntil, failures, mismatch, gap);
     }
 }

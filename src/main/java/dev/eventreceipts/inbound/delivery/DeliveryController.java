@@ -5,6 +5,7 @@ import dev.eventreceipts.core.cloudevent.Header;
 import dev.eventreceipts.core.cloudevent.TraceContext;
 import dev.eventreceipts.core.producer.Producer;
 import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.traffic.GapCause;
 import dev.eventreceipts.inbound.delivery.BodyReader.Body;
 import dev.eventreceipts.inbound.delivery.ProducerAuthentication.PendingSender;
 import dev.eventreceipts.support.web.Links;
@@ -12,6 +13,7 @@ import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.Operation;
 import jakarta.servlet.http.HttpServletRequest;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -69,30 +71,37 @@ class DeliveryController {
     @DeliveryOperation
     @PostMapping("/events")
     ResponseEntity<byte[]> receive(HttpServletRequest request) {
+        Instant arrivedAt = monitor.now();
         PendingSender sender = authentication.checkHeaders(request);
         try {
-            DeliveryResponses.Response response = readAndProcess(request, sender);
+            DeliveryResponses.Response response = readAndProcess(request, sender, arrivedAt);
             return toEntity(response, Preferences.from(request));
         } catch (ProblemException e) {
             if (e.getBody().getStatus() == ProblemType.EVENT_TOO_LARGE.status()) {
-                monitor.noteNotStored(sender.tokenOwner(), "413. " + e.getBody().getDetail());
+                monitor.noteNotStored(
+                        sender.tokenOwner(),
+                        GapCause.TOO_LARGE,
+                        arrivedAt,
+                        "413. " + e.getBody().getDetail());
             }
             throw e;
         }
     }
 
-    private DeliveryResponses.Response readAndProcess(HttpServletRequest request, PendingSender sender) {
+    private DeliveryResponses.Response readAndProcess(
+            HttpServletRequest request, PendingSender sender, Instant arrivedAt) {
         try (Body body = bodies.read(request)) {
             String producer = sender.verify(body.bytes());
             DeliveryMetrics.setProducer(request, producer);
             body.admit();
-            return process(toDelivery(producer, request, body.bytes()));
+            return process(toDelivery(producer, request, body.bytes()), arrivedAt);
         }
     }
 
-    private DeliveryResponses.Response process(Delivery delivery) {
+    private DeliveryResponses.Response process(Delivery delivery, Instant arrivedAt) {
         String producer = delivery.producer();
-        DeliveryService.Result result = deliveries.process(delivery, events -> rateLimits.consume(producer, events));
+        DeliveryService.Result result =
+                deliveries.process(delivery, arrivedAt, events -> rateLimits.consume(producer, events));
         if (producers.acknowledgesRejected(producer) && result.isRejectedAndStored()) {
             return DeliveryResponses.acknowledge(result);
         }

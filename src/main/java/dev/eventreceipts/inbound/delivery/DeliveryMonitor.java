@@ -7,13 +7,16 @@ import dev.eventreceipts.core.ledger.Outcome;
 import dev.eventreceipts.core.ledger.ReceiptView;
 import dev.eventreceipts.core.rejection.RejectionDetails;
 import dev.eventreceipts.core.rejection.UnhandledTypes;
+import dev.eventreceipts.core.traffic.GapCause;
 import dev.eventreceipts.core.traffic.Measure;
 import dev.eventreceipts.core.traffic.ProducerActivity;
 import dev.eventreceipts.core.traffic.TrafficCounter;
+import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.web.LogLimit;
 import io.micrometer.observation.ObservationRegistry;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,6 +40,7 @@ class DeliveryMonitor {
     private final DeliveryMetrics metrics;
     private final TrafficCounter traffic;
     private final ProducerActivity activity;
+    private final DatabaseClock clock;
     private final UnhandledTypes unhandledTypes;
     private final ApplicationEventPublisher publisher;
     private final ObservationRegistry observations;
@@ -45,15 +49,22 @@ class DeliveryMonitor {
             DeliveryMetrics metrics,
             TrafficCounter traffic,
             ProducerActivity activity,
+            DatabaseClock clock,
             UnhandledTypes unhandledTypes,
             ApplicationEventPublisher publisher,
             Host host) {
         this.metrics = metrics;
         this.traffic = traffic;
         this.activity = activity;
+        this.clock = clock;
         this.unhandledTypes = unhandledTypes;
         this.publisher = publisher;
         this.observations = host.observations();
+    }
+
+    /** The time that a caller remembers as the arrival of a request. */
+    Instant now() {
+        return clock.instant();
     }
 
     /** Notes that the producer is not silent, whatever becomes of its delivery. */
@@ -67,11 +78,13 @@ class DeliveryMonitor {
     }
 
     /** Reports an event that is rejected, and not stored, because its producer may not use its source. */
-    void noteForeignSource(@Nullable String producer, Outcome outcome) {
+    void noteForeignSource(@Nullable String producer, Outcome outcome, Instant arrivedAt) {
         metrics.count(producer, outcome);
         String source = LogFormatUtils.formatValue(outcome.event().source(), 200, true);
         noteNotStored(
                 producer,
+                GapCause.FOREIGN_SOURCE,
+                arrivedAt,
                 "403. The source %s is not in event-receipts.producers.%s.sources.".formatted(source, producer));
     }
 
@@ -82,11 +95,11 @@ class DeliveryMonitor {
      * @param producer null if the sender is not authenticated, which opens no incident
      * @param response the status and its explanation, for the log
      */
-    void noteNotStored(@Nullable String producer, String response) {
+    void noteNotStored(@Nullable String producer, GapCause cause, Instant arrivedAt, String response) {
         if (producer == null) {
             return;
         }
-        activity.noteMissing(producer);
+        activity.noteMissing(producer, cause, arrivedAt, clock.instant());
         if (logLimits.computeIfAbsent(producer, any -> new LogLimit()).tryAcquire()) {
             log.warn("A delivery from {} was not stored, and was answered {}", producer, response);
         }

@@ -19,6 +19,7 @@ import dev.eventreceipts.support.security.AccessRules;
 import dev.eventreceipts.support.security.IdentityTokens;
 import dev.eventreceipts.support.security.LocalAccess;
 import dev.eventreceipts.support.security.RequestOrigin;
+import dev.eventreceipts.support.web.Links;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -141,6 +142,7 @@ public class ProducerAuthentication {
         }
         List<CloudEventsProducer> candidates = producers.cloudEventsProducers();
         CloudEventsProducer tokenOwner = findTokenOwner(request, candidates);
+
         if (tokenOwner == null) {
             List<CloudEventsProducer> signers = candidates.stream()
                     .filter(ProducerAuthentication::needsOnlySignature)
@@ -280,15 +282,35 @@ public class ProducerAuthentication {
             }
         }
         if (hasToken) {
+            rejectTokenOfOtherEndpoint(request, candidates);
+
             if (!candidates.isEmpty()) {
                 activity.noteWrongCredentials(candidates.get(0) instanceof Provider provider ? provider.name() : null);
             }
             throw unauthorized(
                     request,
                     "wrong-token",
-                    "No producer has this token. A JWT must be valid, and have the configured issuer, audience and subject.");
+                    "No producer has this token. A JWT must be valid, and have the configured issuer, audience and subject. Providers send their webhooks to /webhooks/<producer>.");
         }
         return null;
+    }
+
+    /** A valid token at the wrong URL needs other advice than a wrong token. Its sender already knows the producer. */
+    private void rejectTokenOfOtherEndpoint(HttpServletRequest request, List<? extends Producer> candidates) {
+        List<Producer> others = producers.all().stream()
+                .filter(each -> !candidates.contains(each))
+                .toList();
+        for (String token : readTokens(request)) {
+            Producer owner = findOwner(token, others).orElse(null);
+            if (owner != null) {
+                String path = owner instanceof Provider ? "/webhooks/" + owner.name() : "/events";
+                activity.noteWrongCredentials(owner instanceof Provider ? owner.name() : null);
+                throw unauthorized(
+                        request,
+                        "wrong-token",
+                        "This is the token of %s, which must send to %s.".formatted(owner.name(), Links.to(path)));
+            }
+        }
     }
 
     private <T extends Producer> Optional<T> findOwner(String token, List<T> candidates) {

@@ -9,6 +9,7 @@ import dev.eventreceipts.core.producer.Provider;
 import dev.eventreceipts.core.provider.EndpointVerification;
 import dev.eventreceipts.core.provider.IncomingWebhook;
 import dev.eventreceipts.core.provider.ProviderDefinition;
+import dev.eventreceipts.core.traffic.GapCause;
 import dev.eventreceipts.inbound.delivery.BodyReader.Body;
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
 import dev.eventreceipts.support.web.ProblemException;
@@ -17,6 +18,7 @@ import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.security.SecurityRequirement;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -67,6 +69,7 @@ class WebhookController {
     private final WebhookService webhooks;
     private final BodyReader bodies;
     private final OversizedWebhooks oversized;
+    private final DeliveryMonitor monitor;
     private final Clock clock;
 
     WebhookController(
@@ -75,12 +78,14 @@ class WebhookController {
             WebhookService webhooks,
             BodyReader bodies,
             OversizedWebhooks oversized,
+            DeliveryMonitor monitor,
             Clock clock) {
         this.producers = producers;
         this.authentication = authentication;
         this.webhooks = webhooks;
         this.bodies = bodies;
         this.oversized = oversized;
+        this.monitor = monitor;
         this.clock = clock;
     }
 
@@ -96,15 +101,16 @@ class WebhookController {
             @PathVariable("producer") String name,
             @PathVariable(name = "tenant", required = false) @Nullable String tenant,
             HttpServletRequest request) {
+        Instant arrivedAt = monitor.now();
         Provider provider = findProvider(name, tenant, request);
         if (request.getMethod().equals("HEAD")) { // Some providers check that the URL exists.
             return ResponseEntity.ok().build();
         }
         var endpoint = new Endpoint(provider, tenant, authentication.findSecrets(provider, tenant));
         try {
-            return readAndProcess(endpoint, request);
+            return readAndProcess(endpoint, request, arrivedAt);
         } catch (DatabaseUnavailableException e) {
-            webhooks.noteNotStored(provider, HttpStatus.SERVICE_UNAVAILABLE.value());
+            webhooks.noteNotStored(provider, GapCause.DATABASE_UNAVAILABLE, arrivedAt);
             throw e;
         } catch (ProblemException e) {
             if (e.getBody().getStatus() == ProblemType.EVENT_TOO_LARGE.status()) {
@@ -127,7 +133,7 @@ class WebhookController {
         return provider;
     }
 
-    private ResponseEntity<Object> readAndProcess(Endpoint endpoint, HttpServletRequest request) {
+    private ResponseEntity<Object> readAndProcess(Endpoint endpoint, HttpServletRequest request, Instant arrivedAt) {
         try (Body body = bodies.readWebhook(request, endpoint.definition())) {
             var webhook =
                     new IncomingWebhook(request::getHeader, request.getQueryString(), endpoint.url(), body.bytes());
@@ -143,8 +149,11 @@ class WebhookController {
                 return process(endpoint, request, webhook);
             } catch (ProblemException e) {
                 // Only now is the webhook known to be authentic, so that its loss may open an incident.
-                if (asksForRetry(e)) {
-                    webhooks.noteNotStored(endpoint.provider(), e.getBody().getStatus());
+                int status = e.getBody().getStatus();
+                if (status == ProblemType.OVERLOADED.status()) {
+                    webhooks.noteNotStored(endpoint.provider(), GapCause.OVERLOADED, arrivedAt);
+                } else if (status == HttpStatus.TOO_MANY_REQUESTS.value()) {
+                    webhooks.noteNotStored(endpoint.provider(), GapCause.RATE_EXCEEDED, arrivedAt);
                 }
                 throw e;
             }
@@ -192,11 +201,6 @@ class WebhookController {
         return ResponseEntity.ok()
                 .contentType(MediaType.valueOf(expected.contentType()))
                 .body(expected.body().getBytes(UTF_8));
-    }
-
-    private static boolean asksForRetry(ProblemException problem) {
-        int status = problem.getBody().getStatus();
-        return status == HttpStatus.SERVICE_UNAVAILABLE.value() || status == HttpStatus.TOO_MANY_REQUESTS.value();
     }
 
     private static Map<String, List<String>> readHeaders(HttpServletRequest request) {

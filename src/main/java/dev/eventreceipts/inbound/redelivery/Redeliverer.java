@@ -6,6 +6,7 @@ import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.core.ledger.Ledger;
 import dev.eventreceipts.core.producer.ProducerProperties;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.core.traffic.GapCause;
 import dev.eventreceipts.core.traffic.ProducerActivity;
 import dev.eventreceipts.inbound.redelivery.GitHubHook.Item;
 import dev.eventreceipts.inbound.redelivery.RedeliveryTables.Check;
@@ -219,7 +220,7 @@ class Redeliverer {
 
     private void giveUp(Hook hook, Missed missed) {
         log.warn("The event {} of {} is still missing, and is no longer requested", missed.guid(), hook.producer);
-        activity.noteMissing(hook.producer, missed.deliveredAt());
+        activity.noteMissing(hook.producer, GapCause.NOT_REDELIVERED, missed.deliveredAt(), missed.deliveredAt());
     }
 
     /** Closes the incident of a gap if its whole period was listed, and all its events have arrived. */

@@ -12,7 +12,14 @@ import org.junit.jupiter.api.Test;
 class ProducerStateTests {
 
     private final ProducerState healthy = new ProducerState(
-            "stripe", minute(0), minute(1), Duration.ZERO, Instant.EPOCH, Requests.NONE, Mismatch.NONE, Requests.NONE);
+            "stripe",
+            minute(0),
+            minute(1),
+            Duration.ZERO,
+            Instant.EPOCH,
+            Requests.NONE,
+            Mismatch.NONE,
+            ProducerState.Dropped.NONE);
 
     @Test
     void wrongSecretCoversTheRollingRestartsThatBeginAndEndIt() {

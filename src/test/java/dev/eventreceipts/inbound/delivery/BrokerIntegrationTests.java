@@ -50,6 +50,8 @@ class BrokerIntegrationTests {
                 "--event-receipts.producers.github.secrets=made-up-secret",
                 "--event-receipts.producers.github.sources=urn:code",
                 "--event-receipts.producers.dapr.tokens=" + Fingerprint.sha256(TOKEN.getBytes(UTF_8)),
+                "--event-receipts.producers.alerts.tokens=" + Fingerprint.sha256("alerts-token".getBytes(UTF_8)),
+                "--event-receipts.producers.alerts.webhook.type={/status}",
                 "--event-receipts.producers.dapr.token-header=dapr-api-token",
                 "--event-receipts.producers.dapr.acknowledge-rejected=true");
         ada = running.client().as("Basic " + HttpHeaders.encodeBasicAuth("ada", "ada-password", UTF_8));
@@ -67,6 +69,8 @@ class BrokerIntegrationTests {
         assertThat(withBearer("shop-token", TOO_LARGE).status()).isEqualTo(413);
 
         awaitIncident("shop");
+        assertThat(ada.get("/incidents").text())
+                .contains("A body was larger than event-receipts.max-event-size (413).");
         assertThat(running.bean(ProducerActivity.class).findGaps("payments")).isEmpty();
         assertThat(log).contains("A delivery from shop was not stored, and was answered 413");
     }
@@ -147,6 +151,27 @@ class BrokerIntegrationTests {
                         .post("/events", Map.of("dapr-api-token", token), "{}")
                         .status())
                 .isEqualTo(401);
+    }
+
+    @Test
+    void plainJsonAndAValidTokenAtTheWrongUrlAreToldTheRightOne() {
+        Map<String, String> json = Map.of("Content-Type", "application/json");
+        String alert = "{\"status\":\"firing\"}";
+        Receiver shop = running.client().as("Bearer shop-token");
+
+        assertThat(shop.post("/events", json, alert).at("/detail")).contains("Send plain JSON to /webhooks/<producer>");
+        assertThat(running.client()
+                        .as("Bearer alerts-token")
+                        .post("/events", json, alert)
+                        .at("/detail"))
+                .isEqualTo("This is the token of alerts, which must send to /webhooks/alerts.");
+        assertThat(running.client()
+                        .as("Bearer made-up-secret")
+                        .post("/events", json, alert)
+                        .at("/detail"))
+                .endsWith("Providers send their webhooks to /webhooks/<producer>.");
+        assertThat(shop.post("/webhooks/alerts", json, alert).at("/detail"))
+                .isEqualTo("This is the token of shop, which must send to /events.");
     }
 
     @Test

@@ -13,6 +13,7 @@ import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.core.ledger.LedgerErasure;
 import dev.eventreceipts.core.ledger.ReceiptLookup;
 import dev.eventreceipts.core.traffic.Gap;
+import dev.eventreceipts.core.traffic.GapCause;
 import dev.eventreceipts.core.traffic.ProducerActivity;
 import dev.eventreceipts.inbound.redelivery.GitHubStandIn.Response;
 import dev.eventreceipts.support.database.Database;
@@ -300,7 +301,7 @@ class RedeliveryIntegrationTests {
 
         @Test
         void gapFromBeforeTheFirstUseStaysOpen() {
-            activity().noteMissing("github", ago(Duration.ofHours(3)));
+            noteMissing(ago(Duration.ofHours(3)));
 
             check();
 
@@ -310,7 +311,7 @@ class RedeliveryIntegrationTests {
         @Test
         void gapStaysOpenIfAKnownEventWasAnsweredWith503() {
             String partlyStored = github.send("issues", opened());
-            activity().noteMissing("github", Instant.now());
+            noteMissing(Instant.now());
             github.override(request -> new Response(200, Map.of(), """
                     [{"id":1,"guid":"%s","delivered_at":"%s","redelivery":false,"status_code":503,"event":"push"}]""".formatted(partlyStored, Instant.now())));
 
@@ -466,6 +467,10 @@ class RedeliveryIntegrationTests {
 
         private Optional<Gap> findGap() {
             return activity().findGaps("github").stream().findFirst();
+        }
+
+        private void noteMissing(Instant time) {
+            activity().noteMissing("github", GapCause.DATABASE_UNAVAILABLE, time, time);
         }
 
         private ProducerActivity activity() {

@@ -1,0 +1,24 @@
+package dev.eventreceipts.core.traffic;
+
+/** Why deliveries were not stored, although their producer may not send them again. */
+public enum GapCause {
+    DATABASE_UNAVAILABLE("The database was unavailable or too slow (503)."),
+    OVERLOADED("The receiver had no memory for more requests (503)."),
+    RATE_EXCEEDED("The producer exceeded its rate (429)."),
+    TOO_LARGE("A body was larger than event-receipts.max-event-size (413)."),
+    FOREIGN_SOURCE("An event had a source that the producer may not use (403). The log names it."),
+    NOT_REDELIVERED("GitHub lists deliveries that have not arrived, and has not redelivered them."),
+    REMOVED_BY_KAFKA("Kafka has removed records before they were read, usually because their retention had passed."
+            + " The log has their partitions and offsets.");
+
+    private final String explanation;
+
+    GapCause(String explanation) {
+        this.explanation = explanation;
+    }
+
+    /** Complete sentences for the incident. */
+    String explanation() {
+        return explanation;
+    }
+}
