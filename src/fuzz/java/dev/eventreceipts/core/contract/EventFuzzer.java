@@ -9,13 +9,23 @@ import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.ledger.Candidate;
 import dev.eventreceipts.core.traffic.ReceiptKind;
+import dev.eventreceipts.outbound.listener.BasketListener;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import tools.jackson.core.JsonPointer;
 
-/** No delivery makes the reader, the contracts, the ids or the writers of events throw. An exception would be a 5xx. */
+/**
+ * No delivery makes the reader, the contracts, the ids or the writers of events throw. An exception would be a 5xx. No
+ * projection is out of proportion to its event's data.
+ */
 public final class EventFuzzer {
+
+    /** The data itself, and the copies that {@code @At} may make, with their punctuation. */
+    private static final int MAX_PROJECTION_FACTOR = 16;
+
+    /** For the names and defaults of a contract's own fields. */
+    private static final int MAX_PROJECTION_OVERHEAD = 200;
 
     static final Map<String, String> SCHEMAS = Map.of("order.json", """
             {"properties": {
@@ -54,6 +64,7 @@ public final class EventFuzzer {
             """;
 
     private static final Contracts CONTRACTS = new Contracts(List.of(
+            BasketListener.createContract(),
             new ContractYaml("", CONTRACT).read(SCHEMAS::get),
             new ContractYaml("", "{ id: all, types: ['*'], result-version: 1, accepts: [{ version: 1 }] }")
                     .read(SCHEMAS::get)));
@@ -89,10 +100,14 @@ public final class EventFuzzer {
     public static void fuzzerInitialize() throws IOException {
         String base64 = EVENT.formatted("\"data_base64\":\"e30=\"");
         String large = EVENT.formatted("\"data\":" + DATA.replace("1.5e1", "12e2147483646"));
+        String basket = BINARY.replace("paid", "basket") + "Content-Type: application/json\n\n";
+        String items = "\"items\":[" + "{},".repeat(200) + "{\"bundles\":[[{}]],\"variants\":{\"a\":{}}}]}";
         Corpus.seed(
                 "events",
                 List.of(
                         STRUCTURED,
+                        basket + "{" + items,
+                        basket + "{\"note\":\"" + "x".repeat(200) + "\"," + items,
                         "Content-Type: application/cloudevents-batch+json\n\n[" + base64 + "," + large + "]",
                         BINARY + "Content-Type: application/json; charset=\"utf-8\"\n\n" + DATA,
                         BINARY + "Content-Type: application/avro\n\n\0\0\0\0\3\4o1\2\1\4\0\2a\12\2\0",
@@ -115,12 +130,23 @@ public final class EventFuzzer {
                     new Candidate.Valid(event, delivery, CONTRACTS.verdicts(event, null), CONTRACTS, null).verdicts()) {
                 if (verdict instanceof Verdict.Accepted accepted) {
                     JsonValues.sameContent(accepted.projection(), "{\"amount\":1,\"tags\":[1]}");
+                    checkSize(accepted.projection(), event);
                 }
             }
             ReceiptKind.shapeOf(event);
             CloudEventWriter.toJson(event);
             CloudEventWriter.toBinaryDelivery(event);
             CloudEventWriter.toSdkEvent(event);
+        }
+    }
+
+    /** Avro data is left out: it has no names, and {@link AvroSchema} limits the number of its values. */
+    private static void checkSize(String projection, ValidEvent event) {
+        int dataLength = event.json().toString().length();
+        if (!event.json().isMissingNode()
+                && projection.length() > MAX_PROJECTION_FACTOR * dataLength + MAX_PROJECTION_OVERHEAD) {
+            throw new AssertionError(
+                    "Data of %s characters has a projection of %s.".formatted(dataLength, projection.length()));
         }
     }
 }

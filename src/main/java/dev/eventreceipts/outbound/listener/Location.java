@@ -15,6 +15,9 @@ final class Location {
 
     private static final int MAX_MESSAGE_LENGTH = 200;
 
+    /** How many times as large as the event's data all {@link Copies} together may be. */
+    private static final int MAX_COPY_FACTOR = 10;
+
     private final String consumer;
     private final JsonNode data;
 
@@ -24,14 +27,28 @@ final class Location {
     /** By reason: the same mistake in each item of a list counts once. */
     private final Map<String, Violation> violations;
 
+    private final Copies copies;
+
     /** The components that lead here, such as {@code lines.amount}; empty for the listener's record itself. */
     private final String field;
 
     private final JsonPointer pointer;
 
+    /**
+     * The values that nested properties with {@code @At} have read. Each item of a list gets its own copy, so without a
+     * limit a long value and a long list would need the product of their sizes.
+     */
+    private static final class Copies {
+
+        private long length;
+
+        /** Computed for the first copy, because most listeners make none. */
+        private long maxLength;
+    }
+
     /** The location of a listener's record. */
     Location(String consumer, JsonNode data, Map<String, Found> fields, JsonPointer pointer) {
-        this(consumer, data, fields, new LinkedHashMap<>(), "", pointer);
+        this(consumer, data, fields, new LinkedHashMap<>(), new Copies(), "", pointer);
     }
 
     private Location(
@@ -39,12 +56,14 @@ final class Location {
             JsonNode data,
             Map<String, Found> fields,
             Map<String, Violation> violations,
+            Copies copies,
             String field,
             JsonPointer pointer) {
         this.consumer = consumer;
         this.data = data;
         this.fields = fields;
         this.violations = violations;
+        this.copies = copies;
         this.field = field;
         this.pointer = pointer;
     }
@@ -58,6 +77,22 @@ final class Location {
         return pointer;
     }
 
+    boolean isNested() {
+        return fields.isEmpty();
+    }
+
+    /** Counts what a nested property with {@code @At} has selected. */
+    void countCopy(String name, JsonNode selected) {
+        if (copies.maxLength == 0) {
+            copies.maxLength = (long) MAX_COPY_FACTOR * data.toString().length();
+        }
+        copies.length += name.length() + selected.toString().length();
+    }
+
+    boolean hasTooManyCopies() {
+        return copies.length > copies.maxLength;
+    }
+
     /**
      * Finds a property of the object at this location. An absent value stays absent, so that an initial value applies.
      */
@@ -68,12 +103,13 @@ final class Location {
 
     /** Descends to a component of the record that is being read. */
     Location component(String name, JsonPointer at) {
-        return new Location(consumer, data, Map.of(), violations, field.isEmpty() ? name : field + "." + name, at);
+        return new Location(
+                consumer, data, Map.of(), violations, copies, field.isEmpty() ? name : field + "." + name, at);
     }
 
     /** Descends to an item of the list that is being read. */
     Location item(int index) {
-        return new Location(consumer, data, Map.of(), violations, field, pointer.appendIndex(index));
+        return new Location(consumer, data, Map.of(), violations, copies, field, pointer.appendIndex(index));
     }
 
     /**
@@ -81,11 +117,20 @@ final class Location {
      * it.
      */
     Location mapValue() {
-        return new Location(consumer, data, Map.of(), violations, field, pointer.appendProperty("*"));
+        return new Location(consumer, data, Map.of(), violations, copies, field, pointer.appendProperty("*"));
     }
 
     void reportMissing() {
         report(Reason.MISSING_DATA_FIELD, name(), "is absent and has no default");
+    }
+
+    void reportTooManyCopies() {
+        report(
+                Reason.INVALID_DATA_FIELD,
+                name(),
+                ("is copied into so many items that the copies exceed %s times the size of the data. Move the"
+                                + " component with @At out of the list or map")
+                        .formatted(MAX_COPY_FACTOR));
     }
 
     /** @param expectation such as "a string" */

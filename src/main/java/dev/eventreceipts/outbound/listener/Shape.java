@@ -88,22 +88,37 @@ record Shape(
         return new Selection(json, json);
     }
 
+    /**
+     * Selects the properties of an object. The projection of a nested object omits those that are absent or null,
+     * because a list of empty objects would otherwise become many times larger than its input.
+     */
     Selection selectProperties(JsonNode object, Location location) {
         ObjectNode input = JsonNodeFactory.instance.objectNode();
         ObjectNode projection = input.objectNode();
         for (Property property : Objects.requireNonNull(properties)) {
             Found found = location.find(property, object);
             Location child = location.component(property.name(), found.place());
+            boolean isCopy = location.isNested() && property.hasAt();
             if (found.value().isMissingNode()) {
                 if (property.isRequired()) {
                     child.reportMissing();
                 }
-                projection.putNull(property.name());
+                if (!location.isNested()) { // Removing the nulls later would leave a large table in each empty object.
+                    projection.putNull(property.name());
+                }
+            } else if (isCopy && location.hasTooManyCopies()) {
+                child.reportTooManyCopies();
             } else {
                 Selection value = property.shape().select(found.value(), child);
+                if (isCopy) {
+                    location.countCopy(property.name(), value.projection());
+                }
                 input.set(property.jsonName(), value.input());
                 projection.set(property.name(), value.projection());
             }
+        }
+        if (location.isNested()) {
+            projection.removeNulls();
         }
         return new Selection(input, projection);
     }

@@ -17,16 +17,19 @@ import java.math.BigDecimal;
 import java.net.URI;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.util.Assert;
 
@@ -181,7 +184,64 @@ class RecordBindingTests {
 
         assertThat(accepted.value()).isEqualTo(new Order(new Page<>(List.of(new Line(1, "a"), new Line(3, null)))));
         assertThat(accepted.projection()).isEqualTo("""
-                {"lines":{"data":[{"amount":1,"description":"a"},{"amount":3,"description":null}]}}""");
+                {"lines":{"data":[{"amount":1,"description":"a"},{"amount":3}]}}""");
+    }
+
+    record Item(
+            @Nullable String description,
+            Optional<Long> quantity,
+            @Nullable List<Item> parts,
+            @Nullable Map<String, Item> variants) {}
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"parts\":[{},{}]}", "{\"parts\":[{\"parts\":[{}]}]}", "{\"variants\":{\"a\":{}}}"})
+    void absentPropertiesOfNestedRecordsDoNotEnlargeTheProjection(String item) {
+        assertThat(accept(Item.class, "{\"parts\":[" + item + "]}").projection())
+                .isEqualTo("{\"description\":null,\"quantity\":null,\"parts\":[" + item + "],\"variants\":null}");
+    }
+
+    /** Otherwise a retry that omits its nulls would be an identity conflict. */
+    @Test
+    void nestedNullHasTheSameProjectionAsAnAbsentValue() {
+        assertThat(accept(Item.class, "{\"parts\":[{\"description\":null}]}").projection())
+                .isEqualTo(accept(Item.class, "{\"parts\":[{}]}").projection());
+    }
+
+    record Noted(@At("/data/object/note") String note) {}
+
+    record Notes(@Nullable List<Noted> list, @Nullable Map<String, Noted> map) {}
+
+    record Buyer(String id) {}
+
+    record Bought(@At("/data/object/buyer") Buyer buyer) {}
+
+    record Purchase(List<Bought> lines) {}
+
+    @Test
+    void onlyWhatACopySelectsCounts() {
+        String data = "{\"buyer\":{\"id\":\"b\",\"unread\":\"%s\"},\"lines\":[%s{}]}"
+                .formatted("x".repeat(2_000), "{},".repeat(49));
+
+        assertThat(accept(Purchase.class, data).value())
+                .isEqualTo(new Purchase(Collections.nCopies(50, new Bought(new Buyer("b")))));
+    }
+
+    @Test
+    void valueIsCopiedIntoItemsOnlyWhileTheCopiesAreInProportionToTheData() {
+        String list = "\"list\":[" + "{},".repeat(999) + "{}]}";
+        String map = IntStream.range(0, 1_000)
+                .mapToObj("\"%d\":{}"::formatted)
+                .collect(Collectors.joining(",", "\"map\":{", "}}"));
+        String longNote = "{\"note\":\"" + "x".repeat(2_000) + "\",";
+
+        assertThat(accept(Notes.class, "{\"note\":\"short\"," + list).value())
+                .isEqualTo(new Notes(Collections.nCopies(1_000, new Noted("short")), null));
+        for (String items : List.of(list, map)) {
+            assertThat(verdict(Notes.class, STRIPE, body(longNote + items)).getClass())
+                    .isEqualTo(Verdict.Rejected.class);
+            assertThat(rejection(Notes.class, longNote + items))
+                    .contains("shop reads /data/object/note, which is copied into so many items", "Move the component");
+        }
     }
 
     @Test
