@@ -97,18 +97,29 @@ public class Producers {
         if (producer == null) {
             return withoutSources == null && !isReserved(source);
         }
-        return name.equals(withoutSources) ? !isReserved(source) : producer.maySend(source);
+        if (name.equals(withoutSources)) {
+            return !isReserved(source);
+        }
+        if (producer instanceof CloudEventsProducer && belongsToProviderOrReceiver(source)) {
+            return producer.sources().contains(source); // A prefix such as urn: must not include these sources.
+        }
+        return producer.maySend(source);
+    }
+
+    private boolean isReserved(String source) {
+        return belongsToProviderOrReceiver(source)
+                || byName.values().stream()
+                        .anyMatch(other -> !other.name().equals(withoutSources) && other.maySend(source));
     }
 
     /**
      * The default sources of all providers are reserved, because another instance may have a provider that this one
      * lacks.
      */
-    private boolean isReserved(String source) {
+    private boolean belongsToProviderOrReceiver(String source) {
         return source.startsWith(Provider.SOURCE_PREFIX)
                 || source.equals(OwnEvents.SOURCE)
-                || byName.values().stream()
-                        .anyMatch(other -> !other.name().equals(withoutSources) && other.maySend(source));
+                || byName.values().stream().anyMatch(other -> other instanceof Provider && other.maySend(source));
     }
 
     /** Whether a producer has the setting {@code acknowledge-rejected}. */

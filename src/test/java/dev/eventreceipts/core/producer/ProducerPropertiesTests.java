@@ -100,8 +100,39 @@ class ProducerPropertiesTests {
         for (String sources : List.of("", "*")) {
             assertThatThrownBy(() -> TestProducers.of(
                             "shop.tokens=" + TOKEN, "till.tokens=" + "1".repeat(64), "till.sources=" + sources))
-                    .hasStackTraceContaining(".sources is missing. Another producer may also use any source");
+                    .hasStackTraceContaining("Another producer may also use any source");
         }
+    }
+
+    @Test
+    void onlyOneProducerMayListAnySource() {
+        assertThatThrownBy(() -> TestProducers.of(
+                        "shop.tokens=" + TOKEN, "shop.sources=*", "till.tokens=" + "1".repeat(64), "till.sources=*"))
+                .hasStackTraceContaining("Another producer may also use any source");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"*", "urn:shop:,*", "urn:"})
+    void wildcardOrPrefixIncludesNoSourceOfAProviderOrOfTheReceiver(String sources) {
+        Producers producers = TestProducers.of(
+                "shop.tokens=" + TOKEN,
+                "shop.sources=" + sources,
+                "stripe.secrets=made-up-secret",
+                "github.secrets=made-up-secret",
+                "github.sources=urn:code");
+
+        assertThat(producers.maySend("shop", "urn:shop:web")).isTrue();
+        assertThat(producers.maySend("stripe", "urn:webhook:stripe")).isTrue();
+        assertThat(List.of("urn:webhook:stripe", "urn:webhook:later", "urn:code", "urn:event-receipts"))
+                .noneMatch(source -> producers.maySend("shop", source));
+    }
+
+    @Test
+    void wildcardIncludesNoSourceThatAnotherProducerLists() {
+        Producers producers = TestProducers.of(
+                "shop.tokens=" + TOKEN, "shop.sources=*", "till.tokens=" + "1".repeat(64), "till.sources=urn:till:");
+
+        assertThat(producers.maySend("shop", "urn:till:1")).isFalse();
     }
 
     @ParameterizedTest
