@@ -10,6 +10,14 @@ event-receipts:
     once: { webhook: stripe, secrets: [made-up-secret], forward-to: "${service}/once" }
     hubspot: { secrets: [made-up-secret], url: "https://hooks.example/webhooks/hubspot", forward-to: "${service}/hubspot" }
     zoom: { secrets: [made-up-secret] }
+    bearer:
+      webhook: { id: "{/id}", type: a, signature: { header: Authorization, value: "Bearer {secret}" } }
+      secrets: [8HqZ3vLm0w/Xk29]
+      forward-to: "${service}/bearer"
+    basic:
+      webhook: { id: "{/id}", type: a, signature: { header: Authorization, value: "Basic {basic}" } }
+      secrets: ["ada:8HqZ3vLm0w"]
+      forward-to: "${service}/basic"
   targets:
     forward-github: { timeout: 30s }
     forward-once:

@@ -25,6 +25,7 @@ import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -166,7 +167,7 @@ final class HttpSender implements Sender {
         EventSpan span = batch.single().span();
         if (forwarder == null) {
             Delivery delivery = toDelivery(message);
-            return send(toRequest(delivery, message.idempotencyKey()), delivery.body(), message, span);
+            return send(toRequest(delivery, message.idempotencyKey()), delivery.body(), List.of(), message, span);
         }
         if (forwarder.hasUrlPerTenant()) {
             return tenants.send(forwarder.tenantOf(message), () -> forward(forwarder, message, span));
@@ -190,10 +191,11 @@ final class HttpSender implements Sender {
                     .withAnswer("The address is not a valid URL: " + e.getReason());
         }
         webhook.allHeaders().forEach(header -> request.addHeader(header.name(), header.value()));
-        return send(request, webhook.body(), message, span);
+        return send(request, webhook.body(), webhook.secrets(), message, span);
     }
 
-    private Attempt send(HttpPost request, byte[] body, OutboxMessage message, EventSpan span) {
+    /** @param secrets are hidden in the response, like the values of the target's headers */
+    private Attempt send(HttpPost request, byte[] body, List<String> secrets, OutboxMessage message, EventSpan span) {
         if (!request.containsHeader(IDEMPOTENCY_KEY)) { // A handler may read the provider's own, as with GitLab.
             request.addHeader(IDEMPOTENCY_KEY, "\"" + message.idempotencyKey() + "\"");
         }
@@ -202,7 +204,12 @@ final class HttpSender implements Sender {
             request.addHeader(OVERTAKEN, "true");
         }
         target.headers().forEach(request::setHeader);
-        return TargetHeaders.hideIn(execute(request, body), target.headers());
+        List<String> hidden = new ArrayList<>(secrets);
+        hidden.addAll(target.headers().values());
+        if (target.signingKey() != null) {
+            hidden.add(target.signingKey());
+        }
+        return TargetHeaders.hideIn(execute(request, body), hidden);
     }
 
     private Attempt execute(HttpPost request, byte[] body) {

@@ -47,11 +47,11 @@ final class TargetHeaders {
     }
 
     /**
-     * Hides the values in a target's answer, which may quote them and which every operator can read. Each word of a
+     * Hides secret values in a target's answer, which may quote them and which every operator can read. Each word of a
      * value is hidden by itself, because the target may quote only the token, or escape its punctuation.
      */
-    static Attempt hideIn(Attempt attempt, Map<String, String> headers) {
-        List<String> secrets = headers.values().stream()
+    static Attempt hideIn(Attempt attempt, List<String> values) {
+        List<String> secrets = values.stream()
                 .flatMap(value -> Stream.concat(Stream.of(value), WORD_SEPARATOR.splitAsStream(value)))
                 .filter(secret -> secret.length() >= MIN_HIDDEN_LENGTH)
                 .sorted(Comparator.comparing(String::length).reversed())

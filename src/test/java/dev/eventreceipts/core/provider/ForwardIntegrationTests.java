@@ -244,6 +244,20 @@ class ForwardIntegrationTests {
         assertThat(headers.get("User-Agent")).containsExactly("ours");
     }
 
+    @ParameterizedTest
+    @CsvSource({"bearer, 8HqZ3vLm0w/Xk29", "basic, ada:8HqZ3vLm0w"})
+    void providersSecretIsHiddenInAnAnswerThatQuotesIt(String producer, String secret) {
+        status = 422;
+        String sent = producer.equals("basic")
+                ? "Basic " + Base64.getEncoder().encodeToString(secret.getBytes(UTF_8))
+                : "Bearer " + secret;
+
+        running.client().post("/webhooks/" + producer, Map.of("Authorization", sent), "{\"id\":\"" + id + "\"}");
+
+        assertThat(awaitMessage("failed")).contains("Unknown: ").doesNotContain("8HqZ3vLm0w", "Xk29", "YWRhOjhI");
+        assertThat(forwarded(1).get(0).headers.get("Authorization")).containsExactly(sent);
+    }
+
     @Test
     void actuatorHidesHeadersAndSecretsEvenIfItShowsValues() {
         assertThat(ada.get("/actuator/env").text()

@@ -282,6 +282,46 @@ class StoredRequestTests {
         assertThat(forward(github, delivery).headers()).doesNotContainKey(name);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Proxy",
+                "Client-IP",
+                "X-Originating-IP",
+                "X-Forwarded",
+                "X-Host",
+                "Remote-User",
+                "X-Remote-User",
+                "X-User-Id",
+                "X-MS-Client-Principal-Name",
+                "X-SSL-Client-S-DN",
+                "X-Middleware-Subrequest",
+                "X-JWT-Assertion",
+                "X-Functions-Key",
+                "X-Vercel-Forwarded-For",
+                "X-Sendfile-Type",
+                "OIDC-Claim-Sub",
+                "Ocp-Apim-Subscription-Key"
+            })
+    void headerThatClaimsAnAddressOrAnIdentityOrHasAKeyIsNotStored(String name) {
+        ProviderDefinition github = ProviderDefinition.valueOf("github");
+
+        Delivery delivery = receive(github, Map.of(name, "theirs", "Idempotency-Key", "kept"), null, "{}")
+                .get(0);
+
+        assertThat(delivery.request()).doesNotContain("theirs").contains("kept");
+    }
+
+    @Test
+    void headerWithTheProducersSecretIsNotStoredWhateverItsName() {
+        ProviderDefinition github = ProviderDefinition.valueOf("github");
+
+        assertThat(receive(github, Map.of("X-Check", "is " + SECRET), null, "{}")
+                        .get(0)
+                        .request())
+                .doesNotContain(SECRET);
+    }
+
     @Test
     void queryThatIsNoValidUriIsEscaped() {
         ProviderDefinition twilio = ProviderDefinition.valueOf("twilio");

@@ -83,7 +83,7 @@ class TargetPropertiesTests {
         String padding = ".".repeat(Attempt.MAX_ANSWER - 10);
         Attempt attempt = AttemptResult.NO_ANSWER.toAttempt().withAnswer(padding + "8HqZ3vLm0w8HqZ");
 
-        assertThat(TargetHeaders.hideIn(attempt, Map.of("Authorization", "Bearer 8HqZ3vLm0w8HqZ"))
+        assertThat(TargetHeaders.hideIn(attempt, List.of("Bearer 8HqZ3vLm0w8HqZ"))
                         .answer())
                 .isEqualTo(padding + "***");
     }
