@@ -42,7 +42,8 @@ import org.springframework.stereotype.Service;
 public class RejectionGroups implements IncidentDetector {
 
     /**
-     * Senders choose types and versions. A name that does not match is hidden: it may be personal data, or chat markup.
+     * Senders choose types and versions. A name that does not match is hidden unless a contract lists it, because it
+     * may be personal data, or chat markup.
      */
     private static final Pattern PLAIN_NAME = Pattern.compile("[\\w./-]{1,100}(:\\w{1,50})?");
 
@@ -188,19 +189,24 @@ public class RejectionGroups implements IncidentDetector {
     }
 
     private @Nullable String plain(@Nullable String name, @Nullable String producer) {
-        return name == null || (PLAIN_NAME.matcher(name).matches() && !mayBeLinkOfTenant(name, producer))
+        return name == null
+                        || isListedInContract(name)
+                        || (PLAIN_NAME.matcher(name).matches() && !mayBeLinkOfTenant(name, producer))
                 ? name
                 : "(not shown)";
     }
 
-    /**
-     * Any customer can be a tenant, and chats turn a name with a dot into a link. The contracts' own types are safe.
-     */
+    /** Whether a contract has exactly this type or version, so that no sender has chosen the text. */
+    private boolean isListedInContract(String name) {
+        return contracts.current().all().stream()
+                .anyMatch(contract -> contract.types().contains(name)
+                        || contract.acceptedVersions().stream().anyMatch(version -> name.equals(version.name())));
+    }
+
+    /** Any customer can be a tenant, and chats turn a name with a dot into a link. */
     private boolean mayBeLinkOfTenant(String name, @Nullable String producer) {
         return name.contains(".")
-                && producers.findProvider(producer).filter(Provider::hasTenants).isPresent()
-                && contracts.current().all().stream()
-                        .noneMatch(contract -> contract.types().contains(name));
+                && producers.findProvider(producer).filter(Provider::hasTenants).isPresent();
     }
 
     /** The causes of an incident, the largest first; empty if it is not about rejections. */

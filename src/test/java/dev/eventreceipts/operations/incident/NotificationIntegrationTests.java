@@ -95,6 +95,9 @@ class NotificationIntegrationTests {
         Files.writeString(
                 contracts.resolve("copies.yaml"),
                 "{ id: copies, types: [copied], accepts: [{ version: 1, name: v2 }] }");
+        Files.writeString(
+                contracts.resolve("files.yaml"),
+                "{ id: files, types: [Object Created], reads: [{ field: bucket, type: string }] }");
         for (String id : List.of("builds", "flood", "flaps")) {
             Files.writeString(
                     contracts.resolve(id + ".yaml"),
@@ -249,6 +252,16 @@ class NotificationIntegrationTests {
         watcher.watch();
 
         assertThat(checks).hasPositiveValue();
+    }
+
+    @Test
+    void typeWithASpaceIsShownIfAContractListsIt() {
+        Response rejected = send("Object Created");
+        eventually(() -> assertThat(messagesAbout("files finds no bucket")).hasSize(1));
+        dismiss(rejected);
+
+        eventually(() -> assertThat(messagesAbout("files finds no bucket")).hasSize(2));
+        assertThat(messagesAbout("files finds no bucket")).allMatch(text -> text.contains("in Object Created from ci"));
     }
 
     @Test
