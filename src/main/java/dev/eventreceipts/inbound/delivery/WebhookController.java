@@ -138,8 +138,7 @@ class WebhookController {
             var webhook =
                     new IncomingWebhook(request::getHeader, request.getQueryString(), endpoint.url(), body.bytes());
             ResponseEntity<Object> handshake = answerHandshake(endpoint, request, webhook);
-            if (handshake != null) {
-                body.admit(); // A handshake has the same limits as a webhook.
+            if (handshake != null) { // It may be unauthenticated, so its body is not admitted.
                 return handshake;
             }
             authentication.verifyWebhook(endpoint.provider(), endpoint.secrets(), request, webhook);

@@ -2,8 +2,12 @@ package dev.eventreceipts.inbound.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.producer.Provider;
+import dev.eventreceipts.core.producer.TestProducers;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.inbound.delivery.BodyReader.Body;
+import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -20,6 +24,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.mock.web.DelegatingServletInputStream;
 import org.springframework.mock.web.MockHttpServletRequest;
 
@@ -104,6 +110,43 @@ class BodyReaderTests {
         assertThat(send(request(braces, false, remaining -> {})))
                 .as("if it is authentic")
                 .isEqualTo(413);
+    }
+
+    /** Each of the two bodies needs more than half of the memory for processing. */
+    @Test
+    @SuppressWarnings("NullAway") // A ping does not reach the collaborators that are null.
+    void unauthenticatedPingReservesNoMemoryForProcessing() throws IOException {
+        Producers producers = TestProducers.of("slack.secrets=made-up-secret");
+        var authentication = new ProducerAuthentication(producers, null, null, null, clock, null, null) {
+            @Override
+            List<String> findSecrets(Provider provider, @Nullable String tenant) {
+                return provider.secrets();
+            }
+        };
+        var application = new GenericApplicationContext();
+        application.refresh();
+        var monitor = new DeliveryMonitor(null, null, null, null, null, null, new Host(application)) {
+            @Override
+            Instant now() {
+                return clock.instant();
+            }
+        };
+        var controller = new WebhookController(producers, authentication, null, bodies, null, monitor, clock);
+        byte[] braces = new byte[16_000];
+        Arrays.fill(braces, (byte) '{');
+        MockHttpServletRequest ping = request(braces, false, remaining -> {});
+        ping.setMethod("POST");
+        ping.setQueryString("ssl_check=1");
+
+        try (Body verified = bodies.readWebhook(request(braces, false, remaining -> {}), GITHUB)) {
+            verified.admit();
+
+            assertThat(controller
+                            .receiveWebhook("slack", null, ping)
+                            .getStatusCode()
+                            .value())
+                    .isEqualTo(200);
+        }
     }
 
     @Test
