@@ -18,7 +18,8 @@ import tools.jackson.databind.JsonNode;
  * The attributes by which receipts are grouped and counted. Each kind has one row in the traffic table.
  *
  * @param period the first day of the month, in UTC
- * @param source empty, like the type, in an {@linkplain #isOverflow overflow} kind; see also {@link #sourceOf}
+ * @param source empty, like the type, in an {@linkplain #isOverflow overflow} kind; see also {@link #sourceOf} and
+ *     {@link #OTHER_SOURCES}
  * @param schemaVersion the contract's integer for the version of the data
  * @param versionName the producer's name for the version; null if the version was not given as text
  * @param filtered whether the consumer has filtered the events
@@ -35,7 +36,10 @@ public record ReceiptKind(
         boolean filtered,
         long shape) {
 
-    /** Limits source, type and version together, because a month's kinds are in memory. Longer ones overflow. */
+    /** Stands for the sources that are too many or too long to count separately. No valid source has a space. */
+    public static final String OTHER_SOURCES = "(other sources)";
+
+    /** Limits source, type and version together, because a month's kinds are in memory. */
     private static final int MAX_NAME_BYTES = 1_000;
 
     static final String COLUMNS =
@@ -59,6 +63,11 @@ public record ReceiptKind(
                 > MAX_NAME_BYTES;
     }
 
+    ReceiptKind withoutSource() {
+        return new ReceiptKind(
+                period, OTHER_SOURCES, type, schemaVersion, versionName, producer, consumer, filtered, 0);
+    }
+
     /** The kind that counts all other events of its consumer and month. */
     ReceiptKind toOverflow() {
         return new ReceiptKind(period, "", "", 0, null, null, consumer, filtered, 0);
@@ -78,8 +87,8 @@ public record ReceiptKind(
     }
 
     /**
-     * Whether it counts the events that have no kind of their own, because their month has too many kinds or their
-     * names are too long. They may have any source, type, schema version and producer.
+     * Whether it counts the events that have no kind of their own, because their producer has too many types and
+     * versions, or these names are too long. They may have any source, type, schema version and producer.
      */
     public boolean isOverflow() {
         return source.isEmpty();
@@ -110,7 +119,7 @@ public record ReceiptKind(
 
     /** Whether all its events have the source that it names. */
     boolean hasOneSource() {
-        return !isOverflow() && !source.endsWith("/*");
+        return !isOverflow() && !source.equals(OTHER_SOURCES) && !source.endsWith("/*");
     }
 
     public static LocalDate periodOf(Instant time) {

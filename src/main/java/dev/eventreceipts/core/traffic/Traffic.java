@@ -90,13 +90,13 @@ public class Traffic {
                         select id, greatest(events, 1), first_at, last_at, %s from event_receipts_traffic t
                         where period between ? and ? and consumer = coalesce(?, consumer)
                             and (source = '' or producer is not distinct from coalesce(?, producer)
-                                and source in (coalesce(?, source), ?) and type = coalesce(?, type)
+                                and source in (coalesce(?, source), ?, ?) and type = coalesce(?, type)
                                 and coalesce(cast(? as varchar) in (cast(schema_version as varchar), coalesce(version_name, '')), true))
                             and (events > 0 or %s)
                         order by period desc, events desc, id""".formatted(ReceiptKind.COLUMNS, usage.hasReceiptsSql("t.id")))
                 .params(firstMonth, lastMonth)
-                .params(Arrays.asList(filter.consumer, filter.producer, filter.source, tenantSources, filter.type))
-                .param(filter.schemaVersion)
+                .params(Arrays.asList(filter.consumer, filter.producer, filter.source, tenantSources))
+                .params(Arrays.asList(ReceiptKind.OTHER_SOURCES, filter.type, filter.schemaVersion))
                 .query((row, number) -> new Row(
                         row.getLong(1),
                         ReceiptKind.fromRow(row, number),

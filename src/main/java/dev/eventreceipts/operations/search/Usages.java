@@ -21,7 +21,7 @@ import org.springframework.stereotype.Service;
 @Service
 public class Usages {
 
-    /** Applies separately to the rows for recorded events and to those for rejected events. */
+    /** How many rows name their source. It applies separately to recorded events and to rejected events. */
     private static final int MAX_ROWS = 1000;
 
     private final Traffic traffic;
@@ -48,7 +48,7 @@ public class Usages {
 
         private static Usage fromRecorded(Traffic.Row row) {
             ReceiptKind kind = row.kind();
-            String source = kind.isOverflow() ? "(other sources)" : kind.source();
+            String source = kind.isOverflow() ? ReceiptKind.OTHER_SOURCES : kind.source();
             String version = kind.isOverflow() ? null : kind.version();
             return new Usage(source, version, null, row.events(), row.first(), row.last());
         }
@@ -61,6 +61,10 @@ public class Usages {
                     rejected.count(),
                     rejected.firstSeenAt(),
                     rejected.lastSeenAt());
+        }
+
+        private Usage withoutSource() {
+            return new Usage(ReceiptKind.OTHER_SOURCES, schemaVersion, reason, count, firstSeenAt, lastSeenAt);
         }
 
         private Usage plus(Usage more) {
@@ -98,12 +102,18 @@ public class Usages {
                 : contract.id().equals(group.consumer());
     }
 
+    /** Rare sources are counted together, so that many sources cannot hide an old version that is still in use. */
     private static Stream<Usage> addUp(Stream<Usage> parts) {
+        List<Usage> all = sumLargestFirst(parts).toList();
+        Stream<Usage> rare = all.stream().skip(MAX_ROWS).map(Usage::withoutSource);
+        return sumLargestFirst(Stream.concat(all.stream().limit(MAX_ROWS), rare))
+                .limit(2 * MAX_ROWS);
+    }
+
+    private static Stream<Usage> sumLargestFirst(Stream<Usage> parts) {
         Map<List<@Nullable String>, Usage> sums = new HashMap<>();
         parts.forEach(
                 part -> sums.merge(Arrays.asList(part.source, part.schemaVersion, part.reason), part, Usage::plus));
-        return sums.values().stream()
-                .sorted(Comparator.comparing(Usage::count).reversed())
-                .limit(MAX_ROWS);
+        return sums.values().stream().sorted(Comparator.comparing(Usage::count).reversed());
     }
 }

@@ -279,8 +279,14 @@ class TrafficIntegrationTests {
                     .hasSize(1);
             await().until(() ->
                     receiver.get("/consumers/orders-projection@1/usage").text().contains("(other sources)"));
+            assertThat(receiver.get("/consumers/orders-projection@1/usage").body().findValues("count").stream()
+                            .mapToInt(count -> count.intValue())
+                            .sum())
+                    .as("the events of rare sources are still counted")
+                    .isGreaterThanOrEqualTo(events);
             assertThat(receiver.get("/console/types?type=" + Receiver.TYPE).text())
-                    .contains("more events are not shown");
+                    .contains("(other sources)")
+                    .doesNotContain("more events are not shown");
             List<String> listed = new ArrayList<>();
             String cursor = "";
             do {
