@@ -3,6 +3,8 @@ package dev.eventreceipts.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
 import dev.eventreceipts.OnH2;
 import dev.eventreceipts.OpenIdProvider;
 import dev.eventreceipts.PackagedReceiver;
@@ -11,6 +13,8 @@ import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RoundRobin;
 import dev.eventreceipts.RunningReceiver;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -115,9 +119,46 @@ class NginxFaultTests {
         }
     }
 
+    /** A stopping instance may close a connection on which nginx has already sent a request. */
+    @Test
+    void onlyDeliveriesAreRepeatedAtAnotherInstance() throws Exception {
+        HttpServer stopping = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        stopping.createContext("/", HttpExchange::close);
+        stopping.start();
+        try (RunningReceiver receiver = RunningReceiver.start(OnH2.Database.newDatabase())) {
+            int port = PackagedReceiver.freePort();
+            // Each request goes to the stopping instance first.
+            Process nginx = start(
+                    port,
+                    "127.0.0.1:%d max_fails=0; server 127.0.0.1:%d backup"
+                            .formatted(stopping.getAddress().getPort(), receiver.port()));
+            try {
+                Receiver client = new Receiver(port);
+                await().ignoreExceptions()
+                        .until(() -> client.get("/actuator/health/readiness").status() == 200);
+
+                assertThat(client.binary(Receiver.newId(), Receiver.data(1, "paid"))
+                                .status())
+                        .isEqualTo(201);
+                assertThat(client.post("/webhooks/nobody", Map.of(), "{}").text())
+                        .contains("urn:event-receipts:problem:");
+                assertThat(client.post("/replays", Map.of(), "{}").status()).isEqualTo(502);
+            } finally {
+                nginx.destroy();
+                nginx.waitFor();
+            }
+        } finally {
+            stopping.stop(0);
+        }
+    }
+
     private Process start(int port, int receiverPort) throws IOException {
+        return start(port, "127.0.0.1:" + receiverPort);
+    }
+
+    private Process start(int port, String servers) throws IOException {
         String configuration = Files.readString(Path.of("src/docs/nginx.conf"))
-                .replace("127.0.0.1:8080", "127.0.0.1:" + receiverPort)
+                .replace("127.0.0.1:8080", servers)
                 .replace("listen 80;", "listen 127.0.0.1:" + port + ";")
                 .replace("/run/", directory + "/")
                 .replace("/var/log/nginx/", directory + "/");
