@@ -6,4 +6,5 @@ import { createNodeMiddleware, Webhooks } from '@octokit/webhooks';
 const webhooks = new Webhooks({ secret: process.env.GITHUB_SECRET });
 webhooks.onAny(({ id, name, payload }) => console.log(id, name, payload));
 
-createServer(createNodeMiddleware(webhooks, { path: '/hook' })).listen(3000);
+// By default, Octokit responds with 202 after nine seconds. The receiver would then not retry a slow handler that fails.
+createServer(createNodeMiddleware(webhooks, { path: '/hook', timeout: 60_000 })).listen(3000);
