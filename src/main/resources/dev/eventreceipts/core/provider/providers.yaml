@@ -43,6 +43,14 @@ adyen:
   retries: true # https://docs.adyen.com/development-resources/webhooks/troubleshoot
   payload: { object: /NotificationRequestItem, names: camel-case }
 
+alertmanager:
+  # A notification has no id, and a reminder has the same body as the notification before it, so a reminder is a duplicate.
+  signature: { header: Authorization, value: "Bearer {secret}" }
+  type: "alert.{/status}"
+  subject: "{/groupKey}"
+  retries: true # src/test/programs shows it with the real program
+  payload: { names: camel-case }
+
 anthropic:
   signature: *standard
   id: "{/id}"
@@ -238,6 +246,16 @@ discord:
   verification: { when: "{/type=0}", answer: "", status: 204 }
   payload: { object: /event/data, names: snake_case }
 
+docker-registry:
+  signature: { header: Authorization, value: "Bearer {secret}" }
+  events: /events
+  id: "{/id}"
+  type: "{/action}"
+  time: "{/timestamp}"
+  subject: "{/target/repository}"
+  retries: true # src/test/programs shows it with the real program
+  payload: { object: /target, names: camel-case }
+
 docusign:
   # For Connect's JSON format, with the first or second key of the account.
   signature: { header: X-DocuSign-Signature-1, value: "{base64}" }
@@ -286,6 +304,15 @@ firecrawl:
   type: "{/type}"
   subject: "{/id}"
   payload: { names: camel-case }
+
+gitea:
+  signature: { header: X-Gitea-Signature }
+  id: "{X-Gitea-Delivery}"
+  type: "{X-Gitea-Event}[.{/action}]"
+  time: "{/comment/updated_at|/pull_request/updated_at|/issue/updated_at}"
+  subject: "{/repository/full_name|/organization/username|/sender/login}[#{/comment/id|/number|/issue/number|/ref|/release/id}]"
+  extensions: { repository: "{/repository/full_name}" }
+  payload: { names: snake_case }
 
 github:
   signature: { header: X-Hub-Signature-256, value: "sha256={hex}" }
