@@ -7,6 +7,7 @@ import dev.eventreceipts.support.database.SqlValues;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -48,8 +49,8 @@ class Sequencer {
      * waiting messages for each key.
      */
     private static final String FIND_CANDIDATES = """
-            select
-                                (select receipt from event_receipts_outbox
+            select k.id,
+                (select receipt from event_receipts_outbox
                     where ordering_key = k.id and state = (select 'waiting') and version > :none
                     order by ordering_key, state, version, arrived_at, place limit 1),
                 (select receipt from event_receipts_outbox
@@ -63,6 +64,14 @@ class Sequencer {
                     order by ordering_key desc, state desc, version desc, arrived_at desc, place desc limit 1)
             from unnest(cast(? as uuid array)) k (id)
             where (select 1 from event_receipts_outbox where head_of = k.id) is null""".replace(":none", Long.toString(KeyPosition.NO_VERSION));
+
+    /** Finds a waiting message with a version that arrived before a given one, among the first 1,000 of a key. */
+    private static final String FIND_EARLIER_ARRIVAL = """
+            select 1 from (
+                select arrived_at, place from event_receipts_outbox
+                where ordering_key = ? and state = (select 'waiting') and version > ?
+                order by ordering_key, state, version, arrived_at, place limit 1000) waiting
+            where (arrived_at, place) < (?, ?) limit 1""";
 
     private static final String READ_POSITIONS = """
             select receipt, order_mode, is_counted, version, arrived_at, place from event_receipts_outbox
@@ -98,7 +107,7 @@ class Sequencer {
      * @param waiting one or two messages, of which one is the first that waits
      * @param confirmed up to two messages, of which one is the newest that is confirmed
      */
-    private record Candidate(List<UUID> waiting, List<UUID> confirmed) {}
+    private record Candidate(UUID key, List<UUID> waiting, List<UUID> confirmed) {}
 
     Sequencer(Database database, JdbcTemplate jdbc, MessageUpdates updates) {
         this.database = database;
@@ -166,7 +175,7 @@ class Sequencer {
         List<UUID> overtaken = new ArrayList<>();
         List<UUID> superseded = new ArrayList<>();
         for (Candidate candidate : candidates) {
-            UUID first = findFirst(candidate.waiting, positions);
+            UUID first = findFirst(candidate, positions);
             KeyPosition own = positions.get(first);
             Turn turn = candidate.confirmed.stream()
                     .map(positions::get)
@@ -191,12 +200,26 @@ class Sequencer {
         return superseded;
     }
 
-    private static UUID findFirst(List<UUID> oneOrTwo, Map<UUID, KeyPosition> positions) {
-        UUID first = oneOrTwo.get(0);
-        UUID last = oneOrTwo.get(oneOrTwo.size() - 1);
+    /**
+     * Chooses between the first message with a version and the first one without. The latter also waits for an earlier
+     * arrival that is sorted behind a delayed event. For example, an update of 10:30, a deletion without a time and a
+     * delayed update of 10:15 are sent as 10:15, 10:30, deletion.
+     */
+    private UUID findFirst(Candidate candidate, Map<UUID, KeyPosition> positions) {
+        UUID first = candidate.waiting.get(0);
+        UUID last = candidate.waiting.get(candidate.waiting.size() - 1);
         KeyPosition ofFirst = positions.get(first);
         KeyPosition ofLast = positions.get(last);
-        return ofFirst != null && ofLast != null && ofLast.isOlderThan(ofFirst) ? last : first;
+        if (ofFirst == null || ofLast == null || !ofLast.isOlderThan(ofFirst)) {
+            return first;
+        }
+        return hasEarlierArrival(candidate.key, ofLast) ? first : last;
+    }
+
+    private boolean hasEarlierArrival(UUID key, KeyPosition position) {
+        OffsetDateTime arrival = SqlValues.timestamp(position.arrivedAt());
+        return !jdbc.queryForList(FIND_EARLIER_ARRIVAL, key, KeyPosition.NO_VERSION, arrival, position.place())
+                .isEmpty();
     }
 
     private List<Candidate> findCandidates(Set<UUID> keys) {
@@ -204,9 +227,9 @@ class Sequencer {
         jdbc.query(
                 FIND_CANDIDATES,
                 row -> {
-                    List<UUID> waiting = readTwoIds(row, 1);
+                    List<UUID> waiting = readTwoIds(row, 2);
                     if (!waiting.isEmpty()) {
-                        found.add(new Candidate(waiting, readTwoIds(row, 3)));
+                        found.add(new Candidate(row.getObject(1, UUID.class), waiting, readTwoIds(row, 4)));
                     }
                 },
                 SqlValues.ids(keys));

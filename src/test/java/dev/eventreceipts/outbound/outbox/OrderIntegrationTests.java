@@ -310,6 +310,22 @@ class OrderIntegrationTests {
         }
 
         @Test
+        void delayedEventDoesNotLetAnEventWithoutATimeOvertakeOthers() throws InterruptedException {
+            String consumer = "one-at-a-time";
+            deliver(consumer, "created", 1);
+            Request created = expect("created");
+            deliver(consumer, "updated", 3);
+            deliverAsIs("deleted", event(consumer, "deleted", 0, 1).replaceFirst("\"time\":\"[^\"]+\",", ""));
+            deliver(consumer, "delayed", 2);
+
+            created.answer(200);
+
+            expect("delayed").answer(200);
+            expect("updated").answer(200);
+            expect("deleted").answer(200);
+        }
+
+        @Test
         void eventThatFailsStepsAsideForTheOneThatItNeeds() throws InterruptedException {
             deliver("one-at-a-time", "updated", 2);
             Request updated = expect("updated");
