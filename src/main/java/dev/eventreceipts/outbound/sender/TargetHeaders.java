@@ -17,6 +17,9 @@ final class TargetHeaders {
     /** Shorter parts of a value reveal nothing, and hiding them would make answers unreadable. */
     private static final int MIN_HIDDEN_LENGTH = 4;
 
+    /** A shorter word of a token may be an ordinary word, as in {@code my-webhook-secret}. */
+    private static final int MIN_RANDOM_LENGTH = 12;
+
     /** These describe the connection or one message, so no fixed value can be right. */
     private static final Pattern RESERVED = Pattern.compile(
             "content-length|transfer-encoding|connection|idempotency-key|receipt-overtaken|ce-.*|webhook-(id|timestamp|signature)",
@@ -24,6 +27,7 @@ final class TargetHeaders {
 
     private static final Pattern HEADER_NAME = Pattern.compile("[A-Za-z][\\w-]*");
     private static final Pattern PRINTABLE_ASCII = Pattern.compile("\\p{Print}+");
+    private static final Pattern TOKEN_SEPARATOR = Pattern.compile("[^\\w.-]+");
     private static final Pattern WORD_SEPARATOR = Pattern.compile("\\P{Alnum}+");
 
     private TargetHeaders() {}
@@ -47,12 +51,12 @@ final class TargetHeaders {
     }
 
     /**
-     * Hides secret values in a target's answer, which may quote them and which every operator can read. Each word of a
-     * value is hidden by itself, because the target may quote only the token, or escape its punctuation.
+     * Hides secret values in a target's answer, which may quote them and which every operator can read. The parts of a
+     * value are hidden too, because the target may quote only the token, omit a prefix, or escape the punctuation.
      */
     static Attempt hideIn(Attempt attempt, List<String> values) {
         List<String> secrets = values.stream()
-                .flatMap(value -> Stream.concat(Stream.of(value), WORD_SEPARATOR.splitAsStream(value)))
+                .flatMap(TargetHeaders::withParts)
                 .filter(secret -> secret.length() >= MIN_HIDDEN_LENGTH)
                 .sorted(Comparator.comparing(String::length).reversed())
                 .toList();
@@ -67,5 +71,12 @@ final class TargetHeaders {
             }
         }
         return attempt.withAnswer(answer);
+    }
+
+    private static Stream<String> withParts(String value) {
+        Stream<String> randomWords =
+                WORD_SEPARATOR.splitAsStream(value).filter(word -> word.length() >= MIN_RANDOM_LENGTH);
+        return Stream.of(Stream.of(value), TOKEN_SEPARATOR.splitAsStream(value), randomWords)
+                .flatMap(parts -> parts);
     }
 }

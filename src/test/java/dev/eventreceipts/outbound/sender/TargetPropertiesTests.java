@@ -79,6 +79,17 @@ class TargetPropertiesTests {
     }
 
     @Test
+    void ordinaryWordsOfASecretStayReadable() {
+        Attempt attempt = AttemptResult.NO_ANSWER
+                .toAttempt()
+                .withAnswer("The webhook has the wrong secret: my-webhook-secret or 8HqZ3vLm0w8HqZ.");
+
+        assertThat(TargetHeaders.hideIn(attempt, List.of("my-webhook-secret", "whsec_8HqZ3vLm0w8HqZ"))
+                        .answer())
+                .isEqualTo("The webhook has the wrong secret: *** or ***.");
+    }
+
+    @Test
     void answerThatIsCutWithinAHeadersValueHidesItsBeginning() {
         String padding = ".".repeat(Attempt.MAX_ANSWER - 10);
         Attempt attempt = AttemptResult.NO_ANSWER.toAttempt().withAnswer(padding + "8HqZ3vLm0w8HqZ");
