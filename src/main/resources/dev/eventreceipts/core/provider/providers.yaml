@@ -310,7 +310,7 @@ gitea:
   id: "{X-Gitea-Delivery}"
   type: "{X-Gitea-Event}[.{/action}]"
   time: "{/comment/updated_at|/pull_request/updated_at|/issue/updated_at}"
-  subject: "{/repository/full_name|/organization/username|/sender/login}[#{/comment/id|/number|/issue/number|/ref|/release/id}]"
+  subject: "{/repository/full_name|/organization/username|/sender/login}[#{/comment/id|/number|/issue/number|/ref|/release/tag_name}]"
   extensions: { repository: "{/repository/full_name}" }
   payload: { names: snake_case }
 
