@@ -4,29 +4,18 @@ import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.search.ExportAudit;
 import dev.eventreceipts.support.security.Operators;
 import dev.eventreceipts.support.web.OperatorTexts;
-import dev.eventreceipts.support.web.ProblemException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.beans.PropertyEditorSupport;
-import java.util.Collections;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.TypeMismatchException;
 import org.springframework.context.ApplicationContext;
-import org.springframework.core.NestedExceptionUtils;
-import org.springframework.core.annotation.Order;
-import org.springframework.dao.DataAccessException;
 import org.springframework.http.CacheControl;
 import org.springframework.http.HttpStatus;
-import org.springframework.http.HttpStatusCode;
-import org.springframework.transaction.TransactionException;
 import org.springframework.ui.Model;
 import org.springframework.util.StringUtils;
 import org.springframework.util.function.ThrowingSupplier;
-import org.springframework.web.ErrorResponse;
 import org.springframework.web.bind.WebDataBinder;
 import org.springframework.web.bind.annotation.ControllerAdvice;
-import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.InitBinder;
 import org.springframework.web.bind.annotation.ModelAttribute;
 import org.springframework.web.method.HandlerMethod;
@@ -39,9 +28,8 @@ import org.springframework.web.servlet.config.annotation.ViewControllerRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What all pages have in common: assets, the signed-in operator, form binding, exports and error pages. */
+/** What all pages have in common: assets, the signed-in operator, form binding and exports. */
 @ControllerAdvice(basePackageClasses = ConsoleModel.class)
-@Order(0) // before the advice that answers errors of the REST API
 class ConsoleModel implements WebMvcConfigurer, HandlerInterceptor {
 
     private final ContractRegistry contracts;
@@ -122,24 +110,5 @@ class ConsoleModel implements WebMvcConfigurer, HandlerInterceptor {
                 setValue(StringUtils.hasLength(text) ? text : null);
             }
         });
-    }
-
-    @ExceptionHandler
-    ModelAndView error(Exception e) throws Exception {
-        if (NestedExceptionUtils.getMostSpecificCause(e) instanceof ProblemException problem) {
-            return page(problem.getStatusCode(), problem.getBody().getDetail());
-        }
-        Throwable failure = e instanceof CompletionException ? e.getCause() : e;
-        if (failure instanceof DataAccessException || failure instanceof TransactionException) {
-            return page(HttpStatus.SERVICE_UNAVAILABLE, "The database is unavailable. Try again in a moment.");
-        }
-        if (e instanceof ErrorResponse || e instanceof TypeMismatchException) {
-            return page(HttpStatus.BAD_REQUEST, "A parameter or a form field is missing or not valid.");
-        }
-        throw e;
-    }
-
-    private static ModelAndView page(HttpStatusCode status, @Nullable String detail) {
-        return new ModelAndView("problem", Collections.singletonMap("detail", detail), status);
     }
 }

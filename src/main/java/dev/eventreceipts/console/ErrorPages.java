@@ -1,0 +1,125 @@
+package dev.eventreceipts.console;
+
+import dev.eventreceipts.support.web.ProblemException;
+import jakarta.servlet.RequestDispatcher;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.util.Collections;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.TypeMismatchException;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.Ordered;
+import org.springframework.dao.DataAccessException;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.HttpStatusCode;
+import org.springframework.http.MediaType;
+import org.springframework.stereotype.Component;
+import org.springframework.transaction.TransactionException;
+import org.springframework.web.ErrorResponse;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.method.HandlerMethod;
+import org.springframework.web.method.annotation.MethodArgumentTypeMismatchException;
+import org.springframework.web.servlet.HandlerExceptionResolver;
+import org.springframework.web.servlet.HandlerInterceptor;
+import org.springframework.web.servlet.ModelAndView;
+import org.springframework.web.servlet.ModelAndViewDefiningException;
+import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
+import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
+
+/**
+ * Shows a page instead of JSON when a page of the console fails, or when a browser opens an address that does not exist
+ * or needs the unavailable database. All other errors are left to the REST API's handler.
+ */
+@Component
+class ErrorPages implements HandlerExceptionResolver, HandlerInterceptor, WebMvcConfigurer, Ordered {
+
+    @Override
+    public @Nullable ModelAndView resolveException(
+            HttpServletRequest request, HttpServletResponse response, @Nullable Object handler, Exception e) {
+        boolean isOfPage = handler instanceof HandlerMethod method
+                && method.getBeanType().getPackage().equals(ErrorPages.class.getPackage());
+        if (response.isCommitted() || !(isOfPage || isFromBrowser(request, request.getRequestURI()))) {
+            return null;
+        }
+        if (isOfDatabase(e)) {
+            return page(HttpStatus.SERVICE_UNAVAILABLE);
+        }
+        if (!isOfPage) {
+            boolean hasNoEndpoint = !(handler instanceof HandlerMethod);
+            return hasNoEndpoint && e instanceof ErrorResponse error ? page(error.getStatusCode()) : null;
+        }
+        if (NestedExceptionUtils.getMostSpecificCause(e) instanceof ProblemException problem) {
+            return page(problem.getStatusCode(), problem.getBody().getDetail());
+        }
+        if (e instanceof MethodArgumentTypeMismatchException mismatch
+                && mismatch.getParameter().hasParameterAnnotation(PathVariable.class)) {
+            return page(HttpStatus.NOT_FOUND);
+        }
+        return e instanceof ErrorResponse || e instanceof TypeMismatchException ? page(HttpStatus.BAD_REQUEST) : null;
+    }
+
+    private static boolean isOfDatabase(Exception e) {
+        Throwable failure = e instanceof CompletionException ? e.getCause() : e;
+        return failure instanceof DataAccessException
+                || failure instanceof TransactionException
+                || failure instanceof org.hibernate.TransactionException;
+    }
+
+    /** Comes before the REST API's handler. */
+    @Override
+    public int getOrder() {
+        return Ordered.HIGHEST_PRECEDENCE + 1;
+    }
+
+    @Override
+    public void addInterceptors(InterceptorRegistry registry) {
+        registry.addInterceptor(this).addPathPatterns("/error");
+    }
+
+    /** Handles the errors of filters, such as a session that cannot be read, and unexpected exceptions. */
+    @Override
+    public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler)
+            throws ModelAndViewDefiningException {
+        if (request.getAttribute(RequestDispatcher.ERROR_STATUS_CODE) instanceof Integer status
+                && status != HttpStatus.UNAUTHORIZED.value()
+                && isFromBrowser(request, String.valueOf(request.getAttribute(RequestDispatcher.ERROR_REQUEST_URI)))) {
+            throw new ModelAndViewDefiningException(page(HttpStatusCode.valueOf(status)));
+        }
+        return true;
+    }
+
+    /**
+     * A delivery gets the same response whatever it accepts, so outside the console only reading counts. Java's
+     * {@code HttpURLConnection} asks for HTML too, but unlike a browser, it also names GIF.
+     */
+    private static boolean isFromBrowser(HttpServletRequest request, String uri) {
+        Object method =
+                Objects.requireNonNullElse(request.getAttribute(RequestDispatcher.ERROR_METHOD), request.getMethod());
+        String accept = String.valueOf(request.getHeader(HttpHeaders.ACCEPT));
+        return accept.startsWith(MediaType.TEXT_HTML_VALUE)
+                && !accept.contains(MediaType.IMAGE_GIF_VALUE)
+                && (method.equals("GET") || uri.startsWith(request.getContextPath() + "/console"));
+    }
+
+    private static ModelAndView page(HttpStatusCode status) {
+        return page(
+                status,
+                switch (status.value()) {
+                    case 400 -> "A parameter or a form field is missing or not valid.";
+                    case 403 ->
+                        "You may not do this, or the form has expired. Reload the page, or sign in as an administrator.";
+                    case 404, 405 -> "There is nothing at this address.";
+                    case 429 -> "There were too many requests. Try again in a minute.";
+                    case 503 -> "The database is unavailable. Try again in a moment.";
+                    default ->
+                        "The request has failed with status %s. The log has the details.".formatted(status.value());
+                });
+    }
+
+    private static ModelAndView page(HttpStatusCode status, @Nullable String detail) {
+        return new ModelAndView("problem", Collections.singletonMap("detail", detail), status);
+    }
+}

@@ -1,0 +1,109 @@
+package dev.eventreceipts.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.eventreceipts.PostgresServer;
+import dev.eventreceipts.Receiver;
+import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.RunningReceiver;
+import java.io.IOException;
+import java.net.URI;
+import java.util.Map;
+import org.htmlunit.WebClient;
+import org.htmlunit.html.HtmlButton;
+import org.htmlunit.html.HtmlInput;
+import org.htmlunit.html.HtmlPage;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.http.HttpHeaders;
+
+/** A browser gets a page where a program gets a problem as JSON. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ErrorPagesIntegrationTests {
+
+    private static String database;
+    private static RunningReceiver running;
+    private static WebClient browser;
+
+    @BeforeAll
+    static void logIn() throws IOException {
+        database = PostgresServer.newDatabase();
+        running = RunningReceiver.start(database, "--spring.config.additional-location=classpath:secured.yaml");
+        browser = new WebClient();
+        browser.getOptions().setThrowExceptionOnFailingStatusCode(false);
+        browser.getOptions().setPrintContentOnFailingStatusCode(false);
+        browser.getOptions().setJavaScriptEnabled(false);
+        browser.getOptions().setCssEnabled(false);
+        HtmlPage login = open("/console");
+        login.<HtmlInput>getElementByName("username").setValue("ada");
+        login.<HtmlInput>getElementByName("password").setValue("ada-password");
+        login.<HtmlButton>querySelector("main button").click();
+    }
+
+    @AfterAll
+    static void stop() {
+        browser.close();
+        running.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/console/nothing",
+                "/console/no/such/page",
+                "/console/receipts/xyz",
+                "/console/assets/none.css",
+                "/admin"
+            })
+    void unknownAddressIsAPage(String path) throws IOException {
+        assertPage(path, 404, "There is nothing at this address.");
+    }
+
+    @Test
+    void programsAndProducersStillGetProblems() throws IOException {
+        Receiver ada = running.client().as("Basic " + HttpHeaders.encodeBasicAuth("ada", "ada-password", null));
+
+        assertThat(ada.get("/admin").reason()).isEqualTo("not-found");
+        assertThat(ada.post("/event", Map.of("Accept", "text/html"), "{}").reason())
+                .isEqualTo("not-found");
+        var connection = URI.create("http://localhost:" + running.port() + "/console/assets/none.css")
+                .toURL()
+                .openConnection();
+        assertThat(connection.getContentType()).isEqualTo("application/problem+json");
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void unavailableDatabaseIsAPage() throws IOException {
+        String name = database.replaceFirst(".*/(\\w+).*", "$1");
+        PostgresServer.execute(database.replace("/" + name, "/postgres"), """
+                alter database %1$s allow_connections false;
+                commit;
+                select pg_terminate_backend(pid) from pg_stat_activity where datname = '%1$s'""".formatted(name));
+
+        assertPage("/console", 503, "The database is unavailable.");
+        Response withoutSession = running.client()
+                .send(running.client()
+                        .request("/receipts")
+                        .header("Accept", "text/html")
+                        .header("Authorization", "Basic " + HttpHeaders.encodeBasicAuth("ada", "ada-password", null))
+                        .build());
+        assertThat(withoutSession.text()).contains("<h1>The database is unavailable.");
+    }
+
+    private static void assertPage(String path, int status, String text) throws IOException {
+        HtmlPage page = open(path);
+        assertThat(page.getWebResponse().getStatusCode()).isEqualTo(status);
+        assertThat(page.asNormalizedText()).contains(text, "Go to the overview");
+    }
+
+    private static HtmlPage open(String path) throws IOException {
+        return browser.getPage("http://localhost:" + running.port() + path);
+    }
+}
