@@ -128,7 +128,7 @@ async function expectReceipts(producer, describe, expected) {
   assert.deepEqual(await list(`/rejections?producer=${producer}`), []);
 }
 
-const summary = ({ event, repeats }) => `${event.type} ${event.subject}${repeats > 0 ? ' with duplicate' : ''}`;
+const summary = ({ event, duplicates }) => `${event.type} ${event.subject}${duplicates > 0 ? ' with duplicate' : ''}`;
 
 /** Returns the producer's URL behind a proxy that closes the connection instead of passing on the receiver's first response. */
 async function losingFirstResponse(producer) {
@@ -191,7 +191,7 @@ test('Debezium reports each change, although some share an id, and a retry is a 
   const sql = statement => run('psql', ['-X', '-h', '127.0.0.1', '-p', port, '-U', 'postgres', '-c', statement]);
   await eventually(() => sql('select 1'));
   await sql("create table article (id int primary key, name text); insert into article values (1, 'Käse'), (2, 'Brot')");
-  const duplicates = receipt => receipt.repeats;
+  const duplicates = receipt => receipt.duplicates;
 
   start('java', ['-XX:TieredStopAtLevel=1', '-cp', 'target/dependency/*', 'DebeziumSender.java', port, await losingFirstResponse('debezium'), SECRET]);
   await expectReceipts('debezium', duplicates, [1, 0]); // the snapshot
@@ -249,11 +249,11 @@ test('Probot handles the events of Gitea, and gets an event again if a slow hand
     type: 'gitea', active: true, events: ['issues', 'issue_comment'],
     config: { url: `${receiverUrl}/webhooks/gitea`, content_type: 'json', secret: SECRET },
   });
-  const delivery = receipt => `${summary(receipt)} ${receipt.messageState}`;
+  const delivery = receipt => `${summary(receipt)} ${receipt.outcome}`;
 
   await post('/repos/ada/shop/issues', { title: 'Käse' });
-  await expectReceipts('gitea', delivery, ['issues.opened ada/shop#1 confirmed']);
+  await expectReceipts('gitea', delivery, ['issues.opened ada/shop#1 delivered']);
   await post('/repos/ada/shop/issues/1/comments', { body: 'Brot' });
-  await expectReceipts('gitea', delivery, ['issues.opened ada/shop#1 confirmed', 'issue_comment.created ada/shop#1 confirmed']);
+  await expectReceipts('gitea', delivery, ['issues.opened ada/shop#1 delivered', 'issue_comment.created ada/shop#1 delivered']);
   assert.deepEqual([...new Set(handled)], ['issues: Käse', 'issue_comment: Brot']);
 });

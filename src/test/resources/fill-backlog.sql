@@ -33,7 +33,7 @@ select id, target || '@1', target, state,
     case when state = 'pending' then now() + interval '1 day' - n * interval '1 millisecond' end, 1, true,
     result, case state when 'confirmed' then 'CONFIRMED' when 'failed' then 'PERMANENT_FAILURE' else 'UNKNOWN' end,
     cast(right(result, 3) as integer), at, case when state <> 'confirmed' then at end,
-    format('[{"at":%s,"millis":12,"confirmed":%s,"result":"%s","answer":""}]', to_json(at), to_json(state = 'confirmed'), result)
+    format('[{"at":%s,"millis":12,"delivered":%s,"result":"%s","answer":""}]', to_json(at), to_json(state = 'confirmed'), result)
 from (select id, n, case when n % 7 = 0 then 'mail' else 'billing' end as target,
         case when n > :messages then 'confirmed' when n % 1000 = 0 then 'uncertain'
             when n % 10 = 0 then 'failed' else 'pending' end as state

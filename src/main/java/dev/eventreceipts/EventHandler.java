@@ -15,7 +15,7 @@ public interface EventHandler {
 
     /**
      * Handles one event. The method runs in a transaction of the application's primary transaction manager, and the
-     * same transaction marks the event as confirmed. Changes to the primary {@code DataSource} therefore happen exactly
+     * same transaction marks the event as delivered. Changes to the primary {@code DataSource} therefore happen exactly
      * once. Other side effects may happen more than once, so pass {@link Receipt#id()} to other systems as an
      * idempotency key.
      *

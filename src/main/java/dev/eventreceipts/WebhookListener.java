@@ -48,8 +48,8 @@ import java.lang.annotation.Target;
  * <p>A listener for Stripe may also take stripe-java's {@code Event}, or the class of the event's object. An event that
  * the SDK cannot read is then rejected and stored, and is replayed after the SDK has been upgraded.
  *
- * <p>The method runs in the transaction that confirms the event, so its changes to the application's database happen
- * exactly once. Any exception rolls that transaction back. The event is then retried, unless the exception is a
+ * <p>The method runs in the transaction that marks the event as delivered, so its changes to the application's database
+ * happen exactly once. Any exception rolls that transaction back. The event is then retried, unless the exception is a
  * {@link NonRetryableEventException} or is listed in {@link #noRetryFor}. Each event has a transaction of its own,
  * unless the method takes {@linkplain #batchSize lists}.
  *

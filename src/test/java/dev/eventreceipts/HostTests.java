@@ -118,7 +118,7 @@ class HostTests {
         String receipt =
                 operator.get("/receipts?source=urn:checkout:shop:1&id=" + id).at("/items/0/id");
         Response message = operator.get("/outbox/" + receipt);
-        assertThat(message.state()).isEqualTo("confirmed");
+        assertThat(message.at("/outcome")).isEqualTo("delivered");
         assertThat(message.at("/attempts")).isEqualTo(status.equals("paid") ? "1" : "2");
     }
 

@@ -75,7 +75,7 @@ public final class LargeDatabase {
                 /incidents
                 /target-failures
                 /outbox
-                /outbox?state=uncertain
+                /outbox?outcome=uncertain
                 /outbox?consumer=unknown
                 /audit
                 /audit?operator=ada&action=replay
@@ -102,9 +102,9 @@ public final class LargeDatabase {
                 /types
                 /console/event?source=urn:checkout:orders&id=old-77
                 /console/consumer?id=orders-projection@1&usage=true
-                /console/consumer?id=mail@1&state=UNCERTAIN&result=status+503
-                /console/consumer?id=billing@1&state=PENDING&result=unknown
-                /console/consumer?id=billing@1&state=FAILED
+                /console/consumer?id=mail@1&outcome=uncertain&result=status+503
+                /console/consumer?id=billing@1&outcome=retrying&result=unknown
+                /console/consumer?id=billing@1&outcome=failed
                 /console/consumer?id=billing@1
                 /console/activity""".lines())
                 .toList();

@@ -275,14 +275,14 @@ class LargeDatabaseIntegrationTests {
         @Order(AFTER_THE_OTHERS)
         void largeDecisionsOfTheConsoleFinishInTheBackground() {
             String decision =
-                    "consumer=billing@1&target=billing&state=failed&all=true&decision=DISMISS&confirmed=true&reason=old&seenAt="
+                    "consumer=billing@1&target=billing&outcome=failed&all=true&decision=DISMISS&confirmed=true&reason=old&seenAt="
                             + Instant.now();
 
             assertThat(submit("/console/outbox", decision))
-                    .contains("applied to 1,000 messages at once", "follow in the background");
+                    .contains("applied to 1,000 events at once", "follow in the background");
             submit("/console/incident/dismiss" + LARGEST_INCIDENT, "why=old&shownAt=" + Instant.now());
 
-            awaitEmpty("/outbox?target=billing&state=failed");
+            awaitEmpty("/outbox?target=billing&outcome=failed");
             awaitEmpty("/rejections" + LARGEST_INCIDENT + "&resolution=open");
         }
 
@@ -291,12 +291,12 @@ class LargeDatabaseIntegrationTests {
         @Order(AFTER_THE_OTHERS + 1)
         void anotherInstanceFinishesADecisionThatTheFirstHasBegun() throws IOException {
             int pending = jdbc.sql(
-                            "select count(*) from event_receipts_outbox where target = 'billing' and state = 'pending'")
+                            "select count(*) from event_receipts_outbox where target = 'billing' and state = 'pending' and failed_at is not null")
                     .query(Integer.class)
                     .single();
             beginCounting();
 
-            Response decided = send("POST /outbox/dismiss?target=billing&state=pending {\"reason\":\"given up\"}");
+            Response decided = send("POST /outbox/dismiss?target=billing&outcome=retrying {\"reason\":\"given up\"}");
             running.close();
             assertThat(decided.status()).isEqualTo(202);
             assertThat(jdbc.sql("select state from event_receipts_job where reason = 'given up'")
@@ -306,7 +306,7 @@ class LargeDatabaseIntegrationTests {
 
             start("--event-receipts.retention.data=200d", "--event-receipts.retention.receipts=200d");
 
-            awaitEmpty("/outbox?target=billing&state=pending");
+            awaitEmpty("/outbox?target=billing&outcome=retrying");
             assertThat(countDismissed("given up")).isEqualTo(pending);
         }
 
@@ -427,9 +427,9 @@ class LargeDatabaseIntegrationTests {
                             + cause.path("uncertain"))
                     .containsExactly("status 503: 100000, 3", "status 504: 2, 0", "status 500: 1, 0");
             assertThat(receiver.get("/console/consumer?id=billing@1").text())
-                    .contains("100,000+ messages are waiting", "3 messages may have arrived");
+                    .contains("100,000+ retrying", "3 uncertain");
             assertThat(receiver.get("/actuator/prometheus").text())
-                    .contains("event_receipts_outbox_messages{state=\"pending\",target=\"billing\"} 100000.0");
+                    .contains("event_receipts_outbox_messages{consumer=\"billing@1\",outcome=\"retrying\"} 100000.0");
             assertThat(rowsRead().byScanning()).isZero();
         }
 
@@ -449,14 +449,14 @@ class LargeDatabaseIntegrationTests {
         void manyUncertainMessagesAreNotOfferedAsSafeToRetry() {
             addMessages(11_000, "'billing', 'billing@1', 'uncertain', 'status 504', now()");
             assertThat(receiver.get("/console/consumer?id=billing@1").text())
-                    .contains("11,000 messages may have arrived")
-                    .doesNotContain("Retry now", "failed:");
+                    .contains("11,000 uncertain")
+                    .doesNotContain("Retry all", "failed event");
 
             jdbc.sql(
                             "update event_receipts_outbox set state = 'failed' where cast(receipt as varchar) like '%-000000000001'")
                     .update();
 
-            assertThat(receiver.get("/console/consumer?id=billing@1").text()).contains("Retry 1 message");
+            assertThat(receiver.get("/console/consumer?id=billing@1").text()).contains("Retry 1 failed event");
         }
 
         @Test

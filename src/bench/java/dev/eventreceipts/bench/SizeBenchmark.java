@@ -49,7 +49,7 @@ final class SizeBenchmark {
                 all.forEach(PackagedReceiver::awaitReadiness);
                 measureDeliveries(all, databases);
                 // the first loads classes; the second matches most of the messages
-                for (String messages : List.of("mail&state=uncertain", "billing&state=pending")) {
+                for (String messages : List.of("mail&outcome=uncertain", "billing")) {
                     measure(large.client(), "POST /outbox/retry?target=" + messages + " {\"reason\":\"repaired\"}", 1);
                 }
             }

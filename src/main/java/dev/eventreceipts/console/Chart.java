@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Stacked bars over time. Each layer has a fixed color. None is red, because a bar outlasts its incident.
+ * Stacked bars over time. A color has one meaning in all charts, and only failed attempts are red.
  *
  * @param bars those that are not empty
  */
@@ -34,23 +34,25 @@ record Chart(Axis axis, List<Layer> layers, List<Bar> bars) {
         }
     }
 
-    /** How a measure is drawn. The layers of one chart have different styles. */
+    /** How a measure is drawn. Layers share a style only if they have the same meaning. */
     enum Layer {
         ACCEPTED("accepted", "accepted"),
         DUPLICATE("duplicates", "duplicates"),
         UNHANDLED("unhandled", "unhandled"),
         REJECTED("rejected", "rejections"),
-        UNAUTHORIZED("unauthorized", "failures"),
+        UNAUTHORIZED("unauthorized", "unauthorized"),
         UNAVAILABLE("answered with 503", "unavailable"),
         ACCEPTED_BY_CONSUMER("accepted", "accepted"),
-        DELIVERED("delivered", "accepted"),
-        FILTERED("filtered", "unhandled"),
+        DELIVERED("delivered", "delivered"),
+        FILTERED("filtered", "filtered"),
         REJECTED_BY_CONSUMER("rejected", "rejections"),
         FAILED_ATTEMPT("failed attempts", "failures"),
-        DELAY("delay", "accepted");
+        DELAY("delay", "delay");
 
         static final List<Layer> OF_PRODUCER =
                 List.of(ACCEPTED, DUPLICATE, UNHANDLED, REJECTED, UNAUTHORIZED, UNAVAILABLE);
+        static final List<Layer> OF_ALL =
+                List.of(ACCEPTED, DUPLICATE, UNHANDLED, REJECTED, UNAUTHORIZED, UNAVAILABLE, FAILED_ATTEMPT);
         static final List<Layer> OF_CONSUMER = List.of(ACCEPTED_BY_CONSUMER, REJECTED_BY_CONSUMER);
         static final List<Layer> OF_CONSUMER_WITH_TARGET =
                 List.of(DELIVERED, FILTERED, REJECTED_BY_CONSUMER, FAILED_ATTEMPT);
@@ -97,7 +99,7 @@ record Chart(Axis axis, List<Layer> layers, List<Bar> bars) {
                 layers.stream().map(layer -> layer.select(sums, axis)).toList());
     }
 
-    /** The average milliseconds from the arrival of an event until its target has confirmed it. */
+    /** The average milliseconds from the arrival of an event until it was delivered. */
     static Chart ofDelay(Axis axis, List<Sum> sums) {
         long[] delivered = Layer.DELIVERED.select(sums, axis);
         long[] millis = Layer.DELAY.select(sums, axis);

@@ -67,6 +67,7 @@ class ChartPage {
         } else if (producer != null) {
             shown = statuses.selectOfProducer(shown, producer);
         } else { // Notifications about incidents come from no producer, and would make an outage look like traffic.
+            layers = Layer.OF_ALL;
             sums = sums.stream()
                     .filter(sum -> !sum.name().equals(OwnEvents.PRODUCER))
                     .toList();

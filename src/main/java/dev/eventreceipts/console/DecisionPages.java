@@ -1,5 +1,6 @@
 package dev.eventreceipts.console;
 
+import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.outbound.outbox.MessageDecisions;
 import dev.eventreceipts.outbound.outbox.MessageDecisions.Command;
 import dev.eventreceipts.outbound.outbox.MessageDecisions.Decision;
@@ -54,7 +55,7 @@ class DecisionPages {
             Instant seenAt,
             @Nullable Boolean confirmed) {}
 
-    /** Returns to the page of the filter's consumer. Without a consumer, it returns to the event's page. */
+    /** Returns to the page of the filter's consumer or target. Without either, it returns to the event's page. */
     @PostMapping("/console/outbox")
     String decide(
             @RequestParam MultiValueMap<String, String> fields,
@@ -63,12 +64,16 @@ class DecisionPages {
             Model model,
             RedirectAttributes next) {
         ProblemType.INVALID_PARAMETER.throwIf(form.decision == null || form.seenAt == null, "Choose a decision.");
-        boolean isForAll = Boolean.TRUE.equals(form.all) && filter.consumer() != null;
+        boolean hasScope = filter.consumer() != null || filter.target() != null;
+        boolean isForAll = Boolean.TRUE.equals(form.all) && hasScope;
         List<UUID> selected = Objects.requireNonNullElse(form.message, List.of());
-        ProblemType.INVALID_PARAMETER.throwIf(!isForAll && selected.isEmpty(), "Select at least one message.");
-        List<MessageState> states = findStates(form.decision, filter);
-        Command command = new Command(form.decision, states, form.seenAt, Operators.actingAs(null), form.reason);
-        boolean isHarmless = form.decision == Decision.RETRY && !states.contains(MessageState.UNCERTAIN);
+        ProblemType.INVALID_PARAMETER.throwIf(!isForAll && selected.isEmpty(), "Select at least one event.");
+        List<EventOutcome> outcomes = filter.outcomesFor(form.decision);
+        // The repair may have taken a while, so "Retry all" also covers what has failed since the page was shown.
+        boolean isRetryAll = isForAll && form.decision == Decision.RETRY && filter.outcome() == null;
+        Instant seenAt = isRetryAll ? messages.now() : form.seenAt;
+        Command command = new Command(form.decision, outcomes, seenAt, Operators.actingAs(null), form.reason);
+        boolean isHarmless = form.decision == Decision.RETRY && !outcomes.contains(EventOutcome.UNCERTAIN);
         if (!Boolean.TRUE.equals(form.confirmed) && !isHarmless) {
             Preview preview =
                     isForAll ? decisions.preview(filter, command) : new Preview(messages.findByIdIn(selected), true);
@@ -85,15 +90,14 @@ class DecisionPages {
             next.addAttribute("decided", job.count(MessageDecisions.CHANGED))
                     .addAttribute("inBackground", !job.hasEnded());
         } else {
-            int changed = decisions.decide(selected, command);
-            if (filter.consumer() == null) {
-                return "redirect:/console/receipts/" + selected.get(0);
-            }
-            next.addAttribute("decided", changed);
+            next.addAttribute("decided", decisions.decide(selected, command));
         }
-        outbox.probe(form.decision == Decision.RETRY ? filter.target() : null);
-        next.addAttribute("id", filter.consumer());
-        return "redirect:/console/consumer";
+        if (filter.consumer() != null) {
+            next.addAttribute("id", filter.consumer());
+        } else if (filter.target() != null) {
+            next.addAttribute("target", filter.target());
+        }
+        return hasScope ? "redirect:/console/consumer" : "redirect:/console/receipts/" + selected.get(0);
     }
 
     /** @param cause the last result of all the messages; null if the operator has not chosen one */
@@ -109,14 +113,6 @@ class DecisionPages {
             case CONFIRM -> areMany && cause == null;
             case RETRY -> areMany && mayDuplicate;
         };
-    }
-
-    /** The states in which the operator has seen the messages. A retry cannot help one that waits behind its key. */
-    private static List<MessageState> findStates(Decision decision, MessageFilter filter) {
-        MessageState state = filter.stateOr(List.of(MessageState.CONFIRMED)).get(0);
-        decision.requireAppliesTo(state);
-        boolean includesWaiting = state == MessageState.PENDING && decision == Decision.DISMISS;
-        return includesWaiting ? List.of(MessageState.WAITING, state) : List.of(state);
     }
 
     @GetMapping("/console/activity")

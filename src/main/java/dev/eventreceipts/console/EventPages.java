@@ -1,9 +1,9 @@
 package dev.eventreceipts.console;
 
+import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.producer.Producers;
 import dev.eventreceipts.core.traffic.Traffic;
-import dev.eventreceipts.operations.search.EventOutcome;
 import dev.eventreceipts.operations.search.EventRow;
 import dev.eventreceipts.operations.search.EventSearch;
 import dev.eventreceipts.operations.search.ReceiptFilter;
@@ -36,7 +36,7 @@ import org.springframework.web.servlet.support.ServletUriComponentsBuilder;
 class EventPages {
 
     private static final String COLUMNS = """
-            recordedAt,event/source,event/id,event/type,event/subject,producer,consumer,inputSchemaVersion,repeats,\
+            recordedAt,event/source,event/id,event/type,event/subject,producer,consumer,inputSchemaVersion,duplicates,\
             projection,id,inputSchemaVersionName,filteredBy,receivedAt,outcome,reason,count,resolution,firstSeenAt""";
 
     /** These parameters have a field that is always visible, or are no filters. All others are shown as chips. */

@@ -10,6 +10,10 @@ import dev.eventreceipts.operations.replay.ReplayJob;
 import dev.eventreceipts.operations.replay.ReplayJobs;
 import dev.eventreceipts.operations.replay.Selection;
 import dev.eventreceipts.operations.search.RejectionFilter;
+import dev.eventreceipts.outbound.outbox.Backlog;
+import dev.eventreceipts.outbound.outbox.OutboxMessages;
+import dev.eventreceipts.outbound.outbox.OutcomeCounts;
+import dev.eventreceipts.outbound.outbox.TargetReports;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.security.Operators;
 import dev.eventreceipts.support.web.OffsetPaging;
@@ -36,11 +40,15 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 @RequestMapping("/console")
 class IncidentPages {
 
+    private static final int MAX_CONSUMERS = 10;
+
     private final Incidents incidents;
     private final RejectionGroups groups;
     private final IncidentDiagnosis diagnosis;
     private final ReplayJobs replays;
     private final Dismissals dismissals;
+    private final TargetReports reports;
+    private final OutboxMessages messages;
     private final DatabaseClock clock;
 
     IncidentPages(
@@ -49,12 +57,16 @@ class IncidentPages {
             IncidentDiagnosis diagnosis,
             ReplayJobs replays,
             Dismissals dismissals,
+            TargetReports reports,
+            OutboxMessages messages,
             DatabaseClock clock) {
         this.incidents = incidents;
         this.groups = groups;
         this.diagnosis = diagnosis;
         this.replays = replays;
         this.dismissals = dismissals;
+        this.reports = reports;
+        this.messages = messages;
         this.clock = clock;
     }
 
@@ -88,7 +100,33 @@ class IncidentPages {
                 .map(Group::firstSeenAt)
                 .reduce(incident.startedAt(), BinaryOperator.minBy(Instant::compareTo));
         addReplay(incident.cause(), start, Objects.requireNonNullElse(incident.closedAt(), Instant.MAX), model);
+        if (incident.isAboutMessages() && incident.isOpen()) {
+            addBacklogs(incident, model);
+        }
         return "incident";
+    }
+
+    private void addBacklogs(Incident incident, Model model) {
+        model.addAttribute("seenAt", messages.now());
+        List<Backlog> backlogs = findConsumers(incident, reports).stream()
+                .limit(MAX_CONSUMERS)
+                .map(reports::findBacklog)
+                .toList();
+        OutcomeCounts sendable = backlogs.stream()
+                .filter(backlog -> backlog.missingTarget() == null)
+                .map(Backlog::counts)
+                .reduce(OutcomeCounts.NONE, OutcomeCounts::plus);
+        model.addAttribute("backlogs", backlogs).addAttribute("sendable", sendable);
+    }
+
+    /** The consumers whose events an incident about messages concerns. */
+    static List<String> findConsumers(Incident incident, TargetReports reports) {
+        if (!incident.isAboutTarget()) {
+            return List.of(incident.subject());
+        }
+        return incident.cause().isEmpty()
+                ? reports.findConsumersWithBacklog(incident.subject())
+                : List.of(incident.cause());
     }
 
     /**

@@ -3,9 +3,9 @@ package dev.eventreceipts.console;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.ledger.Receipts;
 import dev.eventreceipts.core.revision.ContractRegistry;
-import dev.eventreceipts.operations.incident.Incident;
 import dev.eventreceipts.operations.incident.Incidents;
 import dev.eventreceipts.operations.incident.Incidents.OpenIncidents;
+import dev.eventreceipts.outbound.outbox.OutcomeCounts;
 import dev.eventreceipts.outbound.outbox.TargetFailures;
 import dev.eventreceipts.outbound.outbox.TargetReports;
 import dev.eventreceipts.outbound.outbox.TargetStatus;
@@ -21,7 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -65,8 +64,7 @@ class OverviewPage {
         OpenIncidents open = incidents.findOpen(paging);
         boolean hasReceipts = !receipts.search().read(Paging.first(1)).items().isEmpty();
         List<TargetStatus> targets = reports.findAll();
-        Set<String> failing =
-                incidents.findOfTargets().stream().map(Incident::subject).collect(Collectors.toSet());
+        Map<String, OutcomeCounts> unfinished = reports.countByConsumer();
         int total = open.total();
         boolean isUnused =
                 total == 0 && !hasReceipts && open.rejected().unhandled().isEmpty();
@@ -77,7 +75,7 @@ class OverviewPage {
         if (wasUnused && !isUnused) {
             response.setHeader("HX-Refresh", "true");
         }
-        addStatuses(targets, model);
+        addStatuses(targets, unfinished, model);
         model.addAttribute("open", open)
                 .addAttribute("rejected", open.rejected())
                 .addAttribute("next", nextPageUrl(open.page()))
@@ -91,12 +89,12 @@ class OverviewPage {
                 .addAttribute("hasReceipts", hasReceipts)
                 .addAttribute("paging", paging)
                 .addAttribute("database", database.health())
-                .addAttribute("undelivered", countUndelivered(targets, failing))
+                .addAttribute("undelivered", countUndelivered(unfinished))
                 .addAttribute("nextAttempts", findFutureAttempts(targets));
         return "overview";
     }
 
-    private void addStatuses(List<TargetStatus> targets, Model model) {
+    private void addStatuses(List<TargetStatus> targets, Map<String, OutcomeCounts> unfinished, Model model) {
         Statuses.Snapshot snapshot = statuses.read();
         List<ProducerPages.Setup> setups = producers.describeAll();
         Map<String, TargetStatus> byName = targets.stream().collect(Collectors.toMap(TargetStatus::name, each -> each));
@@ -110,14 +108,22 @@ class OverviewPage {
                         "consumers",
                         contracts.current().all().stream()
                                 .sorted(Comparator.comparing(ConsumerContract::id))
-                                .map(each -> snapshot.ofConsumer(each, byName.get(each.deliverTo())))
+                                .map(each -> snapshot.ofConsumer(
+                                        each,
+                                        byName.get(each.deliverTo()),
+                                        unfinished.getOrDefault(each.id(), OutcomeCounts.NONE)))
                                 .toList());
     }
 
-    private static CappedCount countUndelivered(List<TargetStatus> targets, Set<String> failing) {
-        return targets.stream()
-                .filter(target -> failing.contains(target.name()))
-                .map(TargetStatus::unfinished)
+    /**
+     * Counts the unfinished events of the consumers that an incident is about. Those of others are just on their way.
+     */
+    private CappedCount countUndelivered(Map<String, OutcomeCounts> unfinished) {
+        return incidents.findOfMessages().stream()
+                .flatMap(incident -> IncidentPages.findConsumers(incident, reports).stream())
+                .distinct()
+                .map(consumer ->
+                        unfinished.getOrDefault(consumer, OutcomeCounts.NONE).total())
                 .reduce(CappedCount.ZERO, CappedCount::plus);
     }
 

@@ -16,6 +16,7 @@ import dev.eventreceipts.core.traffic.Traffic.Sum;
 import dev.eventreceipts.operations.incident.Incident;
 import dev.eventreceipts.operations.incident.Incidents;
 import dev.eventreceipts.operations.incident.RejectionGroups;
+import dev.eventreceipts.outbound.outbox.OutcomeCounts;
 import dev.eventreceipts.outbound.outbox.TargetStatus;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.web.Position;
@@ -75,6 +76,7 @@ class Statuses {
      * @param lastHour how many events came in the last hour, without duplicates
      * @param unauthorized how many requests of the last hour had a wrong signature or token
      * @param effect null for a producer
+     * @param unfinished how many events are not delivered yet; none for a producer
      * @param target null for a producer, and for a consumer without a target
      */
     record Status(
@@ -84,6 +86,7 @@ class Statuses {
             long lastHour,
             long unauthorized,
             @Nullable Effect effect,
+            OutcomeCounts unfinished,
             Chart trend,
             @Nullable TargetStatus target) {
 
@@ -141,11 +144,12 @@ class Statuses {
                     total(name, Measure.ACCEPTED, Measure.UNHANDLED, Measure.REJECTED),
                     total(name, Measure.UNAUTHORIZED),
                     null,
+                    OutcomeCounts.NONE,
                     Chart.of(axis, Layer.OF_PRODUCER, sums.getOrDefault(name, List.of())),
                     null);
         }
 
-        Status ofConsumer(ConsumerContract contract, @Nullable TargetStatus target) {
+        Status ofConsumer(ConsumerContract contract, @Nullable TargetStatus target, OutcomeCounts unfinished) {
             String id = contract.id();
             List<Incident> own = selectOfConsumer(open, contract);
             return new Status(
@@ -155,6 +159,7 @@ class Statuses {
                     total(id, Measure.ACCEPTED_BY_CONSUMER, Measure.REJECTED_BY_CONSUMER),
                     0,
                     findEffect(contract),
+                    unfinished,
                     Chart.of(axis, layersOf(contract), sums.getOrDefault(id, List.of())),
                     target);
         }
@@ -234,10 +239,10 @@ class Statuses {
     }
 
     private static boolean concernsConsumer(Incident incident, ConsumerContract contract) {
-        if (incident.isAboutMessages()) {
+        if (incident.isAboutTarget()) {
             return incident.subject().equals(contract.deliverTo());
         }
-        return incident.kind() == IncidentKind.EVENTS_REJECTED
+        return (incident.kind() == IncidentKind.EVENTS_REJECTED || incident.kind() == IncidentKind.EVENTS_FAILING)
                 && incident.subject().equals(contract.id());
     }
 

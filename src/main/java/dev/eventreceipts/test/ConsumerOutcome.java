@@ -19,16 +19,19 @@ record ConsumerOutcome(
         @Nullable Throwable failure) {
 
     enum Kind {
-        HANDLED("is handled by"),
+        DELIVERED("is delivered to"),
         DUPLICATE("is a duplicate for"),
         FILTERED("is filtered by"),
         SUPERSEDED("is superseded for"),
         RECORDED("is recorded, without a listener, for"),
         REJECTED_BY_CONTRACT("is rejected by the contract of"),
-        FAILED_PERMANENTLY("has failed permanently in"),
-        FAILED_TEMPORARILY("has failed temporarily in"),
-        UNFINISHED("is still waiting for"),
-        /** The delivery reached no consumer: it was invalid, not authenticated, or of an unhandled type. */
+        FAILED("has failed in"),
+        RETRYING("is retrying in"),
+        PENDING("is still pending for"),
+        UNHANDLED("is unhandled by"),
+        /**
+         * The delivery reached no consumer: it was invalid, not authenticated, or of a type that nobody subscribes to.
+         */
         REJECTED("is rejected by");
 
         private final String text;
@@ -37,7 +40,7 @@ record ConsumerOutcome(
             this.text = text;
         }
 
-        /** For example, "is handled by book-invoices". */
+        /** For example, "is delivered to book-invoices". */
         String describe(@Nullable String consumer) {
             return text + " " + (consumer == null ? "the receiver" : consumer);
         }
@@ -53,21 +56,28 @@ record ConsumerOutcome(
             String reason =
                     "No attempt ended before the timeout. The event may be waiting behind another event with the same"
                             + " key, or another process may be using the same database.";
-            return new ConsumerOutcome(event, consumer, Kind.UNFINISHED, reason);
+            return new ConsumerOutcome(event, consumer, Kind.PENDING, reason);
         }
         return switch (attempt.state()) {
-            case CONFIRMED -> new ConsumerOutcome(event, consumer, Kind.HANDLED, "");
+            case CONFIRMED -> new ConsumerOutcome(event, consumer, Kind.DELIVERED, "");
             case SUPERSEDED ->
-                new ConsumerOutcome(event, consumer, Kind.SUPERSEDED, "A newer event with the same key was handled.");
-            case FAILED -> new ConsumerOutcome(event, consumer, Kind.FAILED_PERMANENTLY, attempt.answer());
+                new ConsumerOutcome(event, consumer, Kind.SUPERSEDED, "A newer event with the same key was delivered.");
+            case FAILED -> new ConsumerOutcome(event, consumer, Kind.FAILED, withoutFrames(attempt.answer()));
             default ->
                 new ConsumerOutcome(
                         event,
                         consumer,
-                        Kind.FAILED_TEMPORARILY,
-                        attempt.result() + ": " + attempt.answer(),
+                        Kind.RETRYING,
+                        attempt.failure() == null
+                                ? attempt.result() + ": " + attempt.answer()
+                                : withoutFrames(attempt.answer()),
                         attempt.failure());
         };
+    }
+
+    /** An assertion about a reason must not match the name of a method in the stack trace. */
+    private static String withoutFrames(String exception) {
+        return exception.replaceAll("\n    (at |\\.\\.\\. ).*", "");
     }
 
     @Override

@@ -28,9 +28,9 @@ public final class DeliveryAssert extends AbstractAssert<DeliveryAssert, Deliver
      * @param others the ids of further listeners
      * @return this assertion
      */
-    public DeliveryAssert isHandledBy(String listener, String... others) {
-        expect(listener, Kind.HANDLED, "", outcome -> true);
-        List.of(others).forEach(this::isHandledBy);
+    public DeliveryAssert isDeliveredTo(String listener, String... others) {
+        expect(listener, Kind.DELIVERED, "", outcome -> true);
+        List.of(others).forEach(this::isDeliveredTo);
         return this;
     }
 
@@ -72,8 +72,17 @@ public final class DeliveryAssert extends AbstractAssert<DeliveryAssert, Deliver
      * @param reason a substring of the rejection's reason or detail, such as the name of a record component
      * @return this assertion
      */
-    public DeliveryAssert isRejectedByContractOf(String listener, String reason) {
+    public DeliveryAssert isRejectedBy(String listener, String reason) {
         return expectReason(listener, Kind.REJECTED_BY_CONTRACT, reason);
+    }
+
+    /**
+     * Verifies that a provider's webhook was only stored, because no consumer subscribes to its type.
+     *
+     * @return this assertion
+     */
+    public DeliveryAssert isUnhandled() {
+        return expect(actual.outcomes(), outcome -> outcome.kind() == Kind.UNHANDLED, "is unhandled");
     }
 
     /**
@@ -81,11 +90,11 @@ public final class DeliveryAssert extends AbstractAssert<DeliveryAssert, Deliver
      * is not retried.
      *
      * @param listener the listener's id
-     * @param reason a substring of the first 200 characters of the exception's message
+     * @param reason a substring of the exception's message
      * @return this assertion
      */
-    public DeliveryAssert hasFailedPermanentlyIn(String listener, String reason) {
-        return expectReason(listener, Kind.FAILED_PERMANENTLY, reason);
+    public DeliveryAssert hasFailedIn(String listener, String reason) {
+        return expectReason(listener, Kind.FAILED, reason);
     }
 
     /**
@@ -96,10 +105,10 @@ public final class DeliveryAssert extends AbstractAssert<DeliveryAssert, Deliver
      * @param exception the exception's class, or a superclass
      * @return this assertion
      */
-    public DeliveryAssert hasFailedTemporarilyIn(String listener, Class<? extends Throwable> exception) {
+    public DeliveryAssert isRetryingIn(String listener, Class<? extends Throwable> exception) {
         return expect(
                 listener,
-                Kind.FAILED_TEMPORARILY,
+                Kind.RETRYING,
                 " with " + exception.getName(),
                 outcome -> exception.isInstance(outcome.failure()));
     }

@@ -1,6 +1,7 @@
 package dev.eventreceipts.test;
 
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.search.EventHistories;
@@ -108,15 +109,19 @@ final class Exchange {
     private void readReceipt(String event, JsonNode receipt) {
         String consumer = receipt.path("consumer").asString();
         Optional<Duration> timeout = findTimeoutOfListener(consumer);
-        if (receipt.path("repeats").asLong() > 0) {
+        EventOutcome outcome = EventOutcome.parse(receipt.path("outcome").asString());
+        if (receipt.path("duplicates").asLong() > 0) {
             outcomes.add(new ConsumerOutcome(event, consumer, Kind.DUPLICATE, DUPLICATE_HINT));
-        } else if (timeout.isEmpty()) {
-            outcomes.add(new ConsumerOutcome(event, consumer, Kind.RECORDED, ""));
-        } else if (receipt.hasNonNull("messageState")) {
-            awaited.put(UUID.fromString(receipt.path("id").asString()), new Awaited(event, consumer, timeout.get()));
-        } else {
-            String condition = receipt.path("filteredBy").asString("its conditions");
+        } else if (outcome == EventOutcome.FILTERED) {
+            String condition = receipt.path("filteredBy").asString();
             outcomes.add(new ConsumerOutcome(event, consumer, Kind.FILTERED, "it does not meet " + condition));
+        } else if (outcome == EventOutcome.RECORDED) {
+            outcomes.add(new ConsumerOutcome(event, consumer, Kind.RECORDED, ""));
+        } else if (timeout.isEmpty()) {
+            outcomes.add(new ConsumerOutcome(
+                    event, consumer, Kind.PENDING, "A test waits only for listeners and handlers."));
+        } else {
+            awaited.put(UUID.fromString(receipt.path("id").asString()), new Awaited(event, consumer, timeout.get()));
         }
     }
 
@@ -143,6 +148,9 @@ final class Exchange {
                         attributes.path("id").asString())
                 .rejections();
         String linked = item.path("rejection").asString();
+        if (rejections.stream().anyMatch(each -> each.isUnhandled() && linked.endsWith("/" + each.id()))) {
+            return List.of(new ConsumerOutcome(event, null, Kind.UNHANDLED, describe(item.path("violations"))));
+        }
         if (rejections.stream().noneMatch(each -> each.consumer() != null && linked.endsWith("/" + each.id()))) {
             return List.of(); // This delivery reached no consumer. The rejections are from earlier deliveries.
         }

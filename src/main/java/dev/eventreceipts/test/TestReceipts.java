@@ -1,6 +1,7 @@
 package dev.eventreceipts.test;
 
 import dev.eventreceipts.Receipt;
+import dev.eventreceipts.core.ledger.ImmutableReceipt;
 import java.time.Instant;
 import java.util.Map;
 import java.util.UUID;
@@ -26,7 +27,7 @@ public final class TestReceipts {
      * @return a receipt that is not stored in any database
      */
     public static Receipt of(String consumer, Map<String, ?> projection) {
-        return new Receipt(
+        return new ImmutableReceipt(
                 UUID.randomUUID(),
                 consumer,
                 "urn:test",

@@ -9,7 +9,7 @@ import io.cloudevents.CloudEvent;
  * in any {@code @SpringBootTest}.
  *
  * <pre>{@code
- * assertThat(webhooks.send("stripe", json)).isHandledBy("book-invoices");
+ * assertThat(webhooks.send("stripe", json)).isDeliveredTo("book-invoices");
  * }</pre>
  *
  * <p>The tester needs neither real secrets nor a web server. A listener runs in its own transaction, even in a

@@ -183,8 +183,8 @@ class ProducerPathIntegrationTests {
 
     @Test
     void testerSendsToTheOwnPath(@Autowired WebhookTester webhooks) {
-        assertThat(webhooks.from("stripe").send(newEvent())).isHandledBy("book");
-        assertThat(webhooks.from("connect").tenant("acme").send(newEvent())).isHandledBy("book");
+        assertThat(webhooks.from("stripe").send(newEvent())).isDeliveredTo("book");
+        assertThat(webhooks.from("connect").tenant("acme").send(newEvent())).isDeliveredTo("book");
     }
 
     @Test

@@ -126,7 +126,7 @@ class ConsoleBrowserTests {
         String failed = await().until(
                         () -> receiver.get("/target-failures").at("/items/0/lastFailed/0/event/id"),
                         id -> !id.isEmpty());
-        PAGES.put("consumer-waiting", "/console/consumer?id=payments%401&state=PENDING");
+        PAGES.put("consumer-waiting", "/console/consumer?id=payments%401&outcome=retrying");
         PAGES.put("event-attempts", "/console/event?source=" + Receiver.SOURCE + "&id=" + failed);
         browser = new ChromeDriver(
                 new ChromeDriverService.Builder()

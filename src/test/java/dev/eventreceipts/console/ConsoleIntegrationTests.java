@@ -462,22 +462,22 @@ class ConsoleIntegrationTests {
         deliver("parcel.sent", Receiver.newId(), Receiver.data(1, "sent"), 201);
         try (WebClient browser = browser()) {
             // a decision skips messages that changed while their page was rendered
-            await().until(() -> !receiver.get("/shop/outbox?state=failed")
+            await().until(() -> !receiver.get("/shop/outbox?outcome=failed")
                     .body()
                     .path("items")
                     .isEmpty());
             HtmlPage consumer = open(browser, "/console/consumer?target=parcels");
             assertThat(consumer.asNormalizedText()).contains("parcels", "failed", "status 422");
-            assertThat(open(browser, "/console").asNormalizedText()).contains("to parcels", "1 to decide");
-            assertThat(export(consumer.getAnchorByText("List the messages").click(), "CSV"))
+            assertThat(open(browser, "/console").asNormalizedText()).contains("to parcels", "1 failed");
+            assertThat(export(consumer.getAnchorByText("1 failed").click(), "CSV"))
                     .contains("\"parcels\",\"failed\"");
             consumer = open(browser, "/console/consumer?target=parcels");
             HtmlInput reason = consumer.getElementByName("reason");
             reason.type("a test parcel");
-            HtmlPage decided = button(consumer, "Dismiss 1 message").click();
-            assertThat(decided.asNormalizedText()).contains("No unfinished messages are left");
+            HtmlPage decided = button(consumer, "Dismiss 1 failed event").click();
+            assertThat(decided.asNormalizedText()).contains("No unfinished events are left");
             assertThat(open(browser, "/console/activity").asNormalizedText())
-                    .contains("dismissed a message: “a test parcel”", " for parcels");
+                    .contains("dismissed an event: “a test parcel”", " for parcels");
             assertActivityLeadsToPages(browser);
             assertThat(export(open(browser, "/console/activity"), "JSON lines"))
                     .contains("\"reason\":\"a test parcel\"");
@@ -749,6 +749,7 @@ class ConsoleIntegrationTests {
                 .matcher(receiver.get("/shop/console").text()
                         + receiver.get("/shop/console/chart").text())
                 .results()
+                .limit(4) // Failed attempts follow.
                 .map(number -> Integer.valueOf(number.group()))
                 .toList();
     }

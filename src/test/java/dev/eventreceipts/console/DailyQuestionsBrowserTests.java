@@ -132,7 +132,7 @@ class DailyQuestionsBrowserTests {
         inspect("search");
 
         click(By.xpath("//tr[.//span[.='failed']]//a"));
-        awaitText("h1", "Failed at billing");
+        awaitText("h1", "Failed in billing");
         assertThat(text(".timeline"))
                 .containsSubsequence("stripe sent it", "billing accepted it", "The account is closed");
         assertThat(text(".pairs")).contains("cus_Wanted", "1200");
@@ -148,7 +148,7 @@ class DailyQuestionsBrowserTests {
         begin(width);
         awaitText("#chart", "unhandled 1", "rejected 1");
         assertThat(row("stripe")).contains("events rejected", "1 unhandled type", "1 rejected");
-        assertThat(row("billing")).contains("messages failing", "1 to decide", "1 rejected");
+        assertThat(row("billing")).contains("events failing", "1 failed", "1 rejected");
         inspect("overview");
 
         click(By.linkText("stripe"));
@@ -160,9 +160,9 @@ class DailyQuestionsBrowserTests {
 
         browser.navigate().back();
         click(By.linkText("billing"));
-        awaitText("main", "Messages for billing need a decision", "Average delay", "100,000");
+        awaitText("main", "Events of billing are failing", "Average delay", "100,000");
         inspect("consumer");
-        awaitText("main", "1 message failed: status 422", "The account is closed");
+        awaitText("main", "status 422", "1 failed", "The account is closed");
     }
 
     @Test

@@ -124,7 +124,7 @@ class NightBrowserTests {
     }
 
     @Test
-    void eachOrderIsBookedOnceAfterAtMostThirteenClicks() throws IOException {
+    void eachOrderIsBookedOnceAfterAtMostTwelveClicks() throws IOException {
         sendOrders(10, "usual", 1, "orderId", 201);
         await().until(() -> bookings.size() == 10);
         sendOrders(60, "failed", 1, "orderId", 201);
@@ -132,25 +132,24 @@ class NightBrowserTests {
         sendOrders(150, "renamed", 2, "orderNumber", 422);
         sendUnhandledTypes(200);
         logIn();
-        reloadUntil("2 open incidents", "63 messages need a decision", "200 unhandled types");
+        reloadUntil("2 open incidents", "63 uncertain", "200 unhandled types");
 
-        click("Messages for billing need a decision", "See the messages");
-        click("See the messages", "60 messages may have arrived: status 500", "3 messages may have arrived: No answer");
-        assertThat(browser.findElement(By.linkText("List the messages")).getCssValue("text-decoration-line"))
+        click("Events of billing@1 are failing", "status 500", "60 uncertain", "No answer", "3 uncertain");
+        assertThat(browser.findElement(By.linkText("60 uncertain")).getCssValue("text-decoration-line"))
                 .isEqualTo("underline");
         inspect("consumer");
         sixtyMessagesAreSelectedWithOneClick();
         repaired.countDown();
         giveReason("status 500", "billing has space again");
-        click("Retry 60 messages", "Retry 60 messages?");
-        click("Retry 60 messages", "applied to 60 messages");
-        click(By.xpath("//section[contains(h2, 'No answer')]//a"), "Uncertain messages");
+        click("Retry 60 uncertain events", "Retry 60 events?");
+        click("Retry 60 events", "applied to 60 events");
+        click(By.xpath("//section[contains(.//h2, 'No answer')]//a"), "Uncertain events");
         click(By.xpath("//tr[contains(., 'slow-1')]//input"), "Retry selected");
         inspect("messages");
-        giveReason("Uncertain messages", "not in the books");
-        click("Retry selected", "2 messages may have arrived");
+        giveReason("Uncertain events", "not in the books");
+        click("Retry selected", "2 uncertain");
         giveReason("No answer", "found in the books");
-        click("Confirm 2 messages", "No unfinished messages are left");
+        click("Confirm 2 uncertain events", "No unfinished events are left");
 
         click("Overview", "1 open incident");
         click("does not accept schema version 2", "orderId may have moved to /orderNumber");
@@ -168,7 +167,7 @@ class NightBrowserTests {
                 .isEqualTo(true);
         click("Replay 150 events", "150 of 150 events accepted");
 
-        assertThat(clicks).isLessThanOrEqualTo(13);
+        assertThat(clicks).isLessThanOrEqualTo(12);
         await().atMost(Duration.ofMinutes(1)).until(() -> bookings.size() >= orders.size());
         reloadUntil("No open incidents");
         assertThat(bookings).containsExactlyInAnyOrderElementsOf(orders);
@@ -185,14 +184,14 @@ class NightBrowserTests {
 
     private void sixtyMessagesAreSelectedWithOneClick() {
         By selected = By.cssSelector("[name=message]:checked");
-        open("/consumer?id=billing@1&state=UNCERTAIN&result=status+500&limit=100", "Uncertain messages");
+        open("/consumer?id=billing@1&outcome=uncertain&result=status+500&limit=100", "Uncertain events");
         WebElement all = browser.findElement(By.xpath("//label[contains(., 'Select all')]/input"));
         all.click();
         assertThat(browser.findElements(selected)).hasSize(60);
 
         browser.findElement(selected).click();
         assertThat(all.isSelected()).as("all, after one was deselected").isFalse();
-        open("/consumer?id=billing@1", "For example: The disk is full");
+        open("/consumer?id=billing@1", "The disk is full");
     }
 
     private void producerIsToldWhatOnlyItCanRepair() {

@@ -105,7 +105,7 @@ class OperatorIntegrationTests {
                     rejection + "/replay {\"operator\": %s}",
                     replay + "/cancel {\"reason\": %s}",
                     message + "/dismiss {\"reason\": %s}",
-                    "/outbox/dismiss?state=failed {\"reason\": %s}",
+                    "/outbox/dismiss?outcome=failed {\"reason\": %s}",
                     "/replays {\"rejections\": {}, \"reason\": %s}",
                     "/replays {\"rejections\": {\"subject\": %s}}",
                     "/replays {\"events\": {\"consumer\": \"parcels@1\", \"type\": %s}}");
@@ -152,7 +152,7 @@ class OperatorIntegrationTests {
                 "events?q=",
                 "events?subject=",
                 "events?outcome=rejected&type=",
-                "consumer?id=orders-projection@1&state=FAILED&result=",
+                "consumer?id=orders-projection@1&outcome=failed&result=",
                 "types?type=",
                 "event?source=a&id=")) {
             assertThat(receiver.get("/console/" + page + "a%00b").status())
@@ -185,7 +185,7 @@ class OperatorIntegrationTests {
                 rejection + "/dismiss",
                 rejection + "/replay",
                 message + "/retry",
-                "/outbox/dismiss?state=failed",
+                "/outbox/dismiss?outcome=failed",
                 replay + "/cancel")) {
             assertThat(receiver.post(action, JSON, "{\"reason\": \"rejected\"}").status())
                     .as(action)
@@ -253,7 +253,7 @@ class OperatorIntegrationTests {
             assertThat(receiver.post("/replays", JSON, filter).status()).isEqualTo(202);
         }
         await().atMost(Duration.ofMinutes(1))
-                .until(() -> receiver.get("/outbox?state=pending")
+                .until(() -> receiver.get("/outbox?outcome=pending")
                         .body()
                         .path("items")
                         .isEmpty());
@@ -323,7 +323,7 @@ class OperatorIntegrationTests {
     private String newRejectedMessage() {
         String receipt =
                 deliver(Receiver.SOURCE, Receiver.newId(), "parcel.sent", "1").at("/receipts/0/id");
-        await().until(() -> receiver.get("/outbox/" + receipt).state().equals("failed"));
+        await().until(() -> receiver.get("/outbox/" + receipt).at("/outcome").equals("failed"));
         return "/outbox/" + receipt;
     }
 

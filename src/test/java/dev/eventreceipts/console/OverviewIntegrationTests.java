@@ -128,9 +128,12 @@ class OverviewIntegrationTests {
         shop.payInvoice("in_3");
 
         await().untilAsserted(() ->
-                assertThat(row("book-invoices")).contains("messages failing").endsWith("1 to decide"));
+                assertThat(row("book-invoices")).contains("events failing").endsWith("1 failed"));
         assertThat(text("/console/consumer?id=book-invoices", "main"))
-                .contains("Delivers to billing", "Messages for billing need a decision");
+                .contains("Delivers to billing", "Events of book-invoices are failing");
+        assertThat(text("/console/chart", ".legend .failures"))
+                .as("the overview's chart")
+                .isEqualTo("failed attempts 1");
         String chart = "/console/chart?consumer=book-invoices";
         assertThat(text(chart, ".legend")).isEqualTo("delivered 2 failed attempts 1");
         assertThat(text(chart, ".legend .failures")).isEqualTo("failed attempts 1");
@@ -160,7 +163,7 @@ class OverviewIntegrationTests {
                 .contains("evt_in_1", "evt_in_2")
                 .doesNotContain("evt_in_3");
         assertThat(openBars("consumer=book-invoices", "failed attempts"))
-                .contains("1 message failed: status 422")
+                .contains("status 422", "1 failed")
                 .doesNotContain("evt_in_1");
     }
 

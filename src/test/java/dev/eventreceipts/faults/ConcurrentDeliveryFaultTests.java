@@ -56,7 +56,7 @@ class ConcurrentDeliveryFaultTests {
                             .map(response -> response.at("/receipts/0/id"))
                             .distinct())
                     .hasSize(1);
-            assertThat(repeats(id)).isEqualTo(999);
+            assertThat(countDuplicates(id)).isEqualTo(999);
         }
     }
 
@@ -100,7 +100,7 @@ class ConcurrentDeliveryFaultTests {
 
             assertThat(lines(responses.join())).isEqualTo(Map.of(FIRST, 1L, DUPLICATE, 49L));
         }
-        assertThat(repeats(id)).isEqualTo(49);
+        assertThat(countDuplicates(id)).isEqualTo(49);
     }
 
     private List<Response> deliver(int times, String id, IntFunction<String> status) throws InterruptedException {
@@ -115,7 +115,7 @@ class ConcurrentDeliveryFaultTests {
         }
     }
 
-    private long repeats(String id) {
+    private long countDuplicates(String id) {
         return database.jdbc()
                 .sql(
                         "select r.duplicates from event_receipts_receipt r join event_receipts_event e on e.id = r.event where e.event_id = ?")

@@ -241,7 +241,7 @@ final class WebhookScenario implements AutoCloseable {
     private void finishMessages() {
         String unfinished = "select receipt from event_receipts_outbox where state <> 'confirmed'";
         await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
-            operator.post("/outbox/retry?target=forward-stripe&state=failed", JSON, REASON);
+            operator.post("/outbox/retry?target=forward-stripe&outcome=failed", JSON, REASON);
             assertThat(running.bean(JdbcTemplate.class).queryForList(unfinished))
                     .isEmpty();
         });

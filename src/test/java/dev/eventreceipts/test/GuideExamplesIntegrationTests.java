@@ -137,7 +137,7 @@ class GuideExamplesIntegrationTests {
     @Sql(statements = "create table article as select 'anvil' as id, 0 as cents")
     void olderPriceDoesNotOverwriteANewerOne() {
         assertThat(webhooks.send("catalog", priceChanged(900, "2026-01-02T00:00:00Z")))
-                .isHandledBy("prices");
+                .isDeliveredTo("prices");
         assertThat(webhooks.send("catalog", priceChanged(800, "2026-01-01T00:00:00Z")))
                 .isSupersededFor("prices");
 
@@ -151,7 +151,7 @@ class GuideExamplesIntegrationTests {
                 {"id": "evt_1", "type": "customer.subscription.updated",
                  "data": {"object": {"id": "sub_1", "status": "active"}}}""";
 
-        assertThat(webhooks.send("stripe", json)).isHandledBy("sync");
+        assertThat(webhooks.send("stripe", json)).isDeliveredTo("sync");
 
         assertThat(jdbc.queryForList("select status from subscription", String.class))
                 .containsExactly("canceled");
@@ -163,7 +163,7 @@ class GuideExamplesIntegrationTests {
                 {"id": "evt_%s", "type": "checkout.session.completed", "api_version": "%s",
                  "data": {"object": {"id": "cs_1", "object": "checkout.session"}}}""".formatted(UUID.randomUUID(), Stripe.API_VERSION);
 
-        assertThat(webhooks.send("stripe", json)).isHandledBy("fulfil");
+        assertThat(webhooks.send("stripe", json)).isDeliveredTo("fulfil");
     }
 
     @Test
@@ -173,7 +173,7 @@ class GuideExamplesIntegrationTests {
     void secretOfATenantComesFromTheDatabase() {
         String json = "{\"id\": \"evt_3\", \"type\": \"account.updated\"}";
 
-        assertThat(webhooks.from("connect").tenant("acme").send(json)).isHandledBy("accounts");
+        assertThat(webhooks.from("connect").tenant("acme").send(json)).isDeliveredTo("accounts");
     }
 
     private static CloudEvent priceChanged(int cents, String time) {

@@ -192,7 +192,7 @@ class WebhookTesterIntegrationTests {
 
     @Test
     void sendReturnsWhenTheListenersHaveCommitted() {
-        assertThat(webhooks.send("stripe", invoicePaid("cus_1", "1200"))).isHandledBy("book", "audit");
+        assertThat(webhooks.send("stripe", invoicePaid("cus_1", "1200"))).isDeliveredTo("book", "audit");
 
         assertThat(effects()).containsExactly(id);
     }
@@ -204,9 +204,9 @@ class WebhookTesterIntegrationTests {
                  "data": {"object": {"id": "%1$s", "object": "checkout.session"}}}""";
 
         assertThat(webhooks.send("stripe", json.formatted(id, "2999-01-01.next")))
-                .isRejectedByContractOf("fulfil", "Upgrade stripe-java");
+                .isRejectedBy("fulfil", "Upgrade stripe-java");
         assertThat(webhooks.send("stripe", json.formatted(id, Stripe.API_VERSION)))
-                .isHandledBy("fulfil");
+                .isDeliveredTo("fulfil");
         assertThat(effects()).containsExactly(id);
     }
 
@@ -216,7 +216,7 @@ class WebhookTesterIntegrationTests {
                 {"id": "evt_%1$s", "object": "v2.core.event", "type": "v1.billing.meter.no_meter_found",
                  "created": "2026-01-16T05:56:22.000Z", "related_object": {"id": "%1$s"}}""";
 
-        assertThat(webhooks.send("stripe", json.formatted(id))).isHandledBy("meter");
+        assertThat(webhooks.send("stripe", json.formatted(id))).isDeliveredTo("meter");
         assertThat(effects()).containsExactly(id);
     }
 
@@ -224,10 +224,10 @@ class WebhookTesterIntegrationTests {
     void listenersAndFiltersReadTheTenant() {
         String body = "CallStatus=failed&CallSid=" + id;
 
-        assertThat(webhooks.from("phones").tenant("acme").send(body)).isHandledBy("dial");
+        assertThat(webhooks.from("phones").tenant("acme").send(body)).isDeliveredTo("dial");
         assertThat(webhooks.from("phones").tenant("trial").send(body)).isFilteredBy("dial");
         assertFails(() -> assertThat(webhooks.from("phones").tenant("unknown").send(body))
-                        .isHandledBy("dial"))
+                        .isDeliveredTo("dial"))
                 .withMessageContaining("401");
         assertThat(effects()).containsExactly(id + " acme urn:webhook:phones/acme");
     }
@@ -236,13 +236,13 @@ class WebhookTesterIntegrationTests {
     void listenerGetsAWebhookWithManyValues() {
         String body = invoicePaid("cus_1", "1200, \"lines\": [" + "0,".repeat(200_000) + "0]");
 
-        assertThat(webhooks.send("stripe", body)).isHandledBy("book");
+        assertThat(webhooks.send("stripe", body)).isDeliveredTo("book");
     }
 
     @Test
     void resultIsKnownAlsoIfTheProviderGetsAnotherAnswer() {
         assertThat(webhooks.send("twilio", "SmsStatus=received&MessageSid=" + id))
-                .isHandledBy("catch-all");
+                .isDeliveredTo("catch-all");
     }
 
     @Test
@@ -251,8 +251,8 @@ class WebhookTesterIntegrationTests {
         DeliveryResult second = webhooks.send("stripe", invoicePaid("cus_1", "1200"));
 
         assertThat(second).isDuplicate();
-        assertFails(() -> assertThat(first).isDuplicate()).withMessageContaining("is handled by book");
-        assertFails(() -> assertThat(second).isHandledBy("book")).withMessageContaining("perhaps by another test");
+        assertFails(() -> assertThat(first).isDuplicate()).withMessageContaining("is delivered to book");
+        assertFails(() -> assertThat(second).isDeliveredTo("book")).withMessageContaining("perhaps by another test");
         assertThat(effects()).hasSize(1);
     }
 
@@ -261,8 +261,8 @@ class WebhookTesterIntegrationTests {
         DeliveryResult result =
                 webhooks.send("stripe", invoicePaid("cus_1", "1").replace("true", "false"));
 
-        assertThat(result).isFilteredBy("book").isHandledBy("audit");
-        assertFails(() -> assertThat(result).isHandledBy("book")).withMessageContaining("is filtered by book");
+        assertThat(result).isFilteredBy("book").isDeliveredTo("audit");
+        assertFails(() -> assertThat(result).isDeliveredTo("book")).withMessageContaining("is filtered by book");
     }
 
     @Test
@@ -270,12 +270,12 @@ class WebhookTesterIntegrationTests {
         String event = """
                 {"id": "evt_%1$s_%2$d", "type": "plan.updated", "api_version": "2025-09-30.clover",
                  "data": {"object": {"id": "%1$s", "revision": %2$d}}}""";
-        assertThat(webhooks.send("stripe", event.formatted(id, 2))).isHandledBy("plan", "plan-log");
+        assertThat(webhooks.send("stripe", event.formatted(id, 2))).isDeliveredTo("plan", "plan-log");
 
         DeliveryResult older = webhooks.send("stripe", event.formatted(id, 1));
 
-        assertThat(older).isSupersededFor("plan").isHandledBy("plan-log");
-        assertFails(() -> assertThat(older).isHandledBy("plan")).withMessageContaining("is superseded for plan");
+        assertThat(older).isSupersededFor("plan").isDeliveredTo("plan-log");
+        assertFails(() -> assertThat(older).isDeliveredTo("plan")).withMessageContaining("is superseded for plan");
         assertThat(effects()).containsExactlyInAnyOrder(id + " 2 false", id + " 1 true");
     }
 
@@ -284,20 +284,18 @@ class WebhookTesterIntegrationTests {
         DeliveryResult result =
                 webhooks.send("stripe", invoicePaid("cus_1", "\"1200\"").replace("clover", "acacia"));
 
-        assertThat(result)
-                .isRejectedByContractOf("book", "amountPaid")
-                .isRejectedByContractOf("audit", "schema-version-not-accepted");
-        assertFails(() -> assertThat(result).isHandledBy("book")).withMessageContaining("invalid-data-amountPaid");
-        assertFails(() -> assertThat(result).isRejectedByContractOf("book", "customer"));
+        assertThat(result).isRejectedBy("book", "amountPaid").isRejectedBy("audit", "schema-version-not-accepted");
+        assertFails(() -> assertThat(result).isDeliveredTo("book")).withMessageContaining("invalid-data-amountPaid");
+        assertFails(() -> assertThat(result).isRejectedBy("book", "customer"));
     }
 
     @Test
     void permanentFailureHasTheExceptionsMessage() {
         DeliveryResult result = webhooks.send("stripe", invoicePaid("unknown", "1"));
 
-        assertThat(result).hasFailedPermanentlyIn("book", "no such customer");
-        assertFails(() -> assertThat(result).isHandledBy("book"))
-                .withMessageContaining("has failed permanently in book: no such customer");
+        assertThat(result).hasFailedIn("book", "no such customer");
+        assertFails(() -> assertThat(result).isDeliveredTo("book"))
+                .withMessageContainingAll("has failed in book: ", "no such customer");
         assertThat(effects()).isEmpty();
     }
 
@@ -305,8 +303,8 @@ class WebhookTesterIntegrationTests {
     void exceptionOfAListenerIsTheCause() {
         DeliveryResult result = webhooks.send("stripe", invoicePaid("broken", "1"));
 
-        assertThat(result).hasFailedTemporarilyIn("book", IOException.class);
-        assertFails(() -> assertThat(result).isHandledBy("book"))
+        assertThat(result).isRetryingIn("book", IOException.class);
+        assertFails(() -> assertThat(result).isDeliveredTo("book"))
                 .havingCause()
                 .isInstanceOf(IOException.class)
                 .withMessage("the disk is full");
@@ -316,25 +314,26 @@ class WebhookTesterIntegrationTests {
     void unhandledTypeIsNamed() {
         DeliveryResult result =
                 webhooks.send("stripe", invoicePaid("cus_1", "1").replace(".paid", ".voided"));
+        assertThat(result).isUnhandled();
 
-        assertFails(() -> assertThat(result).isHandledBy("book"))
+        assertFails(() -> assertThat(result).isDeliveredTo("book"))
                 .withMessageContainingAll("has not reached", "invoice.voided", "type-not-in-contract");
     }
 
     @Test
     void bodyThatIsNoEventHasItsReason() {
-        assertFails(() -> assertThat(webhooks.send("stripe", "{}")).isHandledBy("book"))
+        assertFails(() -> assertThat(webhooks.send("stripe", "{}")).isDeliveredTo("book"))
                 .withMessageContaining("missing-id");
     }
 
     @Test
     void eachRequestGetsADeliveryIdAndARetryKeepsIt() {
         String body = "{\"action\": \"opened\"}";
-        assertThat(webhooks.send("github", "issues", body)).isHandledBy("triage");
+        assertThat(webhooks.send("github", "issues", body)).isDeliveredTo("triage");
 
         DeliveryResult second = webhooks.send("github", "issues", body);
 
-        assertThat(second).isHandledBy("triage");
+        assertThat(second).isDeliveredTo("triage");
         assertThat(second.redeliver()).isDuplicate();
     }
 
@@ -344,14 +343,14 @@ class WebhookTesterIntegrationTests {
                 .isThrownBy(() -> webhooks.send("github", "{}"))
                 .withMessageContaining("send(\"github\", \"<value of X-GitHub-Event>\", body)");
         assertFails(() -> assertThat(webhooks.send("shopify", "orders/paid", "{}"))
-                        .isHandledBy("pack"))
+                        .isDeliveredTo("pack"))
                 .withMessageContaining("header(\"X-Shopify-API-Version\"");
 
         assertThat(webhooks.from("shopify")
                         .type("orders/paid")
                         .header("X-Shopify-API-Version", "2026-01")
                         .send("{}"))
-                .isHandledBy("pack");
+                .isDeliveredTo("pack");
     }
 
     @Test
@@ -367,7 +366,7 @@ class WebhookTesterIntegrationTests {
                 {"NotificationRequestItem": {"pspReference": "%s", "eventCode": "CAPTURE", "success": "true"}}""";
         String body = "{\"notificationItems\": [%s, %s]}".formatted(item.formatted(id + 1), item.formatted(id + 2));
 
-        assertThat(webhooks.send("adyen", body)).isHandledBy("capture");
+        assertThat(webhooks.send("adyen", body)).isDeliveredTo("capture");
 
         assertThat(effects()).hasSize(2);
     }
@@ -377,10 +376,10 @@ class WebhookTesterIntegrationTests {
         String json = "{\"type\": \"%s\"}".formatted(id);
 
         assertThat(webhooks.send("telnyx", "{\"data\": {\"id\": \"%s\", \"event_type\": \"a\"}}".formatted(id)))
-                .isHandledBy("catch-all");
-        assertThat(webhooks.send("twilio", "SmsStatus=sent&Body=K%C3%A4se")).isHandledBy("catch-all");
-        assertThat(webhooks.send("acme", json)).isHandledBy("catch-all");
-        assertThat(webhooks.send("pubsub", json)).isHandledBy("catch-all");
+                .isDeliveredTo("catch-all");
+        assertThat(webhooks.send("twilio", "SmsStatus=sent&Body=K%C3%A4se")).isDeliveredTo("catch-all");
+        assertThat(webhooks.send("acme", json)).isDeliveredTo("catch-all");
+        assertThat(webhooks.send("pubsub", json)).isDeliveredTo("catch-all");
     }
 
     @ParameterizedTest
@@ -398,10 +397,11 @@ class WebhookTesterIntegrationTests {
                                 .getBytes(UTF_8))
                 .build();
 
-        assertThat(webhooks.send(producer, event)).isHandledBy("ship");
+        assertThat(webhooks.send(producer, event)).isDeliveredTo("ship");
         assertThat(webhooks.from(producer).structured().send(event)).isDuplicate();
         assertThat(effects()).containsExactly(id + " 100% Käse");
-        assertFails(() -> assertThat(webhooks.send(event)).isHandledBy("ship")).withMessageContaining("status 401");
+        assertFails(() -> assertThat(webhooks.send(event)).isDeliveredTo("ship"))
+                .withMessageContaining("status 401");
     }
 
     @Test
@@ -411,7 +411,7 @@ class WebhookTesterIntegrationTests {
 
         DeliveryResult result = webhooks.send("stripe", invoicePaid("cus_1", "1200"));
 
-        assertThat(result).isHandledBy("book");
+        assertThat(result).isDeliveredTo("book");
         assertThat(effects()).hasSize(2);
         assertFails(() -> assertThat(result).isDuplicate()).withMessageContaining("This test is @Transactional");
     }
@@ -427,7 +427,7 @@ class WebhookTesterIntegrationTests {
             receiver.start();
         }
 
-        assertThat(webhooks.send("stripe", invoicePaid("cus_1", "1"))).isHandledBy("book");
+        assertThat(webhooks.send("stripe", invoicePaid("cus_1", "1"))).isDeliveredTo("book");
     }
 
     private static ThrowableAssertAlternative<AssertionError> assertFails(ThrowingCallable assertion) {

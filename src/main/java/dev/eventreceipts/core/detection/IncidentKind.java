@@ -26,8 +26,8 @@ public enum IncidentKind {
     /** A producer has sent nothing for longer than its {@code expect-every}. */
     PRODUCER_SILENT(true),
 
-    /** A message is {@code failed} or {@code uncertain}, or has failed several attempts. */
-    MESSAGES_NEED_DECISION(false),
+    /** An event is failed or uncertain, or has failed several attempts. The subject is its consumer. */
+    EVENTS_FAILING(false),
 
     /** Rejections are open. */
     EVENTS_REJECTED(false),

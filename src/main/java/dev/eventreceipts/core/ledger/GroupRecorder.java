@@ -47,7 +47,6 @@ final class GroupRecorder {
     private final Instant now;
     private final ReceiptTable receipts;
     private final RejectionStore rejections;
-    private final MessageTable messages;
     private final TrafficCounter traffic;
 
     /**
@@ -63,17 +62,11 @@ final class GroupRecorder {
     private final Map<UUID, Instant> times = new HashMap<>();
 
     GroupRecorder(
-            SqlWriter writer,
-            Instant now,
-            ReceiptTable receipts,
-            RejectionStore rejections,
-            MessageTable messages,
-            TrafficCounter traffic) {
+            SqlWriter writer, Instant now, ReceiptTable receipts, RejectionStore rejections, TrafficCounter traffic) {
         this.writer = writer;
         this.now = now;
         this.receipts = receipts;
         this.rejections = rejections;
-        this.messages = messages;
         this.traffic = traffic;
     }
 
@@ -109,7 +102,7 @@ final class GroupRecorder {
         KnownReceipts known = findForReplay(events);
         Map<UUID, NewReceipt> missing = proposeForReplay(events, known);
         missing.putAll(proposeReplacements(events, known));
-        missing.values().forEach(receipt -> known.add(receipt.asRecorded(timeOf(receipt.candidate()), null)));
+        missing.values().forEach(receipt -> known.add(receipt.asRecorded(timeOf(receipt.candidate()), false)));
 
         Decisions decisions = Decisions.forReplay(known, Map.of());
         return events.stream()
@@ -195,8 +188,7 @@ final class GroupRecorder {
         for (NewReceipt receipt : proposed) {
             if (won.contains(receipt.id())) {
                 winners.put(receipt.id(), receipt.candidate());
-                String messageState = receipt.message() == null ? null : messages.initialState(receipt.message());
-                known.add(receipt.asRecorded(timeOf(receipt.candidate()), messageState));
+                known.add(receipt.asRecorded(timeOf(receipt.candidate()), receipt.message() != null));
             }
         }
     }

@@ -177,7 +177,7 @@ public class Ledger implements AutoCloseable {
     }
 
     private GroupRecorder newRecorder(SqlWriter writer) {
-        return new GroupRecorder(writer, clock.instant(), receipts, rejections, messages, traffic);
+        return new GroupRecorder(writer, clock.instant(), receipts, rejections, traffic);
     }
 
     /** Omits messages whose data has been removed, because they would fail and block their ordering keys. */

@@ -15,6 +15,15 @@ import java.util.UUID;
 public interface MessageTable {
 
     /**
+     * The name of the {@link EventOutcome} of the message {@code m}. It is a constant, so that an annotation can use
+     * it.
+     */
+    String OUTCOME_SQL = """
+            case when m.state = 'confirmed' then 'delivered'
+                when m.state not in ('waiting', 'pending', 'sending') then m.state
+                when m.failed_at is null then 'pending' else 'retrying' end""";
+
+    /**
      * A message about a receipt, for the target that the consumer's contract names.
      *
      * @param arrivedAt when the event was first delivered
@@ -33,15 +42,14 @@ public interface MessageTable {
     /** The rows that the claim inserts for messages in the order of their arrival. Their keys are the receipts' ids. */
     Rows<?> toRows(List<NewMessage> messages);
 
-    /** The state in which the claim inserts a message, as responses show it. */
-    String initialState(NewMessage message);
-
     /** Inserts the messages that do not exist yet, in the caller's transaction. They become due in the given order. */
     void addInOrder(List<NewMessage> messages);
 
-    /** A subquery for the state of the message about the receipt whose id is in this column; null without a message. */
-    String stateSql(String receiptIdColumn);
+    /**
+     * A subquery for the outcome of the message about the receipt whose id is in this column; null without a message.
+     */
+    String outcomeSql(String receiptIdColumn);
 
-    /** Like {@link #stateSql}, for whether the message still needs its receipt and its event. */
+    /** Like {@link #outcomeSql}, for whether the message still needs its receipt and its event. */
     String needsReceiptSql(String receiptIdColumn);
 }

@@ -81,9 +81,9 @@ record NewReceipt(
     /**
      * The receipt as the database has it after the claim has won.
      *
-     * @param messageState null if no outbox message was inserted with it
+     * @param hasMessage whether an outbox message was inserted with it
      */
-    KnownReceipt asRecorded(Instant now, @Nullable String messageState) {
+    KnownReceipt asRecorded(Instant now, boolean hasMessage) {
         ValidEvent event = candidate.event();
         ReceiptView view = new ReceiptView(
                 id,
@@ -96,7 +96,7 @@ record NewReceipt(
                 verdict.filteredBy(),
                 producer,
                 event.summary(),
-                messageState,
+                hasMessage ? EventOutcome.PENDING : EventOutcome.ofReceipt(null, verdict.filteredBy()),
                 candidate.arrivedAt(),
                 now,
                 0,

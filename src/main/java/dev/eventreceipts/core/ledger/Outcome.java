@@ -91,7 +91,7 @@ public record Outcome(EventSummary event, List<Entry> receipts, List<RejectionDe
     /** The consumers for which this delivery has inserted an outbox message. */
     Stream<String> consumersWithNewMessage() {
         return receipts.stream()
-                .filter(entry -> !entry.duplicate() && entry.receipt().messageState() != null)
+                .filter(entry -> !entry.duplicate() && entry.receipt().outcome().hasMessage())
                 .map(entry -> entry.receipt().consumer());
     }
 

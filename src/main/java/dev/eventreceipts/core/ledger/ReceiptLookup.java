@@ -20,7 +20,7 @@ import org.springframework.stereotype.Component;
 public class ReceiptLookup {
 
     private static final String SELECT_RANGE = """
-            select %s, cast(null as varchar) as message_state
+            select %s, cast(null as varchar) as message_outcome
             from %s.event_receipts_receipt r join %s e on e.id = r.event
             where r.id between ? and ? and r.filtered_by is null""";
 
@@ -51,7 +51,7 @@ public class ReceiptLookup {
     }
 
     private static Receipt toReceipt(ReceiptView view) {
-        return new Receipt(
+        return new ImmutableReceipt(
                 view.id(),
                 view.consumer(),
                 Objects.requireNonNull(view.event().source()),

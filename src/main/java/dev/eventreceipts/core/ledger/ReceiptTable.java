@@ -34,7 +34,7 @@ import org.springframework.stereotype.Component;
 @Component
 class ReceiptTable {
 
-    /** What {@link #readView} reads of a receipt {@code r} and its event {@code e}, except {@code message_state}. */
+    /** What {@link #readView} reads of a receipt {@code r} and its event {@code e}, except {@code message_outcome}. */
     static final String VIEW_COLUMNS = """
             r.id, r.consumer, r.schema_version, r.result_version, r.projection, r.adaptations, r.filtered_by, r.recorded_at,
             r.duplicates, r.last_duplicate_at, r.input_differed, e.source, e.event_id, e.type, e.subject, e.producer, coalesce(e.arrived_at, e.received_at) as arrived_at, e.schema_version as named_version""";
@@ -54,10 +54,10 @@ class ReceiptTable {
         this.messages = messages;
         this.selectByIds =
                 """
-                select %s, r.event, r.fingerprint, r.projection_removed, e.data_removed, e.extensions, %s as message_state,
+                select %s, r.event, r.fingerprint, r.projection_removed, e.data_removed, e.extensions, %s as message_outcome,
                        e.request is not null as has_request
                 from event_receipts_receipt r join %s e on e.id = r.event
-                where r.id = any(?)""".formatted(VIEW_COLUMNS, messages.stateSql("r.id"), dialect.tableForJoin(EVENTS, "r.event"));
+                where r.id = any(?)""".formatted(VIEW_COLUMNS, messages.outcomeSql("r.id"), dialect.tableForJoin(EVENTS, "r.event"));
     }
 
     /**
@@ -294,7 +294,7 @@ class ReceiptTable {
                 row.getString("filtered_by"),
                 row.getString("producer"),
                 event,
-                row.getString("message_state"),
+                EventOutcome.ofReceipt(row.getString("message_outcome"), row.getString("filtered_by")),
                 SqlValues.readInstant(row, "arrived_at"),
                 SqlValues.readInstant(row, "recorded_at"),
                 row.getLong("duplicates"),

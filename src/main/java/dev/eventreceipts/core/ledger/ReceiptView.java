@@ -5,7 +5,6 @@ import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.annotation.JsonRawValue;
-import dev.eventreceipts.core.cloudevent.DeliveryState;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.support.web.Links;
 import io.swagger.v3.oas.annotations.media.Schema;
@@ -19,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  * @param inputSchemaVersion the contract's integer for the version of the data; 0 if it has none
  * @param inputSchemaVersionName the producer's name for that version; null if the version was not given as text
  * @param projection the values that the consumer read, a JSON object
- * @param applied the defaults and adapters that the projection contains, a JSON object; null where there are none
+ * @param adaptations the defaults and adapters that the projection contains, a JSON object; null where there are none
  * @param filteredBy the condition of the contract's {@code when} that the event did not meet; null if it met all. A
  *     filtered event has an empty projection and no message
  * @param producer who delivered the event first; null where no producers are configured
- * @param messageState the state of the outbox message; null if the contract names no target
+ * @param outcome what has become of the event
  * @param receivedAt when the event was first delivered, if that was before it was recorded, as in a replay
- * @param repeats how many duplicates have been delivered
+ * @param duplicates how many duplicates have been delivered
  * @param inputDiffered whether a duplicate was equal in what the consumer reads and differed elsewhere
  */
 @Schema(name = "Receipt")
@@ -33,20 +32,19 @@ import org.jspecify.annotations.Nullable;
     "id",
     "consumer",
     "key",
-    "state",
+    "outcome",
     "inputSchemaVersion",
     "inputSchemaVersionName",
     "resultVersion",
     "projection",
-    "applied",
+    "adaptations",
     "filteredBy",
     "producer",
     "event",
-    "messageState",
     "receivedAt",
     "recordedAt",
-    "repeats",
-    "lastRepeatedAt",
+    "duplicates",
+    "lastDuplicateAt",
     "inputDiffered",
     "href"
 })
@@ -59,17 +57,17 @@ public record ReceiptView(
         @JsonRawValue String projection,
 
         @JsonRawValue @JsonInclude(Include.NON_NULL) @Nullable
-        String applied,
+        String adaptations,
 
         @JsonInclude(Include.NON_NULL) @Nullable String filteredBy,
 
         @JsonInclude(Include.NON_NULL) @Nullable String producer,
         EventSummary event,
-        @JsonInclude(Include.NON_NULL) @Nullable String messageState,
+        EventOutcome outcome,
         @JsonInclude(Include.NON_NULL) @Nullable Instant receivedAt,
         Instant recordedAt,
-        long repeats,
-        @Nullable Instant lastRepeatedAt,
+        long duplicates,
+        @Nullable Instant lastDuplicateAt,
         boolean inputDiffered) {
 
     public ReceiptView {
@@ -80,11 +78,6 @@ public record ReceiptView(
     @JsonProperty
     public String key() {
         return consumer + ":" + event.source() + ":" + event.id();
-    }
-
-    @JsonProperty
-    public DeliveryState state() {
-        return DeliveryState.EFFECT_RECORDED;
     }
 
     @JsonProperty
@@ -101,14 +94,14 @@ public record ReceiptView(
                 inputSchemaVersionName,
                 resultVersion,
                 projection,
-                applied,
+                adaptations,
                 filteredBy,
                 producer,
                 event,
-                messageState,
+                outcome,
                 receivedAt,
                 recordedAt,
-                repeats + more,
+                duplicates + more,
                 now,
                 inputDiffered || differed);
     }

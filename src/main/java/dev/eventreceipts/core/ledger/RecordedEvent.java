@@ -1,9 +1,6 @@
 package dev.eventreceipts.core.ledger;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonPropertyOrder;
-import com.fasterxml.jackson.annotation.JsonRawValue;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.StrictJson;
@@ -34,19 +31,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
 
-/**
- * An event as received, stored once for all consumers that recorded exactly this content. As JSON, its members are
- * named as in the CloudEvents JSON format.
- */
+/** An event as received, stored once for all consumers that recorded exactly this content. */
 @Entity
 @Immutable
 @Table(name = "event_receipts_event")
-@JsonInclude(JsonInclude.Include.NON_NULL)
-@JsonPropertyOrder({
-    "source", "id", "type", "subject", "time",
-    "dataschema", "datacontenttype", "extensions", "schemaVersion", "data",
-    "data_base64", "dataRemoved", "receivedAt"
-})
 public class RecordedEvent implements Sized {
 
     /** Not for parsing: producers could make the names of members collide in its symbol table. */
@@ -139,52 +127,41 @@ public class RecordedEvent implements Sized {
         return id;
     }
 
-    @JsonProperty
     public String source() {
         return source;
     }
 
-    @JsonProperty("id")
     public String eventId() {
         return eventId;
     }
 
-    @JsonProperty
     public String type() {
         return type;
     }
 
-    @JsonProperty
     public @Nullable String subject() {
         return subject;
     }
 
     /** RFC 3339, as the producer wrote it. */
-    @JsonProperty
     public @Nullable String time() {
         return time;
     }
 
-    @JsonProperty
     public @Nullable String dataschema() {
         return dataschema;
     }
 
-    @JsonProperty
     public @Nullable String datacontenttype() {
         return datacontenttype;
     }
 
     /** A JSON object. */
-    @JsonProperty
-    @JsonRawValue
     public String extensions() {
         return extensions == null ? "{}" : extensions;
     }
 
     /** The schema version that the event names, an integer or a string; null if it names none. */
-    @JsonProperty
-    @JsonRawValue
     public @Nullable String schemaVersion() {
         return schemaVersion;
     }
@@ -204,17 +181,25 @@ public class RecordedEvent implements Sized {
         return content.request();
     }
 
-    @JsonProperty("data")
-    @JsonRawValue
-    @Nullable
-    String jsonData() {
-        byte[] data = dataIsJson ? loadedData() : null;
-        return data == null ? null : new String(data, StandardCharsets.UTF_8);
-    }
-
-    @JsonProperty("data_base64")
-    byte @Nullable [] binaryData() {
-        return dataIsJson ? null : loadedData();
+    /** The event as responses show it. It has the data only if that was loaded. */
+    @JsonValue
+    public EventView view() {
+        byte[] data = loadedData();
+        String json = dataIsJson && data != null ? new String(data, StandardCharsets.UTF_8) : null;
+        return new EventView(
+                source,
+                eventId,
+                type,
+                subject,
+                time,
+                dataschema,
+                datacontenttype,
+                extensions(),
+                schemaVersion,
+                json,
+                dataIsJson ? null : data,
+                dataRemoved,
+                arrivedAt());
     }
 
     private byte @Nullable [] loadedData() {
@@ -222,8 +207,6 @@ public class RecordedEvent implements Sized {
     }
 
     /** Whether retention or an erasure has removed the data, the subject and the extensions. */
-    @JsonProperty
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
     public boolean dataRemoved() {
         return dataRemoved;
     }
@@ -244,7 +227,6 @@ public class RecordedEvent implements Sized {
     }
 
     /** When the event was first delivered, even if it was rejected then. */
-    @JsonProperty("receivedAt")
     public Instant arrivedAt() {
         return arrivedAt == null ? receivedAt : arrivedAt;
     }

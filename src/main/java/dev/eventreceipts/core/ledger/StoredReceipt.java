@@ -2,7 +2,6 @@ package dev.eventreceipts.core.ledger;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.eventreceipts.support.web.Sized;
-import io.swagger.v3.oas.annotations.media.Schema;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 @Entity
 @Immutable
 @Table(name = "event_receipts_receipt")
-@Schema(name = "Receipt")
 public class StoredReceipt implements Sized {
 
     @Id
@@ -47,14 +45,10 @@ public class StoredReceipt implements Sized {
     private boolean projectionRemoved;
 
     /**
-     * The state of the message. It begins with {@code retrying-} while the message is on its way after a failed
-     * attempt. This is the ledger's only SQL on a table of the outbox: an annotation cannot ask
-     * {@link MessageTable#stateSql}.
+     * The outcome of the message. An annotation cannot ask {@link MessageTable#outcomeSql}, so this names the table.
      */
-    @Formula("""
-            (select case when m.failed_at is not null and m.state in ('waiting', 'pending', 'sending')
-                then 'retrying-' || m.state else m.state end from event_receipts_outbox m where m.receipt = id)""")
-    private @Nullable String messageProgress;
+    @Formula("(select " + MessageTable.OUTCOME_SQL + " from event_receipts_outbox m where m.receipt = id)")
+    private @Nullable String messageOutcome;
 
     @SuppressWarnings("NullAway.Init")
     protected StoredReceipt() {}
@@ -73,7 +67,7 @@ public class StoredReceipt implements Sized {
                 filteredBy,
                 event.producer(),
                 event.summary(),
-                messageProgress == null ? null : messageProgress.replace("retrying-", ""),
+                outcome(),
                 event.arrivedAt(),
                 recordedAt,
                 duplicates,
@@ -132,8 +126,8 @@ public class StoredReceipt implements Sized {
         return event.producer();
     }
 
-    public @Nullable String messageProgress() {
-        return messageProgress;
+    public EventOutcome outcome() {
+        return EventOutcome.ofReceipt(messageOutcome, filteredBy);
     }
 
     public Instant recordedAt() {

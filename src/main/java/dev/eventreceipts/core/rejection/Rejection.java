@@ -1,17 +1,10 @@
 package dev.eventreceipts.core.rejection;
 
-import com.fasterxml.jackson.annotation.JsonAutoDetect;
-import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonPropertyOrder;
-import com.fasterxml.jackson.annotation.JsonRawValue;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Header;
 import dev.eventreceipts.core.cloudevent.Reason;
-import dev.eventreceipts.core.cloudevent.StrictJson;
 import dev.eventreceipts.core.cloudevent.WebhookContext;
 import dev.eventreceipts.support.web.Conditions;
 import dev.eventreceipts.support.web.Links;
@@ -48,25 +41,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Entity
 @Immutable
 @Table(name = "event_receipts_rejection")
-@JsonInclude(JsonInclude.Include.NON_NULL)
-@JsonPropertyOrder({
-    "id", "state", "reason", "consumer", "event", "violations",
-    "producer", "firstSeenAt", "lastSeenAt", "count", "resolution", "closedAt",
-    "receipts", "tries", "lastTriedAt", "lastTryReason", "href", "input"
-})
-@JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.ANY)
-@JsonIgnoreProperties({
-    "size",
-    "source",
-    "eventId",
-    "type",
-    "subject",
-    "schemaVersion",
-    "cause",
-    "sourceHash",
-    "offeredTo"
-})
-@SuppressWarnings("UnusedVariable") // Jackson and queries read the fields
+@SuppressWarnings("UnusedVariable") // Queries read the fields.
 public class Rejection implements Sized {
 
     @Id
@@ -137,14 +112,6 @@ public class Rejection implements Sized {
         }
     }
 
-    /** The input as JSON: the body as text where it is UTF-8, else in Base64. */
-    @JsonInclude(JsonInclude.Include.NON_NULL)
-    record InputView(
-            List<Header> headers,
-            @Nullable WebhookContext webhook,
-            @Nullable String body,
-            byte @Nullable [] bodyBase64) {}
-
     @SuppressWarnings("NullAway.Init")
     protected Rejection() {}
 
@@ -179,14 +146,11 @@ public class Rejection implements Sized {
         return consumer;
     }
 
-    @JsonProperty
     public EventSummary event() {
         return new EventSummary(source, eventId, type, subject);
     }
 
     /** All violations, a JSON array. */
-    @JsonProperty
-    @JsonRawValue
     public String violations() {
         return violations;
     }
@@ -219,7 +183,6 @@ public class Rejection implements Sized {
     }
 
     /** Whether it is open only because its type was {@linkplain UnhandledTypes unhandled} when it arrived. */
-    @JsonIgnore
     public boolean isUnhandled() {
         return unhandled && resolution == Resolution.OPEN;
     }
@@ -227,12 +190,6 @@ public class Rejection implements Sized {
     /** The receipts that resolved it. */
     public List<UUID> receipts() {
         return receipts == null ? List.of() : List.of(receipts);
-    }
-
-    @JsonProperty("receipts")
-    @JsonInclude(JsonInclude.Include.NON_EMPTY)
-    List<String> receiptLinks() {
-        return receipts().stream().map(each -> Links.to("/receipts/" + each)).toList();
     }
 
     public @Nullable Instant lastTriedAt() {
@@ -243,7 +200,6 @@ public class Rejection implements Sized {
         return lastTryReason;
     }
 
-    @JsonProperty
     public String href() {
         return Links.to("/rejections/" + id);
     }
@@ -260,7 +216,6 @@ public class Rejection implements Sized {
     }
 
     /** Whether the input was one valid event when it was rejected. */
-    @JsonIgnore
     public boolean isValidEvent() {
         return consumer != null || Reason.fromCode(reason) == Reason.TYPE_NOT_IN_CONTRACT;
     }
@@ -283,15 +238,28 @@ public class Rejection implements Sized {
         return List.of(offeredTo);
     }
 
-    @JsonProperty("input")
-    @Nullable
-    InputView loadedInput() {
-        if (!Hibernate.isInitialized(input)) {
-            return null;
-        }
-        Delivery delivery = delivery().withRequest(null);
-        String text = StrictJson.decodeUtf8(delivery.body());
-        WebhookContext webhook = delivery.webhook().equals(WebhookContext.NONE) ? null : delivery.webhook();
-        return new InputView(delivery.headers(), webhook, text, text == null ? delivery.body() : null);
+    /** The rejection as responses show it. It has the input only if that was loaded. */
+    @JsonValue
+    public RejectionView view() {
+        return new RejectionView(
+                id,
+                isUnhandled() ? "unhandled" : "rejected",
+                state,
+                reason,
+                consumer,
+                event(),
+                violations,
+                producer,
+                firstSeenAt,
+                lastSeenAt,
+                count,
+                resolution,
+                closedAt,
+                receipts().stream().map(each -> Links.to("/receipts/" + each)).toList(),
+                tries,
+                lastTriedAt,
+                lastTryReason,
+                href(),
+                Hibernate.isInitialized(input) ? RejectionView.Input.of(delivery()) : null);
     }
 }

@@ -105,10 +105,14 @@ public record Incident(
 
     /** Whether its subject is a target. */
     @JsonIgnore
+    public boolean isAboutTarget() {
+        return kind == IncidentKind.CONSUMER_STALLED || kind == IncidentKind.TARGET_UNREACHABLE;
+    }
+
+    /** Whether it is about events that are recorded, but not delivered. */
+    @JsonIgnore
     public boolean isAboutMessages() {
-        return kind == IncidentKind.CONSUMER_STALLED
-                || kind == IncidentKind.TARGET_UNREACHABLE
-                || kind == IncidentKind.MESSAGES_NEED_DECISION;
+        return isAboutTarget() || kind == IncidentKind.EVENTS_FAILING;
     }
 
     Key key() {

@@ -134,15 +134,16 @@ class SeverityRule {
 
         private List<Failure> findFailuresOf(ConsumerContract consumer) {
             List<RejectionCause> causes = selectCauses(cause -> isMeantFor(consumer, cause));
-            Optional<Incident> ofMessages = findOfTarget(consumer, IncidentKind.TARGET_UNREACHABLE)
-                    .or(() -> findOfTarget(consumer, IncidentKind.MESSAGES_NEED_DECISION));
+            String target = Objects.toString(consumer.deliverTo(), "");
+            Optional<Incident> ofMessages = findOpen(IncidentKind.TARGET_UNREACHABLE, target)
+                    .or(() -> findOpen(IncidentKind.EVENTS_FAILING, consumer.id()));
             if (causes.isEmpty() && ofMessages.isEmpty()) {
                 return List.of();
             }
             Instant lastSuccess = findLastSuccess(consumer);
             List<Failure> failures = findRejections(causes, lastSuccess);
             ofMessages.ifPresent(incident -> messages.findFailuresAfter(
-                            consumer.id(), incident.subject(), lastSuccess, FAILURES_IN_A_ROW)
+                            consumer.id(), target, lastSuccess, FAILURES_IN_A_ROW)
                     .forEach((id, at) -> failures.add(new Failure(Ids.lowest(id), at, incident))));
             return failures;
         }
@@ -178,8 +179,8 @@ class SeverityRule {
                             period.consumer().equals(consumer.id()) && period.subscribesTo(type, cause.producer()));
         }
 
-        private Optional<Incident> findOfTarget(ConsumerContract consumer, IncidentKind kind) {
-            var key = new Incident.Key(kind, Objects.toString(consumer.deliverTo(), ""), "");
+        private Optional<Incident> findOpen(IncidentKind kind, String subject) {
+            var key = new Incident.Key(kind, subject, "");
             return open.stream().filter(each -> each.key().equals(key)).findFirst();
         }
 

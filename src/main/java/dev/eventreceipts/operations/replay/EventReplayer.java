@@ -10,6 +10,7 @@ import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.Candidate;
+import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.ledger.Ledger;
 import dev.eventreceipts.core.ledger.Outcome;
 import dev.eventreceipts.core.ledger.ReceiptView;
@@ -111,8 +112,7 @@ class EventReplayer {
         private boolean lacksMessage() {
             boolean hasTarget =
                     event.verdicts().get(0) instanceof Verdict.Accepted accepted && accepted.deliverTo() != null;
-            return hasTarget
-                    && receipts().anyMatch(receipt -> receipt.filteredBy() == null && receipt.messageState() == null);
+            return hasTarget && receipts().anyMatch(receipt -> receipt.outcome() == EventOutcome.RECORDED);
         }
 
         private Stream<ReceiptView> receipts() {

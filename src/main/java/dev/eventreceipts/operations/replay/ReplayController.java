@@ -1,6 +1,6 @@
 package dev.eventreceipts.operations.replay;
 
-import dev.eventreceipts.core.rejection.Rejection;
+import dev.eventreceipts.core.rejection.RejectionView;
 import dev.eventreceipts.inbound.delivery.DeliveryResponses;
 import dev.eventreceipts.operations.replay.Selection.EventFilter;
 import dev.eventreceipts.operations.search.RejectionFilter;
@@ -46,7 +46,7 @@ class ReplayController {
 
     @Operation(summary = "Processes the stored input of a rejection again; the response is the same as to a delivery")
     @PostMapping("/rejections/{id}/replay")
-    ResponseEntity<Object> replay(
+    ResponseEntity<Object> replayRejection(
             @PathVariable UUID id, @RequestBody(required = false) @Nullable ActionRequest request) {
         ResponseEntity<Object> response = DeliveryResponses.respond(
                         replayer.replay(id, operator(request), reason(request)))
@@ -64,8 +64,8 @@ class ReplayController {
 
     @Operation(summary = "Closes a rejection without recording its event; requires a reason")
     @PostMapping("/rejections/{id}/dismiss")
-    Rejection dismiss(@PathVariable UUID id, @RequestBody ActionRequest request) {
-        return dismissals.dismiss(id, operator(request), requireReason(request));
+    RejectionView dismissRejection(@PathVariable UUID id, @RequestBody ActionRequest request) {
+        return dismissals.dismiss(id, operator(request), requireReason(request)).view();
     }
 
     @Operation(summary = "Records a provider's webhook that is an identity conflict under a new id; requires a reason")
@@ -99,7 +99,7 @@ class ReplayController {
     @Operation(
             summary = "Replays a consumer's unprocessed events, or many rejections, in the background; or counts them")
     @PostMapping("/replays")
-    ResponseEntity<Object> start(@RequestBody ReplayRequest request) {
+    ResponseEntity<Object> startReplay(@RequestBody ReplayRequest request) {
         Selection selection = new Selection(request.rejections, request.events);
         int rate = request.rate == null ? ReplayJobs.DEFAULT_RATE : request.rate;
         ProblemType.INVALID_PARAMETER.throwIf(rate < 1 || rate > Job.MAX_RATE, "rate must be from 1 to 10,000.");
@@ -112,31 +112,31 @@ class ReplayController {
 
     @Operation(summary = "The latest fifty replays, newest first")
     @GetMapping("/replays")
-    Page<ReplayJob> latest() {
+    Page<ReplayJob> listReplays() {
         return new Page<>(replays.findLatest(), null);
     }
 
     @Operation(summary = "A replay and its progress")
     @GetMapping("/replays/{id}")
-    ReplayJob find(@PathVariable UUID id) {
+    ReplayJob getReplay(@PathVariable UUID id) {
         return replays.find(id).orElseThrow(() -> ProblemException.notFound("replay"));
     }
 
     @Operation(summary = "Pauses a replay after its current step")
     @PostMapping("/replays/{id}/pause")
-    ReplayJob pause(@PathVariable UUID id, @RequestBody(required = false) @Nullable ActionRequest request) {
+    ReplayJob pauseReplay(@PathVariable UUID id, @RequestBody(required = false) @Nullable ActionRequest request) {
         return replays.changeState(id, State.PAUSED, operator(request), reason(request));
     }
 
     @Operation(summary = "Resumes a paused replay")
     @PostMapping("/replays/{id}/resume")
-    ReplayJob resume(@PathVariable UUID id, @RequestBody(required = false) @Nullable ActionRequest request) {
+    ReplayJob resumeReplay(@PathVariable UUID id, @RequestBody(required = false) @Nullable ActionRequest request) {
         return replays.changeState(id, State.RUNNING, operator(request), reason(request));
     }
 
     @Operation(summary = "Cancels a replay after its current step")
     @PostMapping("/replays/{id}/cancel")
-    ReplayJob cancel(@PathVariable UUID id, @RequestBody(required = false) @Nullable ActionRequest request) {
+    ReplayJob cancelReplay(@PathVariable UUID id, @RequestBody(required = false) @Nullable ActionRequest request) {
         return replays.changeState(id, State.CANCELLED, operator(request), reason(request));
     }
 

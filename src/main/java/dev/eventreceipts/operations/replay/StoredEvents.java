@@ -232,7 +232,7 @@ class StoredEvents {
             Root<StoredReceipt> receipt = receipts.from(StoredReceipt.class);
             Predicate isProcessed = consumer.deliverTo() == null
                     ? receipt.get("filteredBy").isNull()
-                    : receipt.get("messageProgress").isNotNull();
+                    : receipt.get("messageOutcome").isNotNull();
             receipts.select(criteria.count(receipt))
                     .where(
                             criteria.equal(receipt.get("recordedAt"), event.get("receivedAt")),

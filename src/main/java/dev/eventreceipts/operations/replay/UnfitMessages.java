@@ -2,6 +2,7 @@ package dev.eventreceipts.operations.replay;
 
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Verdict;
+import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.Revision;
@@ -9,7 +10,6 @@ import dev.eventreceipts.outbound.outbox.MessageDecisions;
 import dev.eventreceipts.outbound.outbox.MessageDecisions.Command;
 import dev.eventreceipts.outbound.outbox.MessageDecisions.Decision;
 import dev.eventreceipts.outbound.outbox.MessageSearch;
-import dev.eventreceipts.outbound.outbox.MessageState;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.sender.Handler;
 import dev.eventreceipts.support.database.DatabaseClock;
@@ -73,7 +73,7 @@ class UnfitMessages {
         }
         String reason = "the events fit the listener %s again".formatted(declared.id());
         int retried = decisions.decide(
-                fitting, new Command(Decision.RETRY, List.of(MessageState.FAILED), now, Revision.DEPLOYMENT, reason));
+                fitting, new Command(Decision.RETRY, List.of(EventOutcome.FAILED), now, Revision.DEPLOYMENT, reason));
         if (retried > 0) {
             log.info("{} failed message(s) are retried, because {}", retried, reason);
         }

@@ -67,19 +67,19 @@ class ErasureController {
         if (request.reason == null || request.reason.isBlank()) {
             throw new ProblemException(ProblemType.INVALID_PARAMETER, "reason is required.");
         }
-        ErasureView started = findErasure(erasures.start(scope, Operators.actingAs(request.operator), request.reason));
+        ErasureView started = getErasure(erasures.start(scope, Operators.actingAs(request.operator), request.reason));
         return ResponseEntity.accepted().location(URI.create(started.href)).body(started);
     }
 
     @Operation(summary = "The latest fifty erasures, newest first")
     @GetMapping("/erasures")
-    Page<ErasureView> latestErasures() {
+    Page<ErasureView> listErasures() {
         return new Page<>(erasures.findLatest().stream().map(ErasureView::new).toList(), null);
     }
 
     @Operation(summary = "An erasure and its progress")
     @GetMapping("/erasures/{id}")
-    ErasureView findErasure(@PathVariable UUID id) {
+    ErasureView getErasure(@PathVariable UUID id) {
         return new ErasureView(erasures.find(id).orElseThrow(() -> ProblemException.notFound("erasure")));
     }
 

@@ -1,8 +1,8 @@
 package dev.eventreceipts.operations.search;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.eventreceipts.core.cloudevent.EventSummary;
+import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.Resolution;
@@ -23,8 +23,7 @@ public record EventRow(
     public static EventRow of(StoredReceipt receipt) {
         var position = new Position(receipt.recordedAt(), receipt.id());
         EventSummary event = receipt.event().summary();
-        return new EventRow(
-                position, event, receipt.producer(), receipt.consumer(), EventOutcome.of(receipt), receipt, null);
+        return new EventRow(position, event, receipt.producer(), receipt.consumer(), receipt.outcome(), receipt, null);
     }
 
     /** Whether this is a rejection that has been resolved or dismissed. */
@@ -32,11 +31,11 @@ public record EventRow(
         return rejection != null && rejection.resolution() != Resolution.OPEN;
     }
 
-    /** In an export, a row has the members of its receipt or its rejection, and the outcome. */
-    record Exported(EventOutcome outcome, @JsonUnwrapped Object details) {}
-
+    /** In an export, a row is its receipt or its rejection. */
     @JsonValue
-    Exported toExported() {
-        return new Exported(outcome, receipt != null ? receipt.view() : Objects.requireNonNull(rejection));
+    Object toExported() {
+        return receipt != null
+                ? receipt.view()
+                : Objects.requireNonNull(rejection).view();
     }
 }

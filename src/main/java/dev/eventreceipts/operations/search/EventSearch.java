@@ -1,5 +1,6 @@
 package dev.eventreceipts.operations.search;
 
+import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.Resolution;
 import dev.eventreceipts.support.web.Conditions;

@@ -4,12 +4,15 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.eventreceipts.core.cloudevent.CloudEventWriter;
+import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.ledger.EventView;
 import dev.eventreceipts.core.ledger.ReceiptView;
 import dev.eventreceipts.core.ledger.Receipts;
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.rejection.Rejection;
+import dev.eventreceipts.core.rejection.RejectionView;
 import dev.eventreceipts.core.rejection.Rejections;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.support.web.Page;
@@ -21,6 +24,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
+import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.ThrowingConsumer;
@@ -66,28 +70,40 @@ class QueryController {
 
     /** Receipts, newest first. */
     @GetMapping("/receipts")
-    Page<StoredReceipt> listReceipts(ReceiptFilter filter, Paging paging) {
-        return search.find(filter, paging);
+    Page<ReceiptView> listReceipts(ReceiptFilter filter, Paging paging) {
+        return search.find(filter, paging).map(StoredReceipt::view);
     }
 
     /** A receipt with its event as received. */
     @GetMapping("/receipts/{id}")
-    Details getReceipt(@PathVariable UUID id) {
+    ReceiptDetails getReceipt(@PathVariable UUID id) {
         StoredReceipt receipt = receipts.findById(id).orElseThrow(() -> ProblemException.notFound("receipt"));
-        return new Details(receipt.view(), receipt.event());
+        return new ReceiptDetails(receipt.view(), receipt.event().view());
     }
 
-    record Details(
-            @JsonUnwrapped @JsonIgnoreProperties("event") ReceiptView receipt, RecordedEvent event) {}
+    record ReceiptDetails(
+            @JsonUnwrapped @JsonIgnoreProperties("event") ReceiptView receipt, EventView event) {}
 
     /**
      * Everything about one event: its contents, receipts and latest rejections, oldest first. With {@code Accept:
      * application/cloudevents+json}, the event as it was first recorded.
      */
     @GetMapping("/events")
-    EventHistories.History getEvent(@RequestParam String source, @RequestParam String id) {
-        return histories.find(source, id);
+    EventHistory getEvent(@RequestParam String source, @RequestParam String id) {
+        EventHistories.History history = histories.find(source, id);
+        return new EventHistory(
+                history.event(),
+                history.events().stream().map(RecordedEvent::view).toList(),
+                history.receipts().stream().map(StoredReceipt::view).toList(),
+                history.rejections().stream().map(Rejection::view).toList());
     }
+
+    /**
+     * @param events the recorded contents; more than one only if consumers have recorded different ones
+     * @param rejections only the latest 200
+     */
+    record EventHistory(
+            EventSummary event, List<EventView> events, List<ReceiptView> receipts, List<RejectionView> rejections) {}
 
     @Hidden
     @GetMapping(path = "/events", produces = CloudEventWriter.MEDIA_TYPE)
@@ -138,14 +154,17 @@ class QueryController {
 
     /** Rejections, newest first. */
     @GetMapping("/rejections")
-    Page<Rejection> listRejections(RejectionFilter filter, Paging paging) {
-        return rejectionSearch.find(filter, paging);
+    Page<RejectionView> listRejections(RejectionFilter filter, Paging paging) {
+        return rejectionSearch.find(filter, paging).map(Rejection::view);
     }
 
     /** A rejection with its input as received. */
     @GetMapping("/rejections/{id}")
-    Rejection getRejection(@PathVariable UUID id) {
-        return rejections.findById(id).orElseThrow(() -> ProblemException.notFound("rejection"));
+    RejectionView getRejection(@PathVariable UUID id) {
+        return rejections
+                .findById(id)
+                .orElseThrow(() -> ProblemException.notFound("rejection"))
+                .view();
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.eventreceipts.operations.search;
 
+import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.traffic.ReceiptKind;

@@ -1,5 +1,6 @@
 package dev.eventreceipts.operations.search;
 
+import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.ledger.Ledger;
 import dev.eventreceipts.core.ledger.ReceiptQueries;
 import dev.eventreceipts.core.ledger.Receipts;
@@ -7,6 +8,7 @@ import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.traffic.ReceiptKind;
 import dev.eventreceipts.core.traffic.Traffic;
+import dev.eventreceipts.outbound.outbox.MessageState;
 import dev.eventreceipts.outbound.outbox.OutboxMessages;
 import dev.eventreceipts.support.web.Conditions;
 import dev.eventreceipts.support.web.Page;
@@ -94,11 +96,12 @@ public class ReceiptSearch {
     }
 
     private Optional<Slice.Finder> findSlicesOfRareOutcome(EventOutcome outcome) {
-        if (outcome == EventOutcome.DELIVERED || outcome.messageStates().isEmpty()) {
+        if (outcome == EventOutcome.DELIVERED || !outcome.hasMessage()) {
             return Optional.empty();
         }
         Limit limit = Limit.of(Slice.MAX_SORTED_IN_MEMORY);
-        return Slice.amongFew(outcome.messageStates(), state -> messages.findReceiptPositions(state, limit));
+        return Slice.amongFew(
+                MessageState.having(List.of(outcome)), state -> messages.findReceiptPositions(state, limit));
     }
 
     /** Empty unless an id or a subject narrows the search to a few events. */

@@ -9,6 +9,7 @@ import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.InvalidContractException;
 import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.contract.Verdict;
+import dev.eventreceipts.core.ledger.ImmutableReceipt;
 import dev.eventreceipts.core.producer.Producers;
 import dev.eventreceipts.outbound.sender.Handler;
 import dev.eventreceipts.outbound.sender.HandlerAnnotations;
@@ -249,7 +250,7 @@ final class ListenerMethod {
     }
 
     private static Receipt withProjection(Receipt stored, JsonNode projection) {
-        return new Receipt(
+        return new ImmutableReceipt(
                 stored.id(),
                 stored.consumer(),
                 stored.source(),

@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.outbox;
 
+import dev.eventreceipts.core.ledger.EventOutcome;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param availability what the attempt says about the target
  * @param result how the attempt ended, in words for operators
  * @param status of the target's HTTP response; null if there is none
- * @param answer the beginning of the response, or what an exception says
+ * @param answer the body of the response, or the exception
  * @param retryAfter how long the target wants no further attempt; zero if it does not say
  */
 public record Attempt(
@@ -31,7 +32,13 @@ public record Attempt(
         Duration retryAfter) {
 
     /** How much of an answer is stored, in characters. */
-    public static final int MAX_ANSWER = 200;
+    public static final int MAX_ANSWER = 4_096;
+
+    /** How much of an answer is logged, and how much remains of it after the next attempt. */
+    public static final int MAX_SHORT_ANSWER = 200;
+
+    /** Replaces the part of a text that is not stored. */
+    public static final String CUT_MARK = " […]";
 
     /**
      * After this many attempts, a message with an unknown outcome becomes uncertain even if the target is idempotent. A
@@ -87,14 +94,30 @@ public record Attempt(
         return status != null && (status == 500 || status == 503);
     }
 
-    /** The answer for the log, in which it must not begin a line of its own. */
-    public String answerInOneLine() {
-        return CONTROL_CHARACTER.matcher(answer).replaceAll(" ");
+    /** The beginning of a text for the log, in which it must not begin a line of its own. */
+    public static String toOneLine(String text) {
+        return CONTROL_CHARACTER.matcher(cut(text, MAX_SHORT_ANSWER)).replaceAll(" ");
     }
 
+    /** Limits a text to a number of characters, and marks where it is cut. */
+    public static String cut(String text, int maxLength) {
+        if (text.length() <= maxLength) {
+            return text;
+        }
+        int end = maxLength - CUT_MARK.length();
+        return text.substring(0, Character.isLowSurrogate(text.charAt(end)) ? end - 1 : end) + CUT_MARK;
+    }
+
+    /** A long answer loses its middle, because an error often names its cause only at the end. */
     public Attempt withAnswer(String fullAnswer) {
-        String beginning = fullAnswer.substring(0, Math.min(MAX_ANSWER, fullAnswer.length()));
-        return new Attempt(outcome, availability, result, status, beginning, retryAfter);
+        String stored = fullAnswer;
+        if (fullAnswer.length() > MAX_ANSWER) {
+            int start = fullAnswer.length() - MAX_ANSWER / 3;
+            String end =
+                    " " + fullAnswer.substring(Character.isLowSurrogate(fullAnswer.charAt(start)) ? start + 1 : start);
+            stored = cut(fullAnswer, MAX_ANSWER - end.length()) + end;
+        }
+        return new Attempt(outcome, availability, result, status, stored, retryAfter);
     }
 
     public Attempt withOutcome(Outcome other) {
@@ -111,7 +134,7 @@ public record Attempt(
         return withAnswer(Objects.toString(findRootCause(failure).getMessage(), ""));
     }
 
-    static Throwable findRootCause(Throwable failure) {
+    public static Throwable findRootCause(Throwable failure) {
         return withCauses(failure).reduce(failure, (outer, inner) -> inner);
     }
 
@@ -143,6 +166,11 @@ public record Attempt(
             case PERMANENT_FAILURE -> MessageState.FAILED;
             case UNKNOWN -> isIdempotent && attempts < MAX_ATTEMPTS ? MessageState.PENDING : MessageState.UNCERTAIN;
         };
+    }
+
+    /** The {@linkplain #nextState next state}, as users see it. */
+    EventOutcome outcomeAt(Target target, int attempts) {
+        return nextState(attempts, target.isIdempotent()).toOutcome(true);
     }
 
     /**

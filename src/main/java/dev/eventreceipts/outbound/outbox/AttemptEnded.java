@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param receipt the id of the receipt and its message
  * @param state the state that follows from the attempt
- * @param result what has happened, such as "the handler failed"
- * @param answer the beginning of the exception's message, or of the target's response
+ * @param result what has happened, such as "status 500"
+ * @param answer the exception with its causes, or the target's response
  * @param failure what the handler has thrown, unless that was a {@code NonRetryableEventException}
  */
 public record AttemptEnded(

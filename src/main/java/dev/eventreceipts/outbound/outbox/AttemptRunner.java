@@ -70,7 +70,7 @@ final class AttemptRunner {
             logResult(batch, attempt, null);
         } catch (Throwable e) {
             failure = e;
-            attempt = attempt.withAnswer(sender.describe(Attempt.findRootCause(e)));
+            attempt = sender.resultOfException(e);
             logResult(batch, attempt, e);
         } finally {
             whenEnded.accept(batch, batch.finish(attempt, start, failure));
@@ -96,15 +96,17 @@ final class AttemptRunner {
                     batch.items().size(),
                     target.name(),
                     attempt.result(),
-                    attempt.answerInOneLine());
+                    Attempt.toOneLine(attempt.answer().lines().findFirst().orElse("")));
         } else if (batch.isShared()) {
             line.log("A batch of {} events for {} is committed", batch.items().size(), target.name());
         } else if (failure == null) {
+            int attempts = batch.single().message().attempts();
             line.log(
-                    "Attempt {} to deliver to {}: {}",
-                    batch.single().message().attempts(),
+                    "Attempt {} to deliver to {}: {}. The event is {}",
+                    attempts,
                     target.name(),
-                    attempt.result());
+                    attempt.result(),
+                    attempt.outcomeAt(target, attempts));
         } else {
             logFailure(batch.single().message(), attempt, failure);
         }
@@ -123,6 +125,6 @@ final class AttemptRunner {
                 message.attempts(),
                 message.describeEvent(),
                 target.name(),
-                attempt.answerInOneLine());
+                Attempt.toOneLine(Attempt.findRootCause(failure).toString()));
     }
 }

@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.outbox;
 
+import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.traffic.Measure;
 import dev.eventreceipts.core.traffic.TrafficCounter;
 import dev.eventreceipts.support.database.DatabaseClock;
@@ -7,7 +8,6 @@ import io.micrometer.core.instrument.Meter.MeterProvider;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.LongStream;
 import org.springframework.stereotype.Component;
@@ -29,7 +29,7 @@ class AttemptTimers {
                 .serviceLevelObjectives(millis(10, 50, 250, 1_000, 3_000, 10_000, 30_000))
                 .withRegistry(registry);
         this.latency = Timer.builder("event_receipts.outbox.latency")
-                .description("Time from the arrival of an event until its target confirmed it")
+                .description("Time from the arrival of an event until it was delivered")
                 .serviceLevelObjectives(millis(100, 500, 2_000, 10_000, 60_000, 600_000, 3_600_000))
                 .withRegistry(registry);
     }
@@ -39,10 +39,9 @@ class AttemptTimers {
     }
 
     void record(Target target, FinishedAttempt ended) {
-        // The tag is the outcome, because the text of a result depends on what the target answers.
-        String result =
-                ended.attempt().outcome().name().toLowerCase(Locale.ROOT).replace('_', '-');
-        attempts.withTags("target", target.name(), "result", result).record(Objects.requireNonNull(ended.duration()));
+        EventOutcome outcome = ended.attempt().outcomeAt(target, ended.message().attempts());
+        attempts.withTags("target", target.name(), "outcome", outcome.toString())
+                .record(Objects.requireNonNull(ended.duration()));
         OutboxMessage message = ended.message();
         if (!ended.attempt().isConfirmed()) {
             traffic.add(Measure.FAILED_ATTEMPT, message.consumer(), 1);

@@ -1,6 +1,5 @@
 package dev.eventreceipts.outbound.outbox;
 
-import dev.eventreceipts.support.web.CappedCount;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -8,52 +7,30 @@ import org.jspecify.annotations.Nullable;
 /**
  * The unfinished messages of one consumer, also those that have failed at a former target.
  *
- * @param groups the largest first
- * @param nextAttemptAt null if no message is pending
+ * @param failures the ten largest causes, the largest first
+ * @param moreCauses how many other causes there are
+ * @param nextAttemptAt null if no attempt is scheduled
  * @param missingTarget null if the messages can be sent
  */
 public record Backlog(
-        List<Group> groups,
+        String consumer,
+        OutcomeCounts counts,
+        List<Failure> failures,
+        int moreCauses,
         List<BlockedKey> blockedKeys,
         @Nullable Instant nextAttemptAt,
         @Nullable MissingTarget missingTarget) {
 
     /**
-     * Messages that one decision can cover.
+     * A cause with an example.
      *
-     * @param state {@code PENDING} stands for all states that are {@linkplain MessageState#ON_THE_WAY on the way}
-     * @param result how their last attempt has failed; null if it has not
+     * @param destination see {@link Outbox#describeDestination}
+     * @param newest the message that has failed last; null if it has been retried in the meantime
      */
-    public record Group(
-            String target, MessageState state, @Nullable String result, CappedCount count) {
+    public record Failure(
+            Cause cause, String destination, @Nullable OutboxMessage newest) {}
 
-        Group plus(Group other) {
-            return new Group(target, state, result, count.plus(other.count));
-        }
-    }
-
-    public List<Group> toDecide() {
-        return groups.stream()
-                .filter(group -> group.state != MessageState.PENDING)
-                .toList();
-    }
-
-    public List<Group> beingRetried() {
-        return groups.stream()
-                .filter(group -> group.state == MessageState.PENDING && group.result != null)
-                .toList();
-    }
-
-    public CappedCount onTheWay() {
-        return groups.stream()
-                .filter(group -> group.state == MessageState.PENDING)
-                .map(Group::count)
-                .reduce(CappedCount.ZERO, CappedCount::plus);
-    }
-
-    /** The target of all the messages, which narrows a search for them; null unless there is exactly one. */
-    public @Nullable String onlyTarget() {
-        List<String> targets = groups.stream().map(Group::target).distinct().toList();
-        return targets.size() == 1 ? targets.get(0) : null;
+    public boolean isEmpty() {
+        return counts.total().value() == 0;
     }
 }

@@ -7,6 +7,6 @@ import dev.eventreceipts.support.web.CappedCount;
  *
  * @param key the key's value; empty if the current contract does not find it in the event
  * @param head the message that has failed
- * @param waiting how many messages wait behind the head
+ * @param pending how many messages wait behind the head
  */
-public record BlockedKey(String key, OutboxMessage head, CappedCount waiting) {}
+public record BlockedKey(String key, MessageView head, CappedCount pending) {}

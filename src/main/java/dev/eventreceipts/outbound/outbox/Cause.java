@@ -2,6 +2,8 @@ package dev.eventreceipts.outbound.outbox;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.eventreceipts.support.web.CappedCount;
 import java.time.Instant;
 import java.util.Collection;
@@ -12,60 +14,54 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unfinished messages of a target whose last attempt had the same result, or whose consumer has no target.
+ * The unfinished messages of a consumer and a target whose last attempt had the same result, or that have nowhere to
+ * go.
  *
- * @param events how many messages there are, including the {@code failed} and {@code uncertain} ones
  * @param since the earliest {@code changedAt} of these messages
  * @param missingTarget null if the cause is the result of an attempt
  */
 public record Cause(
         String target,
+        String consumer,
         String result,
-        CappedCount events,
-        CappedCount failed,
-        CappedCount uncertain,
+        @JsonUnwrapped OutcomeCounts counts,
         Instant since,
         @JsonInclude(Include.NON_NULL) @Nullable MissingTarget missingTarget) {
 
-    static final Comparator<Cause> LARGEST_FIRST = Comparator.comparingLong(cause -> -cause.events.value());
+    static final Comparator<Cause> LARGEST_FIRST =
+            Comparator.comparingLong(cause -> -cause.events().value());
 
-    /** The part of a cause whose messages have the same state. */
-    static Cause inState(
-            String target,
-            String result,
-            MessageState state,
-            CappedCount events,
-            Instant since,
-            @Nullable MissingTarget missingTarget) {
-        CappedCount failed = state == MessageState.FAILED ? events : CappedCount.ZERO;
-        CappedCount uncertain = state == MessageState.UNCERTAIN ? events : CappedCount.ZERO;
-        return new Cause(target, result, events, failed, uncertain, since, missingTarget);
-    }
-
-    /** Adds up the parts that have the same target and result. */
+    /** Adds up the parts that have the same target, consumer and result. */
     static List<Cause> merge(Collection<Cause> parts) {
         Map<List<String>, Cause> causes = new LinkedHashMap<>();
-        parts.forEach(part -> causes.merge(List.of(part.target, part.result), part, Cause::plus));
+        parts.forEach(part -> causes.merge(List.of(part.target, part.consumer, part.result), part, Cause::plus));
         return List.copyOf(causes.values());
     }
 
-    private Cause plus(Cause other) {
-        return new Cause(
-                target,
-                result,
-                events.plus(other.events),
-                failed.plus(other.failed),
-                uncertain.plus(other.uncertain),
-                since.isBefore(other.since) ? since : other.since,
-                missingTarget);
+    /** The causes of one consumer, the largest first. */
+    static List<Cause> ofConsumer(String consumer, Collection<Cause> all) {
+        return all.stream()
+                .filter(cause -> cause.consumer.equals(consumer))
+                .sorted(LARGEST_FIRST)
+                .toList();
     }
 
-    /** How many of the messages need an operator's decision. */
-    public CappedCount needsDecision() {
-        return failed.plus(uncertain);
+    static OutcomeCounts sum(Collection<Cause> causes) {
+        return causes.stream().map(Cause::counts).reduce(OutcomeCounts.NONE, OutcomeCounts::plus);
+    }
+
+    private Cause plus(Cause other) {
+        Instant earlier = since.isBefore(other.since) ? since : other.since;
+        return new Cause(target, consumer, result, counts.plus(other.counts), earlier, missingTarget);
+    }
+
+    /** How many messages there are in all. */
+    @JsonProperty
+    public CappedCount events() {
+        return counts.total();
     }
 
     boolean isDecisionNeeded() {
-        return needsDecision().value() > 0;
+        return counts.failed().plus(counts.uncertain()).value() > 0;
     }
 }

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -35,11 +36,14 @@ class MessageCounts {
      */
     record Group(String target, MessageState state, Instant since) {}
 
-    /** The messages whose last attempt has failed, and that have the same target, result and state. */
-    private record Failures(String target, String result, String state, long count, Instant since) {
+    /** The messages whose last attempt has failed, and that have the same target, consumer, result and state. */
+    private record Failures(String target, String consumer, String result, String state, long count, Instant since) {
+
+        static final Failures BEFORE_FIRST = new Failures("", "", "", "", 0, Instant.EPOCH);
 
         Cause toCause() {
-            return Cause.inState(target, result, MessageState.parse(state), new CappedCount(count), since, null);
+            var counts = OutcomeCounts.of(MessageState.parse(state).toOutcome(true), new CappedCount(count));
+            return new Cause(target, consumer, result, counts, since, null);
         }
     }
 
@@ -53,7 +57,7 @@ class MessageCounts {
             Instant firstFailedAt) {}
 
     /** @param hasFailedHead whether it waits behind a message whose last attempt has failed */
-    record Overdue(String consumer, MessageState state, Instant since, boolean hasFailedHead) {}
+    record Overdue(String consumer, Instant since, boolean hasFailedHead) {}
 
     MessageCounts(JdbcTemplate jdbc) {
         this.jdbc = JdbcClient.create(jdbc);
@@ -156,48 +160,57 @@ class MessageCounts {
                 .single());
     }
 
-    /** Counts the messages of a route by how their last attempt has failed. */
-    List<Backlog.Group> countByResult(Route route) {
-        return jdbc.sql("""
-                        select failure, count(*) from (
-                            select case when failed_at is not null then result end as failure
-                            from event_receipts_outbox where %s order by %s limit :limit) counted
-                        group by failure order by failure""".formatted(Route.CONDITION, Route.INDEX_KEY))
-                .params(route.parameters())
-                .param("limit", CappedCount.LIMIT)
-                .query((row, number) -> new Backlog.Group(
-                        route.target(), route.state().inBacklog(), row.getString(1), new CappedCount(row.getLong(2))))
-                .list();
-    }
-
     /**
-     * Counts the messages whose last attempt has failed, by target and result. Each statement reads one slice of the
-     * index. A group that fills a whole slice is not counted to its end, so it cannot hide the groups behind it.
+     * Counts the messages whose last attempt has failed, by target, consumer and result. Each statement reads one slice
+     * of the index. A group that fills a whole slice is not counted to its end, so it cannot hide the groups behind it.
      */
     List<Cause> countFailures() {
         List<Failures> groups = new ArrayList<>();
-        List<Failures> slice = countFailuresAfter("", "", "");
+        List<Failures> slice = countFailuresAfter(Failures.BEFORE_FIRST);
         while (slice.stream().mapToLong(Failures::count).sum() == CappedCount.LIMIT) {
             // The last group may be cut off. Unless it is the only one, the next slice counts it from its beginning.
             groups.addAll(slice.subList(0, Math.max(1, slice.size() - 1)));
-            Failures last = groups.get(groups.size() - 1);
-            slice = countFailuresAfter(last.target, last.result, last.state);
+            slice = countFailuresAfter(groups.get(groups.size() - 1));
         }
         groups.addAll(slice);
         return Cause.merge(groups.stream().map(Failures::toCause).toList());
     }
 
-    private List<Failures> countFailuresAfter(String target, String result, String state) {
+    private List<Failures> countFailuresAfter(Failures last) {
         return jdbc.sql("""
-                        select target, result, state, count(*), min(changed_at) from (
-                            select target, result, state, changed_at from event_receipts_outbox
-                            where failed_at is not null and (target, result, state) > (?, ?, ?)
-                            order by target, result, state, changed_at limit ?) slice
-                        group by target, result, state order by target, result, state""")
-                .params(target, result, state, CappedCount.LIMIT)
+                        select target, consumer, result, state, count(*), min(changed_at) from (
+                            select target, consumer, result, state, changed_at from event_receipts_outbox
+                            where failed_at is not null and (target, consumer, result, state) > (?, ?, ?, ?)
+                            order by target, consumer, result, state, changed_at limit ?) slice
+                        group by target, consumer, result, state order by target, consumer, result, state""")
+                .params(last.target, last.consumer, last.result, last.state, CappedCount.LIMIT)
                 .query((row, number) -> new Failures(
-                        row.getString(1), row.getString(2), row.getString(3), row.getLong(4), getInstant(row, 5)))
+                        row.getString(1),
+                        row.getString(2),
+                        row.getString(3),
+                        row.getString(4),
+                        row.getLong(5),
+                        getInstant(row, 6)))
                 .list();
+    }
+
+    /**
+     * Finds the message of a cause that has failed last. The index is sorted by the last change of state, so this
+     * compares only the hundred latest messages of each state.
+     */
+    Optional<UUID> findNewestFailure(Cause cause) {
+        String latest = """
+                select * from (select receipt, failed_at from event_receipts_outbox
+                    where failed_at is not null and target = :target and consumer = :consumer and result = :result and state = '%1$s'
+                    order by target desc, consumer desc, result desc, state desc, changed_at desc limit 100) of_%1$s""";
+        String candidates =
+                MessageState.UNFINISHED.stream().map(latest::formatted).collect(Collectors.joining(" union all "));
+        return jdbc.sql("select receipt from (" + candidates + ") candidates order by failed_at desc limit 1")
+                .param("target", cause.target())
+                .param("consumer", cause.consumer())
+                .param("result", cause.result())
+                .query((row, number) -> row.getObject(1, UUID.class))
+                .optional();
     }
 
     /** The unfinished messages of a target that have failed last, the latest first. */
@@ -226,17 +239,17 @@ class MessageCounts {
      */
     List<Overdue> findOverdue(String target, List<String> consumers, Instant before) {
         String pending = """
-                select consumer, state, due_at, false from event_receipts_outbox
+                select consumer, due_at, false from event_receipts_outbox
                 where target = :target and consumer = :consumer and state = 'pending' and retry = %s and due_at < :before
                 order by target, consumer, state, retry, due_at limit :limit""";
         String sending = """
-                select consumer, state, due_at, false from event_receipts_outbox
+                select consumer, due_at, false from event_receipts_outbox
                 where target = :target and state = 'sending' and retry = false and due_at < :before
                 order by target, state, retry, due_at limit :limit""";
         String waiting = """
-                select consumer, state, changed_at,
+                select consumer, changed_at,
                     (select h.failed_at from event_receipts_outbox h where h.head_of = w.ordering_key) is not null
-                from (select consumer, state, changed_at, ordering_key, failed_at from event_receipts_outbox
+                from (select consumer, changed_at, ordering_key, failed_at from event_receipts_outbox
                     where state = 'waiting' and target = :target and changed_at < :before
                     order by state, target, changed_at limit :limit) w
                 where failed_at is null or (select 1 from event_receipts_outbox h
@@ -251,11 +264,7 @@ class MessageCounts {
                         .param("target", target)
                         .param("before", SqlValues.timestamp(before))
                         .param("limit", MAX_OVERDUE)
-                        .query((row, number) -> new Overdue(
-                                row.getString(1),
-                                MessageState.parse(row.getString(2)),
-                                getInstant(row, 3),
-                                row.getBoolean(4)))
+                        .query((row, number) -> new Overdue(row.getString(1), getInstant(row, 2), row.getBoolean(3)))
                         .list()
                         .stream())
                 .toList();

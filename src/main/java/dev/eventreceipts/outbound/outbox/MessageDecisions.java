@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.outbox;
 
+import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.support.audit.AuditLog;
 import dev.eventreceipts.support.audit.AuditedItems;
 import dev.eventreceipts.support.database.Database;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.StringUtils;
 import org.springframework.web.util.UriUtils;
 
@@ -40,6 +43,14 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
     public static final String RESEND_WARNING = """
             These events count as delivered. The consumer will process them once more. A URL gets a new \
             Idempotency-Key, and a listener or handler makes its changes again. The events' own ids stay the same.""";
+
+    /**
+     * What an operator must know before retrying an event that {@linkplain OutboxMessage#mayHaveArrived may have
+     * arrived}.
+     */
+    public static final String RETRY_WARNING = """
+            The consumer may have processed an uncertain event, and would then process it twice. Retry it only if \
+            you know that it has not.""";
 
     /** The results that a job counts. */
     public static final String CHANGED = "changed";
@@ -68,6 +79,7 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
     private final OutboxMessages stored;
     private final MessageRoutes routes;
     private final Jobs jobs;
+    private final Outbox outbox;
 
     public enum Decision {
         /** Makes another attempt to deliver a message that has not been delivered. */
@@ -90,25 +102,30 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
             return name().toLowerCase(Locale.ROOT);
         }
 
+        /** Whether the message is sent afterwards. */
+        boolean needsTarget() {
+            return state == MessageState.PENDING;
+        }
+
         /** A retry also applies to a dismissed or superseded message, so that a mistake can be undone. */
-        public boolean appliesTo(MessageState current) {
+        public boolean appliesTo(EventOutcome current) {
             return switch (this) {
-                case RETRY -> current != MessageState.CONFIRMED;
-                case RESEND -> current == MessageState.CONFIRMED;
-                case CONFIRM -> current == MessageState.UNCERTAIN;
-                case DISMISS -> MessageState.UNFINISHED.contains(current);
+                case RETRY -> current != EventOutcome.DELIVERED;
+                case RESEND -> current == EventOutcome.DELIVERED;
+                case CONFIRM -> current == EventOutcome.UNCERTAIN;
+                case DISMISS -> OutcomeCounts.UNFINISHED.contains(current);
             };
         }
 
-        /** @throws ProblemException with 409 and the verbs that apply to this state, unless this decision does */
-        public void requireAppliesTo(MessageState current) {
+        /** @throws ProblemException with 409 and the verbs that apply to this outcome, unless this decision does */
+        public void requireAppliesTo(EventOutcome current) {
             String verbs = Stream.of(values())
                     .filter(decision -> decision.appliesTo(current))
                     .map(Decision::verb)
                     .collect(Collectors.joining(" or "));
             ProblemType.MESSAGE_NOT_IN_STATE.throwIf(
                     !appliesTo(current),
-                    "You cannot %s a message that is %s. Instead, use %s.".formatted(verb(), current, verbs));
+                    "You cannot %s an event that is %s. Instead, use %s.".formatted(verb(), current, verbs));
         }
     }
 
@@ -116,18 +133,34 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
      * A decision about messages as an operator has seen them. A message that has changed since then needs a decision of
      * its own: it may have become uncertain.
      *
-     * @param states in which the operator has seen the messages
+     * @param outcomes with which the operator has seen the messages
      * @param seenAt when the operator saw them, by the database's clock
      */
     public record Command(
             Decision decision,
-            List<MessageState> states,
+            List<EventOutcome> outcomes,
             Instant seenAt,
             String operator,
             @Nullable String reason) {
 
         public Command {
-            states = states.stream().filter(decision::appliesTo).toList();
+            outcomes = outcomes.stream().filter(decision::appliesTo).toList();
+        }
+
+        /**
+         * An attempt that has outlived its lease may have had its effect, so only its worker may retry that message.
+         */
+        private List<MessageState> states() {
+            return MessageState.having(outcomes).stream()
+                    .filter(state -> decision != Decision.RETRY || state != MessageState.SENDING)
+                    .toList();
+        }
+
+        /** Every decision needs a reason, except a retry that cannot repeat an effect. */
+        private void requireReason(boolean mayRepeatEffect) {
+            boolean isMissing = !StringUtils.hasText(reason);
+            ProblemType.INVALID_PARAMETER.throwIf(isMissing && decision != Decision.RETRY, "reason is required.");
+            ProblemType.INVALID_PARAMETER.throwIf(isMissing && mayRepeatEffect, "reason is required. " + RETRY_WARNING);
         }
     }
 
@@ -138,7 +171,7 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
      */
     public record Preview(List<OutboxMessage> messages, boolean isComplete) {
 
-        /** How many messages have each consumer, state and last result. */
+        /** How many messages have each consumer, outcome and last result. */
         public Map<String, Long> counts() {
             return messages.stream()
                     .collect(Collectors.groupingBy(Preview::describe, TreeMap::new, Collectors.counting()));
@@ -148,7 +181,7 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
             String result = message.receipt().lacksData()
                     ? "cannot be sent, because the data has been removed"
                     : message.result();
-            return message.consumer() + ", " + message.state() + (result == null ? "" : ": " + result);
+            return message.consumer() + ", " + message.outcome() + (result == null ? "" : ": " + result);
         }
     }
 
@@ -164,7 +197,8 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
             MessageSearch search,
             OutboxMessages stored,
             MessageRoutes routes,
-            Jobs jobs) {
+            Jobs jobs,
+            Outbox outbox) {
         this.database = database;
         this.jdbc = JdbcClient.create(jdbc);
         this.updates = updates;
@@ -174,6 +208,7 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
         this.stored = stored;
         this.routes = routes;
         this.jobs = jobs;
+        this.outbox = outbox;
     }
 
     /**
@@ -182,6 +217,8 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
      * @return the job, which tells how many were changed and whether that was all
      */
     public Job decideAll(MessageFilter filter, Command command) {
+        command.requireReason(
+                command.outcomes.contains(EventOutcome.UNCERTAIN) || command.outcomes.contains(EventOutcome.DISMISSED));
         return jobs.startNow(new JobRequest<>(this, new Selection(filter, command), command.operator, command.reason));
     }
 
@@ -199,7 +236,7 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
 
     /** Oldest first, so that an old state does not overwrite a newer one at the target. */
     private Page<OutboxMessage> findPage(MessageFilter filter, Command command, Paging paging) {
-        return search.search(filter.until(command.seenAt), command.states)
+        return search.search(filter.until(command.seenAt), command.outcomes)
                 .oldestFirst()
                 .read(paging);
     }
@@ -235,31 +272,51 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
      * removed.
      *
      * @return how many messages were changed
-     * @throws ProblemException with 400 if there is no reason
+     * @throws ProblemException with 400 if the decision needs a reason, and has none
      */
     public int decide(List<UUID> messages, Command command) {
-        ProblemType.INVALID_PARAMETER.throwIf(!StringUtils.hasText(command.reason), "reason is required.");
         return database.inWriteTransaction(() -> {
-            List<UUID> changed = change(lockDecidable(messages, command), command.decision);
+            List<UUID> locked = lockDecidable(messages, command);
+            if (!StringUtils.hasText(command.reason)) {
+                command.requireReason(stored.findByIdIn(locked).stream().anyMatch(OutboxMessage::mayHaveArrived));
+            }
+            List<UUID> changed = change(locked, command.decision);
+            List<String> targets = findTargets(changed);
+            if (command.decision.needsTarget()) {
+                probeAfterCommit(targets);
+            }
             List<String> paths = changed.stream().map(id -> "/outbox/" + id).toList();
             String action = "outbox-" + command.decision.verb();
-            String state = command.decision.state.toString();
+            String state = command.decision.state.toOutcome(false).toString();
             if (paths.size() == 1) {
                 audit.add(command.operator, action, paths.get(0), command.reason, state);
             } else if (paths.size() > 1) {
                 String outcome = paths.size() + " " + state;
-                audited.add(audit.add(command.operator, action, findListPath(changed), command.reason, outcome), paths);
+                audited.add(audit.add(command.operator, action, toListPath(targets), command.reason, outcome), paths);
             }
             return changed.size();
         });
     }
 
-    /** The path of a list that includes these messages. It is filtered by target if they all have the same one. */
-    private String findListPath(List<UUID> messages) {
-        List<String> targets = jdbc.sql("select distinct target from event_receipts_outbox where receipt = any(?)")
+    private List<String> findTargets(List<UUID> messages) {
+        return jdbc.sql("select distinct target from event_receipts_outbox where receipt = any(?)")
                 .param(SqlValues.ids(messages))
                 .query((row, number) -> row.getString(1))
                 .list();
+    }
+
+    /** An operator who retries expects an attempt now, even while the target's circuit breaker is open. */
+    private void probeAfterCommit(List<String> targets) {
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+                targets.forEach(outbox::probe);
+            }
+        });
+    }
+
+    /** The path of a list that includes the messages of these targets. */
+    private static String toListPath(List<String> targets) {
         return targets.size() == 1
                 ? "/outbox?target=" + UriUtils.encode(targets.get(0), StandardCharsets.UTF_8)
                 : "/outbox";
@@ -285,7 +342,7 @@ public class MessageDecisions implements JobKind<MessageDecisions.Selection> {
 
     private List<UUID> lockDecidable(List<UUID> messages, Command command) {
         List<UUID> idsOrNulls = jdbc.sql(LOCK)
-                .param("states", SqlValues.array(String.class, MessageState.namesOf(command.states)))
+                .param("states", SqlValues.array(String.class, MessageState.namesOf(command.states())))
                 .param("seenAt", SqlValues.timestamp(command.seenAt))
                 .param("newState", command.decision.state.toString())
                 .param("consumersWithTarget", SqlValues.array(String.class, routes.findConsumersWithTarget()))

@@ -1,20 +1,26 @@
 package dev.eventreceipts.outbound.outbox;
 
+import dev.eventreceipts.core.ledger.EventOutcome;
+import dev.eventreceipts.outbound.outbox.MessageDecisions.Decision;
+import dev.eventreceipts.support.web.ProblemException;
+import dev.eventreceipts.support.web.ProblemType;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Selects messages by the parameters of a request.
  *
- * @param state by default all unfinished states
+ * @param outcome {@code pending}, {@code retrying}, {@code failed}, {@code uncertain}, {@code delivered},
+ *     {@code dismissed} or {@code superseded}
  * @param result how the last attempt of an unfinished message failed, such as {@code status 500}
  * @param source the event's source; {@code id} and {@code type} also refer to the event
  * @param from the earliest {@code changedAt}; {@code to} is exclusive
  */
 public record MessageFilter(
-        @Nullable String state,
+        @Nullable String outcome,
         @Nullable String target,
         @Nullable String result,
         @Nullable String consumer,
@@ -29,11 +35,41 @@ public record MessageFilter(
         Instant end = time.plus(1, ChronoUnit.MICROS);
         return to != null && to.isBefore(end)
                 ? this
-                : new MessageFilter(state, target, result, consumer, source, id, type, from, end);
+                : new MessageFilter(outcome, target, result, consumer, source, id, type, from, end);
     }
 
-    /** The state that the filter names, or else these states. An unknown state is answered 400. */
-    public List<MessageState> stateOr(List<MessageState> states) {
-        return state == null ? states : List.of(MessageState.parse(state));
+    /** The outcomes to list: the one that the filter names, or else all that are unfinished. */
+    public List<EventOutcome> outcomes() {
+        return outcome == null ? OutcomeCounts.UNFINISHED : List.of(parseOutcome(outcome));
+    }
+
+    /**
+     * The outcomes that a decision covers. If the filter names none, a retry covers the retrying and the failed events,
+     * but never the uncertain ones.
+     *
+     * @throws ProblemException with 400 if the decision needs an outcome, and with 409 if it does not apply to the
+     *     filter's
+     */
+    public List<EventOutcome> outcomesFor(Decision decision) {
+        if (outcome != null) {
+            EventOutcome named = parseOutcome(outcome);
+            decision.requireAppliesTo(named);
+            return List.of(named);
+        }
+        return switch (decision) {
+            case RETRY -> List.of(EventOutcome.RETRYING, EventOutcome.FAILED);
+            case RESEND -> List.of(EventOutcome.DELIVERED);
+            case CONFIRM, DISMISS -> throw new ProblemException(ProblemType.INVALID_PARAMETER, "outcome is required.");
+        };
+    }
+
+    private static EventOutcome parseOutcome(String name) {
+        List<String> names = Stream.of(EventOutcome.values())
+                .filter(EventOutcome::hasMessage)
+                .map(EventOutcome::toString)
+                .toList();
+        ProblemType.INVALID_PARAMETER.throwIf(
+                !names.contains(name), "outcome must be one of " + String.join(", ", names) + ".");
+        return EventOutcome.parse(name);
     }
 }

@@ -142,7 +142,11 @@ class MessageRoutes {
                 .collect(Collectors.toSet());
         for (MissingTarget each : missing) {
             if (!reported.contains(each)) {
-                log.warn("Events of the consumer {} wait: {}. {}", each.consumer(), each.cause(), each.fix());
+                log.warn(
+                        "Events of the consumer {} cannot be delivered: {}. {}",
+                        each.consumer(),
+                        each.cause(),
+                        each.fix());
             }
         }
         reported = missing;
@@ -179,16 +183,19 @@ class MessageRoutes {
     /** Returns nothing if the route's messages have gone in the meantime. */
     private List<Cause> countAsCause(Route route, MissingTarget missing) {
         return jdbc.sql("""
-                        select count(*), min(changed_at) as since
-                        from (select changed_at from event_receipts_outbox where %s order by %s limit :limit) counted
+                        select count(*), count(failed_at), min(changed_at) as since
+                        from (select changed_at, failed_at from event_receipts_outbox where %s order by %s limit :limit) counted
                         having count(*) > 0""".formatted(Route.CONDITION, Route.INDEX_KEY))
                 .params(route.parameters())
                 .param("limit", CappedCount.LIMIT)
-                .query((row, number) -> Cause.inState(
+                .query((row, number) -> new Cause(
                         route.target(),
+                        route.consumer(),
                         missing.cause(),
-                        route.state(),
-                        new CappedCount(row.getLong(1)),
+                        OutcomeCounts.of(route.state().toOutcome(true), new CappedCount(row.getLong(2)))
+                                .plus(OutcomeCounts.of(
+                                        route.state().toOutcome(false),
+                                        new CappedCount(row.getLong(1) - row.getLong(2)))),
                         SqlValues.readInstant(row, "since"),
                         missing))
                 .list();

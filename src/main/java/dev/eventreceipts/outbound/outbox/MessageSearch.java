@@ -1,12 +1,16 @@
 package dev.eventreceipts.outbound.outbox;
 
+import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.ledger.Ledger;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.support.web.Conditions;
 import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.Paging;
 import dev.eventreceipts.support.web.Search;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -19,13 +23,13 @@ import org.springframework.stereotype.Component;
 public class MessageSearch {
 
     private final OutboxMessages messages;
-    private final MessageCounts counts;
+    private final MessageRoutes routes;
     private final Ledger ledger;
     private final Traffic traffic;
 
-    MessageSearch(OutboxMessages messages, MessageCounts counts, Ledger ledger, Traffic traffic) {
+    MessageSearch(OutboxMessages messages, MessageRoutes routes, Ledger ledger, Traffic traffic) {
         this.messages = messages;
-        this.counts = counts;
+        this.routes = routes;
         this.ledger = ledger;
         this.traffic = traffic;
     }
@@ -35,49 +39,87 @@ public class MessageSearch {
      *
      * @param fetch the associations to load with the messages
      */
-    public Page<OutboxMessage> find(MessageFilter filter, List<MessageState> states, Paging paging, String... fetch) {
-        return search(filter, states).fetching(fetch).read(paging);
+    public Page<OutboxMessage> find(MessageFilter filter, Paging paging, String... fetch) {
+        return search(filter, filter.outcomes()).fetching(fetch).read(paging);
     }
 
-    Search<OutboxMessage> search(MessageFilter filter, List<MessageState> states) {
-        Specification<OutboxMessage> indexed = Specification.allOf(
-                Conditions.equal("result", filter.result()),
-                (message, query, criteria) ->
-                        filter.result() == null ? null : message.get("failedAt").isNotNull());
+    Search<OutboxMessage> search(MessageFilter filter, List<EventOutcome> outcomes) {
+        List<MessageState> states = MessageState.having(outcomes);
         Specification<OutboxMessage> conditions = Specification.allOf(
+                separatePendingFromRetrying(outcomes),
+                hasResult(filter.result()),
                 (message, query, criteria) -> message.get("state").in(states),
                 Conditions.equal("target", filter.target()),
                 Conditions.equal("consumer", filter.consumer()),
                 Conditions.equal("receipt.event.type", filter.type()),
                 Conditions.equal("receipt.event.source", filter.source()),
                 Conditions.equal("receipt.event.eventId", filter.id()));
-        Search<OutboxMessage> search =
-                messages.search().where(conditions.and(indexed)).between(filter.from(), filter.to());
+        Search<OutboxMessage> search = messages.search().where(conditions).between(filter.from(), filter.to());
         List<UUID> ids = findIdsOfEvent(filter);
         if (ids != null) {
             return search.where(Conditions.idIn(ids));
         }
-        // The messages of each target and state are one range of the index outbox_by_state.
-        List<Specification<OutboxMessage>> ranges = counts.findGroups(states).stream()
-                .filter(group -> filter.target() == null || filter.target().equals(group.target()))
-                .map(group -> indexed.and(Conditions.equal("state", group.state()))
-                        .and(Conditions.equal("target", group.target())))
-                .toList();
-        return search.inSlicesOf(ranges);
+        return search.inSlicesOf(findRanges(filter, states));
+    }
+
+    private static Specification<OutboxMessage> separatePendingFromRetrying(List<EventOutcome> outcomes) {
+        boolean wantsRetrying = outcomes.contains(EventOutcome.RETRYING);
+        if (wantsRetrying == outcomes.contains(EventOutcome.PENDING)) {
+            return Specification.unrestricted();
+        }
+        return (message, query, criteria) -> criteria.or(
+                message.get("state").in(MessageState.ON_THE_WAY).not(),
+                wantsRetrying
+                        ? message.get("failedAt").isNotNull()
+                        : message.get("failedAt").isNull());
+    }
+
+    private static Specification<OutboxMessage> hasResult(@Nullable String result) {
+        return (message, query, criteria) -> result == null
+                ? null
+                : criteria.and(
+                        criteria.equal(message.get("result"), result),
+                        message.get("failedAt").isNotNull());
+    }
+
+    /**
+     * The ranges of an index that can have matching messages. The index {@code outbox_by_state} has one range for each
+     * target and state. If the filter has a result, {@code outbox_by_result} has one for each consumer too.
+     */
+    private List<Specification<OutboxMessage>> findRanges(MessageFilter filter, List<MessageState> states) {
+        Map<List<Object>, Specification<OutboxMessage>> ranges = new HashMap<>();
+        for (Route route : routes.findRoutes(states)) {
+            if (matches(filter.target(), route.target()) && matches(filter.consumer(), route.consumer())) {
+                String consumer = filter.result() == null ? null : route.consumer();
+                ranges.put(
+                        Arrays.asList(route.target(), route.state(), consumer),
+                        Specification.allOf(
+                                Conditions.equal("target", route.target()),
+                                Conditions.equal("state", route.state()),
+                                Conditions.equal("consumer", consumer),
+                                hasResult(filter.result())));
+            }
+        }
+        return List.copyOf(ranges.values());
+    }
+
+    private static boolean matches(@Nullable String wanted, String actual) {
+        return wanted == null || wanted.equals(actual);
     }
 
     public Set<String> findTargetsWithFailedMessages() {
-        return counts.findGroups(List.of(MessageState.FAILED)).stream()
-                .map(MessageCounts.Group::target)
+        return routes.findRoutes(List.of(MessageState.FAILED)).stream()
+                .map(Route::target)
                 .collect(Collectors.toSet());
     }
 
-    /** The failed messages of a target whose last attempt had this result, with their events' data. */
-    public Search<OutboxMessage> searchFailed(String target, String result) {
+    /** The failed messages of a listener whose last attempt had this result, with their events' data. */
+    public Search<OutboxMessage> searchFailed(String listener, String result) {
         return messages.search()
                 .where(Conditions.equal("state", MessageState.FAILED))
-                .where(Conditions.equal("target", target))
-                .where(Conditions.equal("result", result))
+                .where(Conditions.equal("target", listener))
+                .where(Conditions.equal("consumer", listener))
+                .where(hasResult(result))
                 .withPayloads("receipt.event.content");
     }
 

@@ -1,15 +1,15 @@
 package dev.eventreceipts.outbound.outbox;
 
-import com.fasterxml.jackson.annotation.JsonValue;
-import dev.eventreceipts.support.web.ProblemException;
-import dev.eventreceipts.support.web.ProblemType;
+import dev.eventreceipts.core.ledger.EventOutcome;
+import dev.eventreceipts.core.ledger.MessageTable;
 import jakarta.persistence.AttributeConverter;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
- * The states of an outbox message. The table, responses, pages and metrics write them in lower case. A new state also
- * needs a migration that changes the table's {@code check}.
+ * The states of an outbox message. They are internal: users see their {@link EventOutcome}. The table has them in lower
+ * case, and a new state also needs a migration that changes the table's {@code check}.
  */
 public enum MessageState {
     /** Waits behind another message with the same key. */
@@ -32,36 +32,43 @@ public enum MessageState {
     /** Messages in these states are sent without an operator's help. */
     public static final List<MessageState> ON_THE_WAY = List.of(WAITING, PENDING, SENDING);
 
-    /** Messages in these states wait for an operator's decision. */
-    public static final List<MessageState> NEEDS_DECISION = List.of(FAILED, UNCERTAIN);
-
     public static final List<MessageState> UNFINISHED = List.of(WAITING, PENDING, SENDING, FAILED, UNCERTAIN);
     public static final List<MessageState> FINISHED = List.of(CONFIRMED, DISMISSED, SUPERSEDED);
 
     /** The SQL condition for a message in one of the {@link #FINISHED} states. */
     static final String IS_FINISHED_SQL = "(state in ('" + String.join("', '", namesOf(FINISHED)) + "'))";
 
-    /** @throws ProblemException with 400 if the value is not the name of a state in lower case */
-    static MessageState parse(String value) {
-        for (MessageState state : values()) {
-            if (state.toString().equals(value)) {
-                return state;
-            }
-        }
-        String names = String.join(", ", namesOf(List.of(values())));
-        throw new ProblemException(ProblemType.INVALID_PARAMETER, "state must be one of " + names + ".");
+    static MessageState parse(String column) {
+        return valueOf(column.toUpperCase(Locale.ROOT));
     }
 
-    /** The state of this message's group in a {@link Backlog}. */
-    public MessageState inBacklog() {
-        return ON_THE_WAY.contains(this) ? PENDING : this;
+    /**
+     * The name under which users see this state. {@link MessageTable#OUTCOME_SQL} is the same rule in SQL.
+     *
+     * @param hasFailed whether the message's last attempt has failed
+     */
+    public EventOutcome toOutcome(boolean hasFailed) {
+        return switch (this) {
+            case WAITING, PENDING, SENDING -> hasFailed ? EventOutcome.RETRYING : EventOutcome.PENDING;
+            case FAILED -> EventOutcome.FAILED;
+            case UNCERTAIN -> EventOutcome.UNCERTAIN;
+            case CONFIRMED -> EventOutcome.DELIVERED;
+            case DISMISSED -> EventOutcome.DISMISSED;
+            case SUPERSEDED -> EventOutcome.SUPERSEDED;
+        };
+    }
+
+    /** The states in which a message can have one of these outcomes. */
+    public static List<MessageState> having(List<EventOutcome> outcomes) {
+        return Stream.of(values())
+                .filter(state -> outcomes.contains(state.toOutcome(true)) || outcomes.contains(state.toOutcome(false)))
+                .toList();
     }
 
     static List<String> namesOf(List<MessageState> states) {
         return states.stream().map(MessageState::toString).toList();
     }
 
-    @JsonValue
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

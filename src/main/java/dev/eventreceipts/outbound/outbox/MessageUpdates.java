@@ -241,9 +241,14 @@ class MessageUpdates {
                 .update();
     }
 
-    /** Confirms or dismisses messages. They keep the result of their last attempt. */
+    /**
+     * Confirms or dismisses messages. They keep the result of their last attempt. If that has none yet, its outcome is
+     * unknown.
+     */
     void finish(List<UUID> ids, MessageState state) {
-        update(ids, FINISH, RELEASE_KEY).param("state", state.toString()).update();
+        update(ids, FINISH, RELEASE_KEY, "outcome = case when state = 'sending' then 'UNKNOWN' else outcome end")
+                .param("state", state.toString())
+                .update();
     }
 
     // Order: see Sequencer

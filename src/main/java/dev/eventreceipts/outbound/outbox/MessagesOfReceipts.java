@@ -49,7 +49,7 @@ class MessagesOfReceipts implements MessageTable {
         }
         Map<UUID, Integer> positions = new HashMap<>();
         messages.forEach(message -> positions.putIfAbsent(message.receipt(), positions.size()));
-        return rows.column("state", String.class, this::initialState)
+        return rows.column("state", String.class, MessagesOfReceipts::initialState)
                 .column("ordering_key", UUID.class, ifOrdered(MessagesOfReceipts::orderingKeyOf))
                 .column(
                         "order_mode",
@@ -91,8 +91,7 @@ class MessagesOfReceipts implements MessageTable {
         return SqlValues.timestamp(clock.instant().minusSeconds(1));
     }
 
-    @Override
-    public String initialState(NewMessage message) {
+    private static String initialState(NewMessage message) {
         return (message.verdict().key() == null ? MessageState.PENDING : MessageState.WAITING).toString();
     }
 
@@ -106,9 +105,9 @@ class MessagesOfReceipts implements MessageTable {
 
     /** With a plain {@code =}, a plan that was made for an empty table read the whole index of states for each row. */
     @Override
-    public String stateSql(String receiptIdColumn) {
-        return "(select m.state from event_receipts_outbox m where m.receipt between %1$s and %1$s order by m.receipt limit 1)"
-                .formatted(receiptIdColumn);
+    public String outcomeSql(String receiptIdColumn) {
+        return "(select %2$s from event_receipts_outbox m where m.receipt between %1$s and %1$s order by m.receipt limit 1)"
+                .formatted(receiptIdColumn, OUTCOME_SQL);
     }
 
     /** A finished message that still retains data is retention's only reminder to remove them. */

@@ -169,14 +169,25 @@ public class Outbox implements SmartLifecycle, HealthIndicator {
     }
 
     /**
-     * If the target's circuit breaker is open, this instance sends a probe at once. Does nothing for null or an unknown
-     * target.
+     * If the target's circuit breaker is open, this instance sends a probe at once. Does nothing for an unknown target.
      */
-    public void probe(@Nullable String target) {
-        TargetWorker worker = target == null ? null : workers.get(target);
+    public void probe(String target) {
+        TargetWorker worker = workers.get(target);
         if (worker != null) {
             worker.probeNow();
         }
+    }
+
+    /**
+     * Tells operators where a target's messages go: to which method, URL or topic. It has no secrets. If this instance
+     * does not have the target, it is only the target's name.
+     */
+    public String describeDestination(String target) {
+        return senders.byTarget().entrySet().stream()
+                .filter(each -> each.getKey().name().equals(target))
+                .map(each -> each.getValue().destination())
+                .findFirst()
+                .orElse(target);
     }
 
     /** Whether the target may get a message twice. False for null or an unknown target. */

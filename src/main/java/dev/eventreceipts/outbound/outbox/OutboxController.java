@@ -2,6 +2,7 @@ package dev.eventreceipts.outbound.outbox;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.outbound.outbox.MessageDecisions.Command;
 import dev.eventreceipts.outbound.outbox.MessageDecisions.Decision;
 import dev.eventreceipts.support.job.Job;
@@ -13,6 +14,7 @@ import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.Operation;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
@@ -34,67 +36,77 @@ class OutboxController {
     private final MessageDecisions decisions;
     private final MessageRoutes routes;
     private final TargetReports reports;
-    private final Outbox outbox;
 
     OutboxController(
             OutboxMessages messages,
             MessageSearch search,
             MessageDecisions decisions,
             MessageRoutes routes,
-            TargetReports reports,
-            Outbox outbox) {
+            TargetReports reports) {
         this.messages = messages;
         this.search = search;
         this.decisions = decisions;
         this.routes = routes;
         this.reports = reports;
-        this.outbox = outbox;
     }
 
     /**
      * Who decides, and why.
      *
      * @param operator the name for the audit log; not needed after a login
+     * @param reason not needed for a retry, unless the event is uncertain
      * @param processAgain must be true for a resend: the target will process the events once more
      */
     record DecisionRequest(
             @Nullable String operator,
             @Nullable String reason,
-            @Nullable Boolean processAgain) {}
+            @Nullable Boolean processAgain) {
+
+        static final DecisionRequest EMPTY = new DecisionRequest(null, null, null);
+    }
 
     @GetMapping("/target-failures")
-    @Operation(summary = "Targets whose messages fail, need a decision or cannot be sent")
+    @Operation(summary = "Targets whose messages are retrying, failed or uncertain, or cannot be sent")
     Page<TargetFailures> listFailures() {
         return new Page<>(reports.findFailuresOf(reports.findAll()), null);
     }
 
     @GetMapping("/outbox")
     @Operation(summary = "Messages to targets, the latest change first")
-    Page<OutboxMessage> list(MessageFilter filter, Paging paging) {
-        return search.find(filter, filter.stateOr(MessageState.UNFINISHED), paging, "receipt.event");
+    Page<MessageView> listMessages(MessageFilter filter, Paging paging) {
+        return search.find(filter, paging, "receipt.event").map(OutboxMessage::view);
     }
 
     @GetMapping("/outbox/{id}")
-    @Operation(summary = "A message, its attempts and their last result")
-    OutboxMessage get(@PathVariable UUID id) {
+    @Operation(summary = "A message, its attempts, and the error of the newest one")
+    MessageView getMessage(@PathVariable UUID id) {
+        return find(id).view();
+    }
+
+    private OutboxMessage find(UUID id) {
         return messages.findById(id).orElseThrow(() -> ProblemException.notFound("message"));
     }
 
     @PostMapping("/outbox/{id}/" + DECISION)
-    @Operation(summary = "Retries, confirms or dismisses a message, or resends a confirmed one; needs a reason")
-    OutboxMessage decide(@PathVariable UUID id, @PathVariable String decision, @RequestBody DecisionRequest request) {
-        OutboxMessage message = get(id);
+    @Operation(summary = "Retries, confirms or dismisses a message, or resends a delivered one")
+    MessageView decideMessage(
+            @PathVariable UUID id,
+            @PathVariable("decision") String verb,
+            @RequestBody(required = false) @Nullable DecisionRequest request) {
+        Decision decision = Decision.valueOf(verb.toUpperCase(Locale.ROOT));
+        OutboxMessage message = find(id);
         ProblemType.MESSAGE_NOT_IN_STATE.throwIf(
-                needsTarget(decision) && routes.findTargetOf(message.consumer()) == null,
+                decision.needsTarget() && routes.findTargetOf(message.consumer()) == null,
                 "The consumer %s has no target. Add deliver-to to a contract with this id, or dismiss the message."
                         .formatted(message.consumer()));
-        boolean isResend = decision.equals("resend");
         ProblemType.MESSAGE_NOT_IN_STATE.throwIf(
-                isResend && message.receipt().lacksData(), "Retention or an erasure has removed the event's data.");
-        int changed = decisions.decide(List.of(id), toCommand(decision, message.state(), request));
+                decision == Decision.RESEND && message.receipt().lacksData(),
+                "Retention or an erasure has removed the event's data.");
+        decision.requireAppliesTo(message.outcome());
+        int changed = decisions.decide(List.of(id), toCommand(decision, List.of(message.outcome()), request));
         ProblemType.MESSAGE_NOT_IN_STATE.throwIf(
-                changed == 0, "The message is being sent, or has just changed. Check its state.");
-        return get(id);
+                changed == 0, "The message is being sent, or has just changed. Check its outcome.");
+        return getMessage(id);
     }
 
     /**
@@ -110,32 +122,25 @@ class OutboxController {
     @PostMapping("/outbox/" + DECISION)
     @Operation(
             summary =
-                    "Applies a decision to all messages that match; needs a reason and a state (to resend: a target instead)")
-    ResponseEntity<Changed> decideAll(
-            @PathVariable String decision, MessageFilter filter, @RequestBody DecisionRequest request) {
-
-        boolean isResend = decision.equals("resend");
-        ProblemType.INVALID_PARAMETER.throwIf(!isResend && filter.state() == null, "state is required.");
-        ProblemType.INVALID_PARAMETER.throwIf(isResend && filter.target() == null, "target is required.");
-        MessageState state = filter.stateOr(List.of(MessageState.CONFIRMED)).get(0);
-        Command command = toCommand(decision, state, request);
-        Job job = decisions.decideAll(filter, command);
-        outbox.probe(needsTarget(decision) ? filter.target() : null);
+                    "Applies a decision to all messages that match; by default, retry covers the retrying and failed ones")
+    ResponseEntity<Changed> decideMessages(
+            @PathVariable("decision") String verb,
+            MessageFilter filter,
+            @RequestBody(required = false) @Nullable DecisionRequest request) {
+        Decision decision = Decision.valueOf(verb.toUpperCase(Locale.ROOT));
+        ProblemType.INVALID_PARAMETER.throwIf(
+                decision == Decision.RESEND && filter.target() == null && filter.consumer() == null,
+                "consumer or target is required.");
+        Job job = decisions.decideAll(filter, toCommand(decision, filter.outcomesFor(decision), request));
         return ResponseEntity.status(job.hasEnded() ? HttpStatus.OK : HttpStatus.ACCEPTED)
                 .body(new Changed(job.count(MessageDecisions.CHANGED), job.count(MessageDecisions.WITHOUT_DATA)));
     }
 
-    private static boolean needsTarget(String decision) {
-        return decision.equals("retry") || decision.equals("resend");
-    }
-
-    private Command toCommand(String decision, MessageState state, DecisionRequest request) {
-        var chosen = Decision.valueOf(decision.toUpperCase(Locale.ROOT));
-        chosen.requireAppliesTo(state);
+    private Command toCommand(Decision decision, List<EventOutcome> outcomes, @Nullable DecisionRequest body) {
+        DecisionRequest request = Objects.requireNonNullElse(body, DecisionRequest.EMPTY);
         ProblemType.INVALID_PARAMETER.throwIf(
-                chosen == Decision.RESEND && !Boolean.TRUE.equals(request.processAgain),
+                decision == Decision.RESEND && !Boolean.TRUE.equals(request.processAgain),
                 MessageDecisions.RESEND_WARNING + " If you want that, add \"processAgain\": true.");
-        String operator = Operators.actingAs(request.operator);
-        return new Command(chosen, List.of(state), messages.now(), operator, request.reason);
+        return new Command(decision, outcomes, messages.now(), Operators.actingAs(request.operator), request.reason);
     }
 }

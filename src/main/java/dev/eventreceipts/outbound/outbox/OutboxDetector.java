@@ -6,23 +6,21 @@ import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.outbound.outbox.MessageCounts.Failure;
 import dev.eventreceipts.outbound.outbox.MessageCounts.Overdue;
 import dev.eventreceipts.support.database.DatabaseClock;
-import dev.eventreceipts.support.web.CappedCount;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BinaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.stereotype.Component;
 
 /**
- * Detects the incidents of each target: it is unreachable, its messages need a decision, or they are overdue. It reads
- * the results of attempts instead of asking the {@link CircuitBreaker}, which knows only this instance's attempts. It
- * remembers nothing between two runs, so every instance finds the same incidents.
+ * Detects the incidents of messages: a target is unreachable, its messages are overdue, or a consumer's events fail. It
+ * reads the results of attempts instead of asking the {@link CircuitBreaker}, which knows only this instance's
+ * attempts. It remembers nothing between two runs, so every instance finds the same incidents.
  *
  * <p>A message is not reported a second time if another incident of the same run already explains it:
  *
@@ -57,8 +55,7 @@ class OutboxDetector implements IncidentDetector {
             String target, List<Cause> missingTargets, List<Cause> failures, List<Failure> lastFailures, Instant now) {
 
         boolean lacksTarget(String consumer) {
-            return missingTargets.stream()
-                    .anyMatch(cause -> missingTargetOf(cause).consumer().equals(consumer));
+            return missingTargets.stream().anyMatch(cause -> cause.consumer().equals(consumer));
         }
 
         boolean hasRetryPeriodPassed(Instant start) {
@@ -85,9 +82,24 @@ class OutboxDetector implements IncidentDetector {
         List<Cause> missingTargets = routes.findCausesWithoutTarget();
         List<Cause> failures = counts.countFailures();
         List<Finding> findings = new ArrayList<>();
+        List<Cause> reportedFailures = new ArrayList<>();
         for (String target : targets) {
-            findings.addAll(findIncidents(findSymptoms(target, missingTargets, failures, now)));
+            Symptoms symptoms = findSymptoms(target, missingTargets, failures, now);
+            symptoms.missingTargets().forEach(cause -> findings.add(describeMissingTarget(cause)));
+            Optional<Instant> outageStart = findOutageStart(symptoms);
+            if (outageStart.isPresent()) {
+                reportedFailures.addAll(findFailuresToDecide(symptoms));
+                findings.add(describeOutage(symptoms, outageStart.get()));
+            } else {
+                reportedFailures.addAll(findLastingFailures(symptoms));
+                findOldestUnexplainedOverdue(symptoms, reportedFailures)
+                        .ifPresent(oldest -> findings.add(describeStall(symptoms, oldest)));
+            }
         }
+        reportedFailures.stream()
+                .map(Cause::consumer)
+                .distinct()
+                .forEach(consumer -> findings.add(describeFailures(consumer, Cause.ofConsumer(consumer, failures))));
         return findings;
     }
 
@@ -102,23 +114,6 @@ class OutboxDetector implements IncidentDetector {
         List<Failure> lastFailures =
                 failures.isEmpty() ? List.of() : counts.findLastFailures(target, CircuitBreaker.FAILURES_UNTIL_OPEN);
         return new Symptoms(target, missingTargets, failures, lastFailures, now);
-    }
-
-    private List<Finding> findIncidents(Symptoms symptoms) {
-        List<Finding> findings = new ArrayList<>();
-        symptoms.missingTargets().forEach(cause -> findings.add(describeMissingTarget(cause)));
-
-        Optional<Instant> outageStart = findOutageStart(symptoms);
-        if (outageStart.isPresent()) {
-            describeFailures(symptoms, findFailuresToDecide(symptoms)).ifPresent(findings::add);
-            findings.add(describeOutage(symptoms, outageStart.get()));
-        } else {
-            List<Cause> reportedFailures = findLastingFailures(symptoms);
-            describeFailures(symptoms, reportedFailures).ifPresent(findings::add);
-            findOldestUnexplainedOverdue(symptoms, reportedFailures)
-                    .ifPresent(oldest -> findings.add(describeStall(symptoms, oldest)));
-        }
-        return findings;
     }
 
     // The rules
@@ -181,26 +176,23 @@ class OutboxDetector implements IncidentDetector {
     }
 
     private static boolean isExplained(Overdue message, Symptoms symptoms, List<Cause> reportedFailures) {
-        boolean waitsBehindReportedFailure = message.hasFailedHead() && !reportedFailures.isEmpty();
+        boolean waitsBehindReportedFailure = message.hasFailedHead()
+                && !Cause.ofConsumer(message.consumer(), reportedFailures).isEmpty();
         return waitsBehindReportedFailure || symptoms.lacksTarget(message.consumer());
     }
 
     // The wording
 
     private static Finding describeMissingTarget(Cause cause) {
-        MissingTarget missing = missingTargetOf(cause);
+        MissingTarget missing = Objects.requireNonNull(cause.missingTarget());
         return new Finding(
                 IncidentKind.TARGET_UNREACHABLE,
                 cause.target(),
                 missing.consumer(),
-                "Events of the consumer %s wait".formatted(missing.consumer()),
+                "Events of %s cannot be delivered".formatted(missing.consumer()),
                 "The cause: %s. %s.".formatted(cause.result(), missing.fix()),
                 cause.events().value(),
                 cause.since());
-    }
-
-    private static MissingTarget missingTargetOf(Cause cause) {
-        return Objects.requireNonNull(cause.missingTarget());
     }
 
     private Finding describeOutage(Symptoms symptoms, Instant start) {
@@ -215,25 +207,20 @@ class OutboxDetector implements IncidentDetector {
                 start);
     }
 
-    /** One incident covers all causes. As soon as a message needs a decision, it counts only such messages. */
-    private static Optional<Finding> describeFailures(Symptoms symptoms, List<Cause> causes) {
-        if (causes.isEmpty()) {
-            return Optional.empty();
-        }
-        FailureWording wording =
-                causes.stream().anyMatch(Cause::isDecisionNeeded) ? FailureWording.DECISION : FailureWording.RETRIES;
-        CappedCount count = causes.stream().map(wording::countMessages).reduce(CappedCount.ZERO, CappedCount::plus);
-        String results = causes.stream().limit(MAX_RESULTS).map(Cause::result).collect(Collectors.joining("; "));
-        Instant since = causes.stream()
-                .map(Cause::since)
-                .reduce(symptoms.now(), BinaryOperator.minBy(Comparator.naturalOrder()));
-        return Optional.of(new Finding(
-                IncidentKind.MESSAGES_NEED_DECISION,
-                symptoms.target(),
-                wording.title.formatted(symptoms.target()),
-                "%s (%s).".formatted(wording.describe(count), results),
-                count.value(),
-                since));
+    /** One incident covers all events of a consumer that are retrying, failed or uncertain, whatever their causes. */
+    private static Finding describeFailures(String consumer, List<Cause> causes) {
+        OutcomeCounts counts = Cause.sum(causes);
+        List<String> results = causes.stream().map(Cause::result).distinct().toList();
+        String named = String.join("; ", results.subList(0, Math.min(results.size(), MAX_RESULTS)));
+        String more = results.size() > MAX_RESULTS ? "; and " + (results.size() - MAX_RESULTS) + " more" : "";
+        return new Finding(
+                IncidentKind.EVENTS_FAILING,
+                consumer,
+                "Events of %s are failing".formatted(consumer),
+                "The %s: %s%s. Events: %s."
+                        .formatted(results.size() == 1 ? "cause" : "causes", named, more, counts.describe()),
+                counts.total().value(),
+                Collections.min(causes.stream().map(Cause::since).toList()));
     }
 
     private Finding describeStall(Symptoms symptoms, Overdue oldest) {
@@ -241,33 +228,10 @@ class OutboxDetector implements IncidentDetector {
         return new Finding(
                 IncidentKind.CONSUMER_STALLED,
                 target,
-                "Messages for %s are overdue".formatted(target),
-                "A message of the consumer %s is still %s, although it was due at %s. Check that the instances work, and that %s keeps up."
-                        .formatted(oldest.consumer(), oldest.state(), Finding.format(oldest.since()), target),
+                "Events for %s are overdue".formatted(target),
+                "An event of the consumer %s is still not delivered, although it was due at %s. Check that the instances work, and that %s keeps up."
+                        .formatted(oldest.consumer(), Finding.format(oldest.since()), target),
                 counts.count(target, MessageState.ON_THE_WAY).value(),
                 symptoms.now());
-    }
-
-    private enum FailureWording {
-        DECISION("Messages for %s need a decision", "needs a decision", "need a decision"),
-        RETRIES("Messages for %s keep failing", "is being retried", "are being retried");
-
-        private final String title;
-        private final String singular;
-        private final String plural;
-
-        FailureWording(String title, String singular, String plural) {
-            this.title = title;
-            this.singular = singular;
-            this.plural = plural;
-        }
-
-        CappedCount countMessages(Cause cause) {
-            return this == DECISION ? cause.needsDecision() : cause.events();
-        }
-
-        String describe(CappedCount count) {
-            return count.withNoun("message") + " " + (count.value() == 1 ? singular : plural);
-        }
     }
 }

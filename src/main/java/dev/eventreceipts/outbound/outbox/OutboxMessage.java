@@ -1,11 +1,10 @@
 package dev.eventreceipts.outbound.outbox;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonPropertyOrder;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.contract.Contracts;
+import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.support.web.Links;
@@ -37,11 +36,6 @@ import tools.jackson.databind.json.JsonMapper;
 @Entity
 @Immutable
 @Table(name = "event_receipts_outbox")
-@JsonPropertyOrder({
-    "id", "target", "state", "attempts",
-    "result", "changedAt", "dueAt", "consumer",
-    "event", "receipt", "href"
-})
 public class OutboxMessage implements Sized {
 
     /** The result of a message that an erasure has dismissed. */
@@ -50,10 +44,20 @@ public class OutboxMessage implements Sized {
     public static final int MAX_HISTORY = 10;
 
     /**
-     * @param confirmed whether the target has processed the message in this attempt
-     * @param answer the beginning of the response, or details of the failure
+     * An attempt that has ended.
+     *
+     * @param millis how long it took; null if its instance was stopped
+     * @param delivered whether the consumer has processed the event in this attempt
+     * @param result how it ended, without details of the event
+     * @param answer the response's body or the exception: up to 4,096 characters if this is the newest attempt and has
+     *     failed, and otherwise up to 200
      */
-    public record PastAttempt(Instant at, @Nullable Long millis, boolean confirmed, String result, String answer) {}
+    public record PastAttempt(Instant at, @Nullable Long millis, boolean delivered, String result, String answer) {
+
+        private PastAttempt shorten() {
+            return new PastAttempt(at, millis, delivered, result, Attempt.cut(answer, Attempt.MAX_SHORT_ANSWER));
+        }
+    }
 
     @Id
     @Column(name = "receipt")
@@ -74,6 +78,11 @@ public class OutboxMessage implements Sized {
 
     private @Nullable UUID lease;
     private @Nullable String result;
+
+    /** What the last attempt has said about the message. */
+    @Column(name = "outcome")
+    @Enumerated(EnumType.STRING)
+    private Attempt.@Nullable Outcome attemptOutcome;
 
     private @Nullable String history;
 
@@ -99,13 +108,11 @@ public class OutboxMessage implements Sized {
     protected OutboxMessage() {}
 
     /** The receipt's id. */
-    @JsonProperty
     public UUID id() {
         return id;
     }
 
     /** The same in every attempt. It equals the id until an operator resends the message. */
-    @JsonProperty
     public UUID idempotencyKey() {
         return resends == null ? id : UUID.nameUUIDFromBytes((id + "/" + resends).getBytes(StandardCharsets.UTF_8));
     }
@@ -120,17 +127,29 @@ public class OutboxMessage implements Sized {
         return failedAt;
     }
 
-    @JsonProperty
     public String target() {
         return target;
     }
 
-    @JsonProperty
     public MessageState state() {
         return state;
     }
 
-    @JsonProperty
+    public EventOutcome outcome() {
+        return state.toOutcome(failedAt != null);
+    }
+
+    /** Whether a retry may repeat the event's effect: it is uncertain, or may have been so when it was dismissed. */
+    public boolean mayHaveArrived() {
+        return state == MessageState.UNCERTAIN
+                || (state == MessageState.DISMISSED && attemptOutcome == Attempt.Outcome.UNKNOWN);
+    }
+
+    /** The newest attempt; empty if there is none, if it has succeeded, or if retention has removed it. */
+    public Optional<PastAttempt> findLastFailure() {
+        return history().stream().findFirst().filter(attempt -> !attempt.delivered);
+    }
+
     public int attempts() {
         return attempts;
     }
@@ -146,7 +165,6 @@ public class OutboxMessage implements Sized {
     }
 
     /** What happened at the last attempt. */
-    @JsonProperty
     public @Nullable String result() {
         return result;
     }
@@ -156,14 +174,16 @@ public class OutboxMessage implements Sized {
     }
 
     /** The last ten attempts, the newest first. */
-    @JsonProperty
     public List<PastAttempt> history() {
         return history == null ? List.of() : List.of(JsonMapper.shared().readValue(history, PastAttempt[].class));
     }
 
-    /** The history after one more attempt, as JSON. */
+    /** The history after one more attempt, as JSON. Only the newest attempt keeps its whole error. */
     String historyWith(PastAttempt last) {
-        var all = Stream.concat(Stream.of(last), history().stream()).limit(MAX_HISTORY);
+        var all = Stream.concat(
+                        Stream.of(last.delivered ? last.shorten() : last),
+                        history().stream().map(PastAttempt::shorten))
+                .limit(MAX_HISTORY);
         return JsonMapper.shared().writeValueAsString(all.toList());
     }
 
@@ -171,35 +191,26 @@ public class OutboxMessage implements Sized {
      * When the message began to wait, or when it became finished, failed or uncertain. A retry does not change this
      * time.
      */
-    @JsonProperty
     public Instant changedAt() {
         return changedAt;
     }
 
     /** When a pending message is tried next, or when the lease of a sending one expires. */
-    @JsonProperty
     public @Nullable Instant dueAt() {
         return dueAt;
     }
 
-    @JsonProperty
     public String consumer() {
         return consumer;
     }
 
-    @JsonProperty
     public EventSummary event() {
         return receipt.event().summary();
     }
 
-    @JsonProperty("receipt")
-    public String receiptHref() {
-        return receipt.href();
-    }
-
     @Override
     public long length() {
-        return Hibernate.isInitialized(receipt) ? receipt.length() : 0;
+        return Sized.lengthOf(history) + (Hibernate.isInitialized(receipt) ? receipt.length() : 0);
     }
 
     @Override
@@ -243,8 +254,6 @@ public class OutboxMessage implements Sized {
     }
 
     /** Whether a newer event of its key was confirmed before this one had its turn. */
-    @JsonProperty
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
     public boolean overtaken() {
         return Boolean.TRUE.equals(overtaken);
     }
@@ -255,8 +264,23 @@ public class OutboxMessage implements Sized {
         return lease;
     }
 
-    @JsonProperty
-    public String href() {
-        return Links.to("/outbox/" + id);
+    /** The message as responses show it. The event must have been loaded with it. */
+    @JsonValue
+    public MessageView view() {
+        return new MessageView(
+                id,
+                consumer,
+                target,
+                outcome(),
+                attempts,
+                result,
+                changedAt,
+                dueAt,
+                event(),
+                idempotencyKey(),
+                overtaken(),
+                history(),
+                receipt.href(),
+                Links.to("/outbox/" + id));
     }
 }

@@ -48,17 +48,12 @@ public interface OutboxMessages extends Repository<OutboxMessage, UUID>, JpaSpec
     @EntityGraph(attributePaths = "receipt.event")
     List<OutboxMessage> findByIdIn(List<UUID> ids);
 
-    List<OutboxMessage> findByIdInOrderByTarget(List<UUID> ids);
+    @EntityGraph(attributePaths = "receipt.event")
+    List<OutboxMessage> findByIdInOrderByConsumer(List<UUID> ids);
 
     /** The five unfinished messages of a target that have failed most recently. */
     @EntityGraph(attributePaths = "receipt.event")
     List<OutboxMessage> findTop5ByTargetAndFailedAtNotNullOrderByFailedAtDesc(String target);
-
-    /** One of the unfinished messages of a target whose last attempt had this result. The order chooses the index. */
-    @Query("""
-            select m from OutboxMessage m where m.failedAt is not null and m.target = ?1 and m.result = ?2
-            order by m.target, m.result, m.state, m.changedAt limit 1""")
-    Optional<OutboxMessage> findOneFailed(String target, String result);
 
     /** The ten messages of a target that have blocked their keys most recently. */
     @Query("""

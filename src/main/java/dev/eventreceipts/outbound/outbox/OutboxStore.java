@@ -128,7 +128,7 @@ public class OutboxStore {
 
     private void countSuperseded(Target target, List<UUID> superseded) {
         Counter.builder("event_receipts.outbox.superseded")
-                .description("Messages that were not sent, because a newer event of their key was confirmed")
+                .description("Messages that were not sent, because a newer event of their key was delivered")
                 .tag("target", target.name())
                 .register(registry)
                 .increment(superseded.size());

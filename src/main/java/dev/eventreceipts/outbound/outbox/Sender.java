@@ -3,7 +3,6 @@ package dev.eventreceipts.outbound.outbox;
 import dev.eventreceipts.outbound.outbox.Attempt.Availability;
 import dev.eventreceipts.outbound.outbox.Attempt.Outcome;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 
 /** Carries messages to one target, by whatever transport that takes. Several threads use it at the same time. */
@@ -24,6 +23,9 @@ public interface Sender {
      */
     Attempt send(Batch batch) throws InterruptedException, ExecutionException;
 
+    /** Where the messages go, for operators: a method, a URL or a topic. It must not reveal a secret. */
+    String destination();
+
     /** The most messages that {@link #send} gets at once. It is 1, except for a listener that takes lists. */
     default int batchSize() {
         return 1;
@@ -42,9 +44,9 @@ public interface Sender {
         return Attempt.of("not sent", Outcome.NOT_PROCESSED, Availability.UNAVAILABLE);
     }
 
-    /** The answer that is stored if {@link #send} has thrown an exception. */
-    default String describe(Throwable rootCause) {
-        return Objects.toString(rootCause.getMessage(), "");
+    /** Like {@link #resultOfException()}, with what the exception says. */
+    default Attempt resultOfException(Throwable failure) {
+        return resultOfException().causedBy(failure);
     }
 
     /** The result of an attempt whose instance was killed, or was cut off from the database. */

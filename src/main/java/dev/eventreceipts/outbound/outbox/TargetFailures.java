@@ -18,4 +18,4 @@ public record TargetFailures(
         List<Cause> causes,
         List<BlockedKey> blockedKeys,
         @Nullable Instant nextAttemptAt,
-        List<OutboxMessage> lastFailed) {}
+        List<MessageView> lastFailed) {}

@@ -8,13 +8,10 @@ import dev.eventreceipts.support.web.CappedCount;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -24,6 +21,8 @@ import org.springframework.stereotype.Component;
 /** Tells operators how the targets are doing, and why messages fail. */
 @Component
 public class TargetReports {
+
+    private static final int MAX_CAUSES = 10;
 
     private final Outbox outbox;
     private final MessageCounts counts;
@@ -52,15 +51,17 @@ public class TargetReports {
         List<Group> groups = counts.findGroups(MessageState.UNFINISHED);
         Set<String> names = new TreeSet<>(outbox.targetNames());
         groups.forEach(group -> names.add(group.target()));
-        return names.stream().map(name -> findStatus(name, groups)).toList();
+        List<Cause> failures = groups.isEmpty() ? List.of() : counts.countFailures();
+        return names.stream().map(name -> findStatus(name, groups, failures)).toList();
     }
 
     /** One target. All counts are zero if there is no such target. */
     public TargetStatus find(String target) {
-        return findStatus(target, counts.findGroups(List.of(MessageState.PENDING)));
+        List<Group> groups = counts.findGroups(MessageState.UNFINISHED);
+        return findStatus(target, groups, groups.isEmpty() ? List.of() : counts.countFailures());
     }
 
-    private TargetStatus findStatus(String target, List<Group> groups) {
+    private TargetStatus findStatus(String target, List<Group> groups, List<Cause> failures) {
         Instant oldestPending = groups.stream()
                 .filter(group -> group.target().equals(target) && group.state() == MessageState.PENDING)
                 .map(Group::since)
@@ -71,9 +72,11 @@ public class TargetReports {
         return new TargetStatus(
                 target,
                 outbox.isCircuitBreakerOpen(target) && onTheWay.value() > 0,
-                onTheWay,
+                Cause.sum(failures.stream()
+                                .filter(cause -> cause.target().equals(target))
+                                .toList())
+                        .withPendingAmong(onTheWay),
                 oldestPending,
-                counts.count(target, MessageState.NEEDS_DECISION),
                 counts.countChangedSince(target, List.of(MessageState.CONFIRMED), hourAgo),
                 counts.countChangedSince(target, List.of(MessageState.SUPERSEDED), hourAgo));
     }
@@ -82,36 +85,57 @@ public class TargetReports {
     private List<Cause> findCauses() {
         Stream<Cause> retriedFirst = counts.countFailures().stream()
                 .sorted(Cause.LARGEST_FIRST)
-                .sorted(Comparator.comparing(cause -> cause.events().equals(cause.needsDecision())));
+                .sorted(Comparator.comparing(cause -> cause.counts().retrying().value() == 0));
         return Stream.concat(routes.findCausesWithoutTarget().stream(), retriedFirst)
                 .toList();
     }
 
+    /** How many unfinished messages each consumer has. Consumers without any are left out. */
+    public Map<String, OutcomeCounts> countByConsumer() {
+        List<Route> unfinished = routes.findRoutes(MessageState.UNFINISHED);
+        List<Cause> failures = unfinished.isEmpty() ? List.of() : counts.countFailures();
+        return unfinished.stream()
+                .map(Route::consumer)
+                .distinct()
+                .collect(Collectors.toMap(consumer -> consumer, consumer -> count(consumer, unfinished, failures)));
+    }
+
+    private OutcomeCounts count(String consumer, List<Route> unfinished, List<Cause> failures) {
+        CappedCount onTheWay = unfinished.stream()
+                .filter(route -> route.consumer().equals(consumer) && MessageState.ON_THE_WAY.contains(route.state()))
+                .map(counts::count)
+                .reduce(CappedCount.ZERO, CappedCount::plus);
+        return Cause.sum(Cause.ofConsumer(consumer, failures)).withPendingAmong(onTheWay);
+    }
+
     /** Counts only this consumer's messages, even if it shares its target with others. */
     public Backlog findBacklog(String consumer) {
-        Map<List<?>, Backlog.Group> groups = new LinkedHashMap<>();
-        routes.findRoutes(MessageState.UNFINISHED).stream()
-                .filter(route -> route.consumer().equals(consumer))
-                .flatMap(route -> counts.countByResult(route).stream())
-                .forEach(part -> groups.merge(
-                        Arrays.asList(part.target(), part.state(), part.result()), part, Backlog.Group::plus));
-        List<Backlog.Group> largestFirst = groups.values().stream()
-                .sorted(Comparator.comparingLong(group -> -group.count().value()))
-                .toList();
-        MissingTarget missing = routes.findMissingTarget(consumer).orElse(null);
+        List<Route> unfinished = routes.findRoutes(MessageState.UNFINISHED);
+        List<Cause> causes = unfinished.isEmpty() ? List.of() : Cause.ofConsumer(consumer, counts.countFailures());
+        List<Backlog.Failure> failures =
+                causes.stream().limit(MAX_CAUSES).map(this::addExample).toList();
         String target = routes.findTargetOf(consumer);
-        if (target == null) {
-            return new Backlog(largestFirst, List.of(), null, missing);
-        }
-        List<BlockedKey> blocked = findBlockedKeys(target).stream()
+        List<BlockedKey> blocked = Stream.ofNullable(target)
+                .flatMap(name -> findBlockedKeys(name).stream())
                 .filter(key ->
-                        key.head().consumer().equals(consumer) && key.waiting().value() > 0)
+                        key.head().consumer().equals(consumer) && key.pending().value() > 0)
                 .toList();
         return new Backlog(
-                largestFirst,
+                consumer,
+                count(consumer, unfinished, causes),
+                failures,
+                causes.size() - failures.size(),
                 blocked,
-                counts.findFirstDue(target, List.of(consumer)).orElse(null),
-                missing);
+                target == null
+                        ? null
+                        : counts.findFirstDue(target, List.of(consumer)).orElse(null),
+                routes.findMissingTarget(consumer).orElse(null));
+    }
+
+    private Backlog.Failure addExample(Cause cause) {
+        OutboxMessage newest =
+                counts.findNewestFailure(cause).flatMap(messages::findById).orElse(null);
+        return new Backlog.Failure(cause, outbox.describeDestination(cause.target()), newest);
     }
 
     /** The consumers with unfinished messages for a target, first those that need a decision. */
@@ -122,15 +146,6 @@ public class TargetReports {
                 .map(Route::consumer)
                 .distinct()
                 .toList();
-    }
-
-    /** An example of what the target has answered with this group's result. */
-    public Optional<String> findAnswer(Backlog.Group group) {
-        return Optional.ofNullable(group.result())
-                .flatMap(result -> messages.findOneFailed(group.target(), result))
-                .flatMap(message -> message.history().stream().findFirst())
-                .map(OutboxMessage.PastAttempt::answer)
-                .filter(answer -> !answer.isEmpty());
     }
 
     /** The failures of those targets that have any. */
@@ -144,7 +159,9 @@ public class TargetReports {
 
     private TargetFailures describe(TargetStatus target, List<Cause> causes) {
         String name = target.name();
-        List<OutboxMessage> lastFailed = messages.findTop5ByTargetAndFailedAtNotNullOrderByFailedAtDesc(name);
+        List<MessageView> lastFailed = messages.findTop5ByTargetAndFailedAtNotNullOrderByFailedAtDesc(name).stream()
+                .map(OutboxMessage::view)
+                .toList();
         List<BlockedKey> blocked = findBlockedKeys(name);
         Instant next = counts.findFirstDue(name, routes.findConsumersWithPending(name))
                 .orElseGet(() -> isStillSending(target, blocked) ? clock.instant() : null);
@@ -154,7 +171,7 @@ public class TargetReports {
     /** Whether another attempt follows although no message is due: a message that waits for its key has no due time. */
     private boolean isStillSending(TargetStatus target, List<BlockedKey> blocked) {
         return blocked.isEmpty()
-                ? target.onTheWay().value() > 0
+                ? target.unfinished().onTheWay().value() > 0
                 : counts.count(target.name(), List.of(MessageState.SENDING)).value() > 0;
     }
 
@@ -171,7 +188,7 @@ public class TargetReports {
                         messages.findWithDataById(head.id())
                                 .flatMap(loaded -> loaded.findKey(contracts.current()))
                                 .orElse(""),
-                        head,
+                        head.view(),
                         counts.countWaiting(Objects.requireNonNull(head.headOf()))))
                 .toList();
     }

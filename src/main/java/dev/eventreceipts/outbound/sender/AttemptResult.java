@@ -27,15 +27,15 @@ enum AttemptResult {
     // for topics
     STORED("stored", Outcome.CONFIRMED, Availability.AVAILABLE),
     TOO_LARGE("too large for the topic", Outcome.PERMANENT_FAILURE, Availability.AVAILABLE),
-    NOT_CONFIRMED_BY_KAFKA("not confirmed by Kafka", Outcome.UNKNOWN, Availability.UNAVAILABLE),
+    NOT_CONFIRMED_BY_KAFKA("not acknowledged by Kafka", Outcome.UNKNOWN, Availability.UNAVAILABLE),
 
     // For handlers. Their outcome is always known: a transaction that has not confirmed its message is rolled back.
-    HANDLED("handled", Outcome.CONFIRMED, Availability.AVAILABLE),
-    NON_RETRYABLE("the handler rejected the event", Outcome.PERMANENT_FAILURE, Availability.AVAILABLE),
+    HANDLED("committed", Outcome.CONFIRMED, Availability.AVAILABLE),
+    NON_RETRYABLE("%s", Outcome.PERMANENT_FAILURE, Availability.AVAILABLE),
     NO_LONGER_FITS(Handler.NO_LONGER_FITS, Outcome.PERMANENT_FAILURE, Availability.AVAILABLE),
-    HANDLER_FAILED("the handler failed", Outcome.NOT_PROCESSED, Availability.AVAILABLE),
+    HANDLER_FAILED("%s", Outcome.NOT_PROCESSED, Availability.AVAILABLE),
     HANDLER_TIMED_OUT("No answer within %s", Outcome.NOT_PROCESSED, Availability.UNAVAILABLE),
-    HANDLER_LOST("handler called, no result: the receiver was stopped", Outcome.NOT_PROCESSED, Availability.AVAILABLE);
+    HANDLER_LOST("called, no result: the receiver was stopped", Outcome.NOT_PROCESSED, Availability.AVAILABLE);
 
     private final String description;
     private final Outcome outcome;
@@ -54,6 +54,11 @@ enum AttemptResult {
     /** For a result whose description names a status. */
     Attempt toAttempt(int status) {
         return Attempt.of(description.formatted(status), outcome, availability);
+    }
+
+    /** For a result that is described by its exception; see {@link ExceptionFormatter#summarize}. */
+    Attempt toAttempt(String exception) {
+        return Attempt.of(description.formatted(exception), outcome, availability);
     }
 
     /** For a result whose description names a timeout. */

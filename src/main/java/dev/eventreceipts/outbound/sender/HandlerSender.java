@@ -7,6 +7,7 @@ import dev.eventreceipts.core.cloudevent.CloudEventWriter;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.contract.JsonValues;
+import dev.eventreceipts.core.ledger.ImmutableReceipt;
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.revision.ContractRegistry;
@@ -31,6 +32,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +63,7 @@ final class HandlerSender implements Sender {
 
     private static final Attempt HANDLED = AttemptResult.HANDLED.toAttempt();
 
-    /** Spring's own message does not say what has happened. This one must fit {@link Attempt#MAX_ANSWER}. */
+    /** Spring's own message does not say what has happened. */
     private static final String CAUGHT_ROLLBACK =
             "UnexpectedRollbackException: your code caught an exception of a @Transactional method, which had marked the whole transaction rollback-only. Give that method noRollbackFor, or do not catch it.";
 
@@ -79,6 +81,7 @@ final class HandlerSender implements Sender {
     private final @Nullable EventInterceptor interceptor;
     private final int batchSize;
     private final Set<Class<? extends Throwable>> noRetryFor;
+    private final ExceptionFormatter exceptions;
     private final HangingCalls hanging = new HangingCalls();
 
     HandlerSender(
@@ -99,6 +102,7 @@ final class HandlerSender implements Sender {
         }
         this.target = target;
         this.handler = handler;
+        this.exceptions = new ExceptionFormatter(handler.methods());
         this.contracts = contracts;
         this.transactions = transactions;
         this.store = store;
@@ -140,10 +144,13 @@ final class HandlerSender implements Sender {
                     .toList();
             return runWithTimeout(batch, inputs.get(0), handler.prepare(inputs));
         } catch (NonRetryableEventException e) { // From prepare: the handler's own exceptions arrive wrapped.
-            return fail(AttemptResult.NO_LONGER_FITS, batch, e);
+            return logPermanentFailure(
+                    AttemptResult.NO_LONGER_FITS.toAttempt().withAnswer(Objects.toString(e.getMessage(), "")),
+                    batch,
+                    e);
         } catch (ExecutionException e) {
             Throwable rejection = findNonRetryableCause(e).orElseThrow(() -> e);
-            return fail(AttemptResult.NON_RETRYABLE, batch, rejection);
+            return logPermanentFailure(describe(AttemptResult.NON_RETRYABLE, rejection), batch, rejection);
         }
     }
 
@@ -181,17 +188,20 @@ final class HandlerSender implements Sender {
         return new Handler.Input(toReceipt(message), event);
     }
 
-    private Attempt fail(AttemptResult result, Batch batch, Throwable cause) {
-        String answer = cause instanceof NonRetryableEventException
-                ? Objects.toString(cause.getMessage(), "")
-                : describe(cause);
-        Attempt attempt = result.toAttempt().withAnswer(answer);
+    private Attempt describe(AttemptResult result, Throwable failure) {
+        return result.toAttempt(exceptions.summarize(failure)).withAnswer(exceptions.format(failure));
+    }
+
+    private Attempt logPermanentFailure(Attempt attempt, Batch batch, Throwable cause) {
         if (!batch.isShared()) {
             log.error(
-                    "{} cannot process {}. The message has failed, and waits until you retry or dismiss it: {}",
+                    "{} cannot process {}. It has failed, and stays so until you retry or dismiss it: {}",
                     target,
                     batch.describe(),
-                    attempt.answerInOneLine(),
+                    Attempt.toOneLine(
+                            cause instanceof NonRetryableEventException
+                                    ? Objects.toString(cause.getMessage(), "")
+                                    : cause.toString()),
                     cause);
         }
         return attempt;
@@ -243,7 +253,7 @@ final class HandlerSender implements Sender {
         logTimeout(batch, cause, location);
         return AttemptResult.HANDLER_TIMED_OUT
                 .toAttempt(target.timeout())
-                .withAnswer("The transaction was rolled back.");
+                .withAnswer("The transaction was rolled back.\n" + exceptions.format(location));
     }
 
     /** Only the transaction decides about the result, whatever the interceptor does with its exception. */
@@ -284,13 +294,23 @@ final class HandlerSender implements Sender {
 
     @Override
     public Attempt resultOfException() {
-        return AttemptResult.HANDLER_FAILED.toAttempt();
+        return AttemptResult.HANDLER_FAILED.toAttempt("an exception that cannot be read");
     }
 
-    /** Includes the exception's class, because the team that reads the answer has written the handler. */
     @Override
-    public String describe(Throwable rootCause) {
-        return rootCause instanceof UnexpectedRollbackException ? CAUGHT_ROLLBACK : rootCause.toString();
+    public Attempt resultOfException(Throwable failure) {
+        Attempt attempt = describe(AttemptResult.HANDLER_FAILED, Attempt.unwrap(failure));
+        return Attempt.findRootCause(failure) instanceof UnexpectedRollbackException
+                ? attempt.withAnswer(CAUGHT_ROLLBACK)
+                : attempt;
+    }
+
+    @Override
+    public String destination() {
+        return handler.methods().stream()
+                .map(Handler.BeanMethod::name)
+                .distinct()
+                .collect(Collectors.joining(" or "));
     }
 
     @Override
@@ -332,7 +352,7 @@ final class HandlerSender implements Sender {
     private static Receipt toReceipt(OutboxMessage message) {
         StoredReceipt stored = message.receipt();
         RecordedEvent event = stored.event();
-        return new Receipt(
+        return new ImmutableReceipt(
                 stored.id(),
                 stored.consumer(),
                 event.source(),

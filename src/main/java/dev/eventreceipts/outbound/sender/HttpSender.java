@@ -27,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -68,6 +69,9 @@ final class HttpSender implements Sender {
 
     private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
+    /** How much of an error response is read. That is enough for the end of a long stack trace. */
+    private static final int MAX_ERROR_BYTES = 65_536;
+
     /** Only a new connection looks up the target's name. The JVM caches an IP address for another 30 seconds. */
     private static final TimeValue CONNECTION_LIFETIME = TimeValue.ofSeconds(10);
 
@@ -87,7 +91,7 @@ final class HttpSender implements Sender {
     private final CloseableHttpClient client;
 
     /** Hides the members of a receipt that change, so that all requests for a message have the same body. */
-    @JsonIgnoreProperties({"messageState", "repeats", "lastRepeatedAt", "inputDiffered"})
+    @JsonIgnoreProperties({"outcome", "duplicates", "lastDuplicateAt", "inputDiffered"})
     private interface WithoutChangingMembers {}
 
     /** Captures the status as soon as it is read. It counts even if the rest of the response is invalid or lost. */
@@ -162,6 +166,11 @@ final class HttpSender implements Sender {
     }
 
     @Override
+    public String destination() {
+        return "POST " + TargetHeaders.hideInUrl(Objects.requireNonNull(target.url()));
+    }
+
+    @Override
     public Attempt send(Batch batch) {
         OutboxMessage message = batch.single().message();
         EventSpan span = batch.single().span();
@@ -206,13 +215,14 @@ final class HttpSender implements Sender {
         target.headers().forEach(request::setHeader);
         List<String> hidden = new ArrayList<>(secrets);
         hidden.addAll(target.headers().values());
+        hidden.addAll(TargetHeaders.findSecretsInUrl(Objects.requireNonNull(target.url())));
         if (target.signingKey() != null) {
             hidden.add(target.signingKey());
         }
-        return TargetHeaders.hideIn(execute(request, body), hidden);
+        return execute(request, body, hidden);
     }
 
-    private Attempt execute(HttpPost request, byte[] body) {
+    private Attempt execute(HttpPost request, byte[] body, List<String> hidden) {
         // Until the client writes the body, the target cannot have processed the message.
         AtomicBoolean isSent = new AtomicBoolean();
         request.setEntity(new EntityTemplate(body.length, null, null, stream -> {
@@ -228,11 +238,12 @@ final class HttpSender implements Sender {
             return client.execute(
                     request,
                     response -> isSent.get()
-                            ? toAttempt(response).withAnswer(readBeginning(response.getEntity()))
+                            ? toAttempt(response).withAnswer(TargetHeaders.hideIn(readBeginning(response), hidden))
                             : AttemptResult.PROXY_REJECTED.toAttempt(response.getCode()));
         } catch (IOException | RuntimeException | Error e) {
             boolean hasTimedOut = timer.isDone() || e instanceof InterruptedIOException;
-            return isSent.get() ? failureAfterSending(e, hasTimedOut) : failureBeforeSending(e, hasTimedOut);
+            Attempt attempt = isSent.get() ? failureAfterSending(e, hasTimedOut) : failureBeforeSending(e, hasTimedOut);
+            return attempt.withAnswer(TargetHeaders.hideIn(attempt.answer(), hidden));
         } finally {
             timer.cancel(false);
             RESPONSE.remove();
@@ -276,8 +287,11 @@ final class HttpSender implements Sender {
                 : AttemptResult.NO_ANSWER.toAttempt().causedBy(failure);
     }
 
-    private static String readBeginning(@Nullable HttpEntity body) throws IOException {
-        return body == null ? "" : new String(body.getContent().readNBytes(Attempt.MAX_ANSWER), StandardCharsets.UTF_8);
+    private static String readBeginning(ClassicHttpResponse response) throws IOException {
+        int limit = response.getCode() < 300 ? Attempt.MAX_SHORT_ANSWER : MAX_ERROR_BYTES;
+        HttpEntity body = response.getEntity();
+        byte[] bytes = body == null ? new byte[0] : body.getContent().readNBytes(limit);
+        return new String(bytes, StandardCharsets.UTF_8) + (bytes.length == limit ? Attempt.CUT_MARK : "");
     }
 
     private Attempt toAttempt(HttpResponse response) {

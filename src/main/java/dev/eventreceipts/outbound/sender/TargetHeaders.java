@@ -5,11 +5,13 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.util.Assert;
 
-/** The rules for the setting {@code headers} of a target. Every value counts as a secret. */
+/** The rules for the setting {@code headers} of a target, and for hiding its secrets. Every header counts as one. */
 final class TargetHeaders {
 
     private static final String HIDDEN = "***";
@@ -20,6 +22,9 @@ final class TargetHeaders {
     /** A shorter word of a token may be an ordinary word, as in {@code my-webhook-secret}. */
     private static final int MIN_RANDOM_LENGTH = 12;
 
+    /** A shorter part of a URL may be an ordinary value, such as a date or a language. */
+    private static final int MIN_TOKEN_LENGTH = 8;
+
     /** These describe the connection or one message, so no fixed value can be right. */
     private static final Pattern RESERVED = Pattern.compile(
             "content-length|transfer-encoding|connection|idempotency-key|receipt-overtaken|ce-.*|webhook-(id|timestamp|signature)",
@@ -29,6 +34,12 @@ final class TargetHeaders {
     private static final Pattern PRINTABLE_ASCII = Pattern.compile("\\p{Print}+");
     private static final Pattern TOKEN_SEPARATOR = Pattern.compile("[^\\w.-]+");
     private static final Pattern WORD_SEPARATOR = Pattern.compile("\\P{Alnum}+");
+
+    /** A segment of a path that is too ordinary to be a token: one or two short words, a version or a placeholder. */
+    private static final Pattern PLAIN_SEGMENT =
+            Pattern.compile("(?!.*(secret|token))[a-z]{1,13}([._-][a-z]{1,13})?|v\\d{1,2}|\\{tenant}|");
+
+    private static final Pattern URL = Pattern.compile("(?<origin>[^/]*//[^/?#]*)(?<path>[^?#]*)(?<query>.*)");
 
     private TargetHeaders() {}
 
@@ -54,13 +65,14 @@ final class TargetHeaders {
      * Hides secret values in a target's answer, which may quote them and which every operator can read. The parts of a
      * value are hidden too, because the target may quote only the token, omit a prefix, or escape the punctuation.
      */
-    static Attempt hideIn(Attempt attempt, List<String> values) {
+    static String hideIn(String text, List<String> values) {
         List<String> secrets = values.stream()
                 .flatMap(TargetHeaders::withParts)
                 .filter(secret -> secret.length() >= MIN_HIDDEN_LENGTH)
                 .sorted(Comparator.comparing(String::length).reversed())
                 .toList();
-        String answer = attempt.answer();
+        String mark = text.endsWith(Attempt.CUT_MARK) ? Attempt.CUT_MARK : "";
+        String answer = text.substring(0, text.length() - mark.length());
         for (String secret : secrets) {
             answer = answer.replace(secret, HIDDEN);
             // Only the beginning of an answer is read, so it may end within a secret.
@@ -70,7 +82,7 @@ final class TargetHeaders {
                 }
             }
         }
-        return attempt.withAnswer(answer);
+        return answer + mark;
     }
 
     private static Stream<String> withParts(String value) {
@@ -78,5 +90,38 @@ final class TargetHeaders {
                 WORD_SEPARATOR.splitAsStream(value).filter(word -> word.length() >= MIN_RANDOM_LENGTH);
         return Stream.of(Stream.of(value), TOKEN_SEPARATOR.splitAsStream(value), randomWords)
                 .flatMap(parts -> parts);
+    }
+
+    /**
+     * Hides the parts of a URL that may be secret: the query, and each segment of the path that does not consist of
+     * ordinary words. For example, a webhook URL of Slack ends after {@code /services} in three hidden segments.
+     */
+    static String hideInUrl(String url) {
+        Matcher parts = parse(url);
+        String path = Stream.of(parts.group("path").split("/", -1))
+                .map(segment -> PLAIN_SEGMENT.matcher(segment).matches() ? segment : HIDDEN)
+                .collect(Collectors.joining("/"));
+        return parts.group("origin") + path + (parts.group("query").isEmpty() ? "" : "?" + HIDDEN);
+    }
+
+    /**
+     * The segments and values that {@link #hideInUrl} hides and that are long enough for a token. Error pages quote
+     * them.
+     */
+    static List<String> findSecretsInUrl(String url) {
+        Matcher parts = parse(url);
+        Stream<String> segments = Stream.of(parts.group("path").split("/"))
+                .filter(segment -> !PLAIN_SEGMENT.matcher(segment).matches());
+        Stream<String> values =
+                Stream.of(parts.group("query").split("&")).map(pair -> pair.substring(pair.indexOf('=') + 1));
+        return Stream.concat(segments, values)
+                .filter(part -> part.length() >= MIN_TOKEN_LENGTH)
+                .toList();
+    }
+
+    private static Matcher parse(String url) {
+        Matcher parts = URL.matcher(url);
+        Assert.isTrue(parts.matches(), "The URL was validated at startup");
+        return parts;
     }
 }

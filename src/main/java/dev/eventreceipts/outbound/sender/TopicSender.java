@@ -56,6 +56,11 @@ final class TopicSender implements Sender {
     }
 
     @Override
+    public String destination() {
+        return "topic " + target.topic();
+    }
+
+    @Override
     public void close() {
         producers.reset();
     }

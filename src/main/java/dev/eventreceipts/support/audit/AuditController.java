@@ -20,7 +20,7 @@ class AuditController {
 
     /** What operators did, newest first. */
     @GetMapping("/audit")
-    Page<AuditEntry> list(Filter filter, Paging paging) {
+    Page<AuditEntry.View> listAuditEntries(Filter filter, Paging paging) {
         String prefix = Links.to("");
         String link = filter.target;
         String path = link != null && link.startsWith(prefix) ? link.substring(prefix.length()) : link;
@@ -29,7 +29,8 @@ class AuditController {
                 .where(Conditions.equal("action", filter.action))
                 .where(Conditions.equal("target", path))
                 .between(filter.from, filter.to)
-                .read(paging);
+                .read(paging)
+                .map(AuditEntry::view);
     }
 
     /**

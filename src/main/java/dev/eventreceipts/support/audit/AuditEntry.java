@@ -1,8 +1,8 @@
 package dev.eventreceipts.support.audit;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonPropertyOrder;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.eventreceipts.support.web.Links;
+import io.swagger.v3.oas.annotations.media.Schema;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 @Entity
 @Immutable
 @Table(name = "event_receipts_audit_entry")
-@JsonPropertyOrder({"at", "operator", "action", "target", "reason", "outcome"})
 public class AuditEntry {
 
     @Id
@@ -35,37 +34,50 @@ public class AuditEntry {
         return id;
     }
 
-    @JsonProperty
     public Instant at() {
         return at;
     }
 
-    @JsonProperty
     public String operator() {
         return operator;
     }
 
     /** Such as {@code replay} or {@code dismiss}. */
-    @JsonProperty
     public String action() {
         return action;
     }
 
     /** A link to what the action changed. */
-    @JsonProperty
     public String target() {
         return Links.to(target);
     }
 
     /** The reason that the operator gave. */
-    @JsonProperty
     public @Nullable String reason() {
         return reason;
     }
 
     /** Such as {@code dismissed}, or the reason why a replay was rejected. */
-    @JsonProperty
     public String outcome() {
         return outcome;
+    }
+
+    /**
+     * What an operator has done, as responses show it.
+     *
+     * @param target the link to what the action was about
+     */
+    @Schema(name = "AuditEntry")
+    public record View(
+            Instant at,
+            String operator,
+            String action,
+            String target,
+            @Nullable String reason,
+            String outcome) {}
+
+    @JsonValue
+    public View view() {
+        return new View(at, operator, action, target(), reason, outcome);
     }
 }

@@ -37,7 +37,7 @@ class DecisionsTests {
 
         assertThat(outcomes).extracting(Outcome::hasEffect).containsExactly(true, false, false);
         assertThat(outcomes)
-                .extracting(outcome -> outcome.receipts().get(0).receipt().repeats())
+                .extracting(outcome -> outcome.receipts().get(0).receipt().duplicates())
                 .containsExactly(0L, 1L, 2L);
         assertThat(decisions.duplicates()).containsExactly(new DuplicateCount(RECEIPT, 2, false));
     }
@@ -95,7 +95,7 @@ class DecisionsTests {
         UUID eventKey = Ids.eventKey(NOW, RECORDED.contentHash());
         Verdict.Accepted verdict = RECORDED.acceptances().get(0);
         KnownReceipts known = new KnownReceipts(group);
-        known.add(new NewReceipt(RECORDED, verdict, eventKey, null).asRecorded(NOW, null));
+        known.add(new NewReceipt(RECORDED, verdict, eventKey, null).asRecorded(NOW, false));
         return known;
     }
 }

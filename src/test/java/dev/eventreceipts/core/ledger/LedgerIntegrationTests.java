@@ -82,9 +82,6 @@ class LedgerIntegrationTests {
         private RejectionStore rejectionStore;
 
         @ReceiverBean
-        private MessageTable messages;
-
-        @ReceiverBean
         private TrafficCounter traffic;
 
         @ReceiverBean
@@ -184,7 +181,7 @@ class LedgerIntegrationTests {
         }
 
         private GroupRecorder recorder(SqlWriter writer, Instant now) {
-            return new GroupRecorder(writer, now, table, rejectionStore, messages, traffic);
+            return new GroupRecorder(writer, now, table, rejectionStore, traffic);
         }
 
         /** Outside a transaction, each statement takes a connection. */
@@ -248,7 +245,7 @@ class LedgerIntegrationTests {
 
             assertThat(first.state()).isEqualTo(DeliveryState.EFFECT_RECORDED);
             assertThat(second.state()).isEqualTo(DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED);
-            assertThat(third.receipts().get(0).receipt().repeats()).isEqualTo(2);
+            assertThat(third.receipts().get(0).receipt().duplicates()).isEqualTo(2);
             StoredReceipt stored = receipt(first);
             assertThat(stored.duplicates()).isEqualTo(2);
             assertThat(stored.lastDuplicateAt()).isNotNull();

@@ -209,9 +209,11 @@ class ForwardIntegrationTests {
         send(running, path, "stripe", secret, Map.of(), "{\"id\":\"" + eventId + "\",\"type\":\"a\"}");
     }
 
-    private String awaitMessage(String state) {
+    private String awaitMessage(String outcome) {
         return await().until(
-                        () -> ada.get("/outbox?state=" + state + "&id=" + id).text(), text -> text.contains(id));
+                        () -> ada.get("/outbox?outcome=" + outcome + "&id=" + id)
+                                .text(),
+                        text -> text.contains(id));
     }
 
     @Test
@@ -291,10 +293,11 @@ class ForwardIntegrationTests {
 
         assertThat(running.bean(TargetReports.class).find("forward-accounts").circuitBreakerOpen())
                 .isFalse();
-        await().until(() ->
-                ada.get("/outbox?target=forward-accounts&state=pending").text().contains("not sent: the tenant's URL"));
+        await().until(() -> ada.get("/outbox?target=forward-accounts&outcome=retrying")
+                .text()
+                .contains("not sent: the tenant's URL"));
         sendStripeEvent("accounts/acme", "secret-of-acme", id);
-        awaitMessage("confirmed");
+        awaitMessage("delivered");
     }
 
     @Test
@@ -373,7 +376,7 @@ class ForwardIntegrationTests {
 
     private static void awaitFailureWithoutRequest(Receiver operator, String target) {
         await().untilAsserted(() -> assertThat(
-                        operator.get("/outbox?state=failed&target=" + target).text())
+                        operator.get("/outbox?outcome=failed&target=" + target).text())
                 .contains("No request is stored for this event", "dismiss the message."));
     }
 
@@ -484,7 +487,7 @@ class ForwardIntegrationTests {
 
         status = 204;
 
-        awaitMessage("confirmed");
+        awaitMessage("delivered");
     }
 
     @Test
@@ -533,7 +536,7 @@ class ForwardIntegrationTests {
         send("stripe", "{\"id\":\"" + id + "\",\"type\":\"foreign\"}");
 
         await().untilAsserted(() -> assertThat(
-                        ada.get("/outbox?state=failed&id=" + id).text())
+                        ada.get("/outbox?outcome=failed&id=" + id).text())
                 .contains("accepts only the events of github"));
         assertThat(forwarded(1).get(0).path).isEqualTo("/stripe");
     }
@@ -561,7 +564,7 @@ class ForwardIntegrationTests {
     void retentionRemovesTheRequestWhichOnlyForwardedEventsHave() {
         send("zoom", "{\"event\":\"meeting.started\",\"topic\":\"" + id + "\"}");
         send("stripe", "{\"id\":\"" + id + "\",\"type\":\"a\"}");
-        await().until(() -> ada.get("/receipts?id=" + id).text().contains("confirmed"));
+        await().until(() -> ada.get("/receipts?id=" + id).text().contains("delivered"));
         assertThat(storedRequests()).singleElement().asString().doesNotContain(SECRET, "v1=");
         assertThat(running.bean(JdbcTemplate.class)
                         .queryForList(

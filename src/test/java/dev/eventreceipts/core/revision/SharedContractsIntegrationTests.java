@@ -137,7 +137,7 @@ class SharedContractsIntegrationTests {
                     "--event-receipts.targets.billing.url=" + billing.url(),
                     "--event-receipts.targets.billing.idempotent=true")) {
                 await().atMost(TIMEOUT)
-                        .until(() -> old.client.get(message).at("/state").equals("confirmed"));
+                        .until(() -> old.client.get(message).at("/outcome").equals("delivered"));
                 assertThat(old.client.get("/target-failures").body().path("items"))
                         .isEmpty();
                 assertThat(read(browser, next, "/console/instances"))

@@ -50,7 +50,7 @@ class DeliveryIntegrationTests {
             assertThat(duplicate.line()).isEqualTo("200 duplicate-or-replay-suppressed");
             assertThat(duplicate.at("/receipts/0/id")).isEqualTo(first.at("/receipts/0/id"));
             assertThat(duplicate.at("/receipts/0/recordedAt")).isEqualTo(first.at("/receipts/0/recordedAt"));
-            assertThat(duplicate.at("/receipts/0/repeats")).isEqualTo("1");
+            assertThat(duplicate.at("/receipts/0/duplicates")).isEqualTo("1");
 
             Response unknown = receiver.binary(id, Receiver.data(3, "paid"));
             assertThat(unknown.line()).isEqualTo("422 contract-update-required schema-version-not-accepted");
@@ -73,12 +73,12 @@ class DeliveryIntegrationTests {
         }
 
         @Test
-        void receiptHasTheSameStateInEveryResponse() {
+        void receiptHasTheSameOutcomeInEveryResponse() {
             String id = Receiver.newId();
-            String first = receiver.binary(id, Receiver.data(1, "paid")).at("/receipts/0/state");
-            String duplicate = receiver.binary(id, Receiver.data(1, "paid")).at("/receipts/0/state");
-            String listed = receiver.items("/receipts", id).at("/0/state").asString();
-            assertThat(first).isEqualTo("effect-recorded");
+            String first = receiver.binary(id, Receiver.data(1, "paid")).at("/receipts/0/outcome");
+            String duplicate = receiver.binary(id, Receiver.data(1, "paid")).at("/receipts/0/outcome");
+            String listed = receiver.items("/receipts", id).at("/0/outcome").asString();
+            assertThat(first).isEqualTo("recorded");
             assertThat(duplicate).isEqualTo(first);
             assertThat(listed).isEqualTo(first);
         }

@@ -159,7 +159,7 @@ class TopicIntegrationTests {
         for (int i = 0; i < 20; i++) {
             Response receipt =
                     operator.get(find("/receipts", prefix + i).at("/0/href").asString());
-            assertThat(receipt.at("/event/extensions/number") + " " + receipt.at("/repeats"))
+            assertThat(receipt.at("/event/extensions/number") + " " + receipt.at("/duplicates"))
                     .isEqualTo(i + " 99");
         }
     }
@@ -258,10 +258,8 @@ class TopicIntegrationTests {
         byte[] key = ("\0\0 " + id + "@example.test").getBytes(StandardCharsets.UTF_8);
         records.send(KafkaMessageFactory.createWriter("orders", key).writeBinary(event(id, SOURCE, 1)));
         await().atMost(Duration.ofSeconds(30))
-                .until(() -> awaitOne("/receipts", id)
-                        .path("messageState")
-                        .asString()
-                        .equals("confirmed"));
+                .until(() ->
+                        awaitOne("/receipts", id).path("outcome").asString().equals("delivered"));
 
         Response erasure = operator.post(
                 "/erasures",
@@ -336,7 +334,7 @@ class TopicIntegrationTests {
         records.send(record);
 
         await().atMost(Duration.ofSeconds(30))
-                .until(() -> awaitOne("/receipts", id).path("repeats").intValue() == 1);
+                .until(() -> awaitOne("/receipts", id).path("duplicates").intValue() == 1);
 
         Response receipt = operator.get(awaitOne("/receipts", id).path("href").asString());
         assertThat(receipt.at("/projection/article")).isEqualTo("tea");
@@ -356,7 +354,7 @@ class TopicIntegrationTests {
         byte[] json = new JsonFormat().serialize(event);
 
         send(event);
-        assertThat(awaitOne("/receipts", id).path("repeats").intValue()).isZero();
+        assertThat(awaitOne("/receipts", id).path("duplicates").intValue()).isZero();
         records.send(KafkaMessageFactory.createWriter("orders", new byte[0]).writeStructured(event, new JsonFormat()));
         Response structured = producer.post("/events", Map.of("Content-Type", "application/cloudevents+json"), json);
         Map<String, String> headers = new HashMap<>(Receiver.headers(id));
@@ -369,7 +367,7 @@ class TopicIntegrationTests {
         headers.put("Content-Type", "application/avro");
         assertThat(producer.post("/events", headers, AVRO).line()).isEqualTo("200 duplicate-or-replay-suppressed");
         await().atMost(Duration.ofSeconds(30))
-                .until(() -> awaitOne("/receipts", id).path("repeats").intValue() == 4);
+                .until(() -> awaitOne("/receipts", id).path("duplicates").intValue() == 4);
         assertThat(find("/receipts", id)).hasSize(1);
     }
 

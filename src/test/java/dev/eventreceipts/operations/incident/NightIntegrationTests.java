@@ -167,18 +167,19 @@ class NightIntegrationTests {
     void warningsBecomeCriticalOnceWhenAllPaymentsStop() throws Exception {
         billingMayRespond.complete(null);
 
-        String undecided = "Messages for billing need a decision";
+        String undecided = "Events of payments are failing";
         billing = Billing.REJECTS;
         pay(1);
-        awaitOpened(undecided, "messages-need-decision", "warning", "billing");
+        awaitOpened(undecided, "events-failing", "warning", "payments");
         billing = Billing.FAILS_BEFORE_ITS_EFFECT;
         pay(5);
-        awaitCritical(undecided, "messages-need-decision", "billing");
+        awaitCritical(undecided, "events-failing", "payments");
 
         billing = Billing.WORKS;
         pay(1);
-        eventually(() ->
-                assertThat(asAda(next()).get("/outbox?state=confirmed").text()).contains(sent.get(sent.size() - 1)));
+        eventually(
+                () -> assertThat(asAda(next()).get("/outbox?outcome=delivered").text())
+                        .contains(sent.get(sent.size() - 1)));
 
         String rejected = "payments does not accept schema version 2025-03-31.basil from stripe";
         apiVersion = "2025-03-31.basil";
@@ -210,7 +211,7 @@ class NightIntegrationTests {
     }
 
     private void billingHangs() throws Exception {
-        String title = "Messages for billing are overdue";
+        String title = "Events for billing are overdue";
         pay(4);
         openIssues(1);
         passTime("outbox", "due_at", "target = 'billing' and state = 'pending'");
@@ -220,7 +221,7 @@ class NightIntegrationTests {
         });
 
         assertThat(awaitOpened(title, "consumer-stalled", "critical", "billing").asNormalizedText())
-                .contains(title, "A message of the consumer payments is still pending");
+                .contains(title, "An event of the consumer payments is still not delivered");
 
         billingMayRespond.complete(null);
         awaitAllEffects();
@@ -268,11 +269,11 @@ class NightIntegrationTests {
     }
 
     private void billingGoesDownBesideUncertainMessages() throws Exception {
-        String undecided = "Messages for billing need a decision";
+        String undecided = "Events of payments are failing";
         String outage = "Events do not reach billing";
         String withEffect = payUntilUncertain(Billing.FAILS_AFTER_ITS_EFFECT);
         String withoutEffect = payUntilUncertain(Billing.FAILS_BEFORE_ITS_EFFECT);
-        awaitOpened(undecided, "messages-need-decision", "warning", "billing");
+        awaitOpened(undecided, "events-failing", "warning", "payments");
         assertThat(log.getOut()).doesNotContain(outage);
 
         billing = Billing.IS_DOWN;
@@ -281,16 +282,16 @@ class NightIntegrationTests {
             passTime("incident", "started_at", "kind = 'target-unreachable'");
             assertThat(chat).anyMatch(text -> text.contains(outage));
         });
-        HtmlPage page = openMessages(awaitOpened(outage, "target-unreachable", "critical", "billing"));
-        assertThat(page.asNormalizedText()).contains("status 429", "2 messages may have arrived");
+        HtmlPage page = awaitOpened(outage, "target-unreachable", "critical", "billing");
+        assertThat(page.asNormalizedText()).contains("status 429", "2 uncertain");
 
         billing = Billing.WORKS;
-        press(page, "Retry now");
+        press(page, "Retry all");
         eventually(() -> assertThat(effects).hasSize(sent.size() - 1));
         awaitClosed(outage);
 
-        decide(openMessages(follow(undecided)), withEffect, "Confirm");
-        decide(openMessages(follow(undecided)), withoutEffect, "Retry");
+        decide(follow(undecided), withEffect, "Confirm");
+        decide(follow(undecided), withoutEffect, "Retry");
         awaitClosed(undecided);
         awaitAllEffects();
     }
@@ -385,10 +386,6 @@ class NightIntegrationTests {
         return open(findInChat(title).get(0).split(LINK, -1)[1]);
     }
 
-    private static HtmlPage openMessages(HtmlPage incident) throws IOException {
-        return incident.getAnchorByText("See the messages").click();
-    }
-
     private HtmlPage open(String path) throws IOException {
         return browser.getPage("http://localhost:" + next().port() + path);
     }
@@ -398,7 +395,7 @@ class NightIntegrationTests {
     }
 
     private static void decide(HtmlPage page, String event, String label) throws IOException {
-        HtmlPage list = page.<HtmlAnchor>getFirstByXPath("//a[contains(@href, 'state=UNCERTAIN')]")
+        HtmlPage list = page.<HtmlAnchor>getFirstByXPath("//a[contains(@href, 'outcome=uncertain')]")
                 .click();
         list.<HtmlInput>getFirstByXPath("//tr[contains(., '" + event + "')]//input")
                 .setChecked(true);
@@ -445,8 +442,9 @@ class NightIntegrationTests {
         billing = behaviour;
         pay(1);
         String id = sent.get(sent.size() - 1);
-        eventually(() ->
-                assertThat(asAda(next()).get("/outbox?state=uncertain").text()).contains(id));
+        eventually(
+                () -> assertThat(asAda(next()).get("/outbox?outcome=uncertain").text())
+                        .contains(id));
         return id;
     }
 

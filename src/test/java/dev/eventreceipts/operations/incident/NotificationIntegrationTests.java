@@ -341,11 +341,11 @@ class NotificationIntegrationTests {
     @Test
     @Tag("variant")
     void failingChatIsOneIncidentAndItsAddressStaysSecret(CapturedOutput log) throws IOException {
-        String title = "Messages for chat need a decision";
+        String title = "Events of incidents are failing";
         isChatBroken = true;
         second.client().as("Bearer shop-token").post("/events", Map.of(), "no event");
-        eventually(() ->
-                assertThat(ada.get("/outbox?state=failed").body().path("items")).hasSizeGreaterThan(1));
+        eventually(() -> assertThat(ada.get("/outbox?outcome=failed").body().path("items"))
+                .hasSizeGreaterThan(1));
         checkForChanges();
         checkForChanges();
         assertThat(countNotificationsAbout(title)).isEqualTo(1);
@@ -356,14 +356,12 @@ class NotificationIntegrationTests {
                                 + ada.get("/outbox?target=chat").at("/items/0/consumer"))))
                 .noneMatch(text -> text.contains("s3cr3t"));
 
-        assertThat(first.consolePage("/console"))
-                .contains("messages need a decision")
-                .doesNotContain("messages are waiting");
+        assertThat(first.consolePage("/console")).contains(title).containsPattern("Events: \\d+ failed\\.");
 
         isChatBroken = false;
 
         eventually(() -> {
-            ada.get("/outbox?state=failed")
+            ada.get("/outbox?outcome=failed")
                     .body()
                     .path("items")
                     .forEach(message -> decide("/outbox/" + message.path("id").asString() + "/retry"));
@@ -477,8 +475,8 @@ class NotificationIntegrationTests {
         String outage = "Events do not reach billing";
         billingStatus = 422;
         send("bill");
-        eventually(() -> assertThat(messagesAbout("Messages for billing need a decision"))
-                .hasSize(1));
+        eventually(
+                () -> assertThat(messagesAbout("Events of bills are failing")).hasSize(1));
         assertThat(ada.get("/incidents").text()).doesNotContain(outage);
 
         billingStatus = 503;
@@ -493,7 +491,7 @@ class NotificationIntegrationTests {
         billingStatus = 200;
         send("bill");
         eventually(() -> assertThat(messagesAbout(outage)).hasSize(2));
-        assertThat(messagesAbout("Messages for billing")).hasSize(1);
+        assertThat(messagesAbout("Events of bills")).hasSize(1);
     }
 
     @Test
@@ -515,9 +513,9 @@ class NotificationIntegrationTests {
         PostgresServer.execute(database, update.formatted(confirmed, ids.get(1)));
         eventually(() -> assertThat(ada.get("/incidents").text()).doesNotContain(outage));
 
-        String stall = "Messages for shipping are overdue";
+        String stall = "Events for shipping are overdue";
         assertThat(findOpen(first, stall).path("severity").asString()).isEqualTo("warning");
-        assertThat(log.getOut()).doesNotContain("Messages for shipping keep failing");
+        assertThat(log.getOut()).doesNotContain("Events of parcels are failing");
         backdate("outbox", "changed_at", "target = 'shipping' and state = 'confirmed'", "61 seconds");
         assertThat(findOpen(second, stall).path("severity").asString()).isEqualTo("critical");
         PostgresServer.execute(database, "delete from event_receipts_outbox where target = 'shipping'");
@@ -528,10 +526,11 @@ class NotificationIntegrationTests {
     @Tag("variant")
     @ValueSource(strings = {"state = 'waiting', head_of = null", "state = 'pending'", "state = 'sending'"})
     void overdueMessageIsAnIncidentInAnyState(String state) throws SQLException {
-        String title = "Messages for queue are overdue";
+        String title = "Events for queue are overdue";
         billingStatus = 200;
         String message = send("queued").at("/receipts/0/id");
-        eventually(() -> assertThat(ada.get("/outbox/" + message).at("/state")).isEqualTo("confirmed"));
+        eventually(
+                () -> assertThat(ada.get("/outbox/" + message).at("/outcome")).isEqualTo("delivered"));
         String update = "update event_receipts_outbox set %s where receipt = '" + message + "'";
         PostgresServer.execute(
                 database,

@@ -113,7 +113,7 @@ class SeverityRuleIntegrationTests {
         }
         try (var receiver = RunningReceiver.start(database, handlers, "--event-receipts.contracts=" + contracts)) {
             running = receiver;
-            assertThat(findCritical()).containsExactly("broken");
+            assertThat(findCritical()).containsExactly("orders");
             running.bean(JdbcTemplate.class).update("delete from event_receipts_outbox where target = 'broken'");
             await().atMost(Duration.ofMinutes(1)).until(() -> pages.contains(Notifier.CLOSED));
             assertThat(pages).containsExactly(Notifier.OPENED, Notifier.CLOSED);
@@ -151,15 +151,15 @@ class SeverityRuleIntegrationTests {
             send("retried", Receiver.newId(), status);
             send("neighbour", Receiver.newId(), "200");
         }
-        assertThat(findCritical()).containsExactlyInAnyOrder("plain", "shared");
+        assertThat(findCritical()).containsExactlyInAnyOrder("plain", "retried");
     }
 
     private void eventsBehindAFailedOneCount() {
         for (String status : List.of("422", "200", "200", "200", "200")) {
-            assertThat(findCritical()).doesNotContain("queue");
+            assertThat(findCritical()).doesNotContain("ordered");
             send("ordered", Receiver.newId(), status);
         }
-        await().untilAsserted(() -> assertThat(findCritical()).contains("queue"));
+        await().untilAsserted(() -> assertThat(findCritical()).contains("ordered"));
     }
 
     private void renamedTypeIsCritical() {

@@ -65,8 +65,8 @@ class EventReplayIntegrationTests {
 
             assertThat(filteredIds()).containsExactly("c");
             assertThat(receiptOf("b").at("/projection/status").asString()).isEqualTo("sent");
-            assertThat(receiptOf("b").has("messageState")).isTrue();
-            assertThat(receiptOf("c").has("messageState")).isFalse();
+            assertThat(receiptOf("b").path("outcome").asString()).isIn("pending", "retrying", "delivered");
+            assertThat(receiptOf("c").path("outcome").asString()).isEqualTo("filtered");
             assertThat(receiver.get("/consumers/orders/usage?source=" + source)
                             .body()
                             .findValuesAsString("count"))
@@ -198,7 +198,7 @@ class EventReplayIntegrationTests {
             assertThat(act(rejection + "/replay", "").line()).isEqualTo("201 effect-recorded");
             assertThat(openRejections()).isEmpty();
             assertThat(filteredIds()).isEmpty();
-            assertThat(receiptOf("a").has("messageState")).isTrue();
+            assertThat(receiptOf("a").path("outcome").asString()).isIn("pending", "retrying", "delivered");
             assertThat(receiver.get("/events?id=a&source=" + source).text()).contains("\"attempt\":1");
         }
 

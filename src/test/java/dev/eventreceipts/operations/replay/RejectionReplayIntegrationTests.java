@@ -190,7 +190,7 @@ class RejectionReplayIntegrationTests {
             assertThat(statuses).containsOnlyOnce(201).containsOnly(201, 409);
             assertThat(receiver.get("/receipts?source=" + source).body().path("items"))
                     .singleElement()
-                    .satisfies(receipt -> assertThat(receipt.path("repeats").intValue())
+                    .satisfies(receipt -> assertThat(receipt.path("duplicates").intValue())
                             .as("a replay is no delivery")
                             .isZero());
         }

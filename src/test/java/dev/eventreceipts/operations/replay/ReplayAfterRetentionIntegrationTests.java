@@ -97,7 +97,7 @@ class ReplayAfterRetentionIntegrationTests {
         changeContract("mail", "versions: [1]\ndeliver-to: old");
         String message =
                 "/outbox/" + receiver.binary(id, Receiver.data(1, "paid")).at("/receipts/0/id");
-        await().until(() -> receiver.get(message).state().equals("confirmed"));
+        await().until(() -> receiver.get(message).at("/outcome").equals("delivered"));
         ManualRetention.removeAll(running, false);
         changeContract("billing", "versions: [1]");
         assertThat(receiver.binary(id, Receiver.data(1, "paid")).line()).isEqualTo("201 effect-recorded");
@@ -107,7 +107,7 @@ class ReplayAfterRetentionIntegrationTests {
                 .at("/href");
         await().until(() -> receiver.get(replay).state().equals("finished"));
 
-        assertThat(receiver.get(message).state()).isEqualTo("confirmed");
+        assertThat(receiver.get(message).at("/outcome")).isEqualTo("delivered");
         assertThat(receiver.get(message).at("/target")).isEqualTo("old");
     }
 
@@ -152,7 +152,7 @@ class ReplayAfterRetentionIntegrationTests {
         assertThat(jdbc.queryForList("select data_removed from event_receipts_event", Boolean.class))
                 .containsExactly(false);
         String message = "/outbox/" + Ids.receiptId(Receiver.SOURCE, id, "billing");
-        await().until(() -> receiver.get(message).state().equals("confirmed"));
+        await().until(() -> receiver.get(message).at("/outcome").equals("delivered"));
     }
 
     @Test

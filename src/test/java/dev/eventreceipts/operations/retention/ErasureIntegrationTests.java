@@ -179,8 +179,10 @@ class ErasureIntegrationTests {
             String closed = send(Receiver.newId(), "unknown", "charge", body).at("/rejection");
             receiver.post(closed + "/dismiss", JSON, "{\"reason\":\"asked by " + address + "\"}");
             receiver.post("/replays", JSON, "{\"rejections\":{\"subject\":\"" + address + "\"}}");
-            await().until(() ->
-                    receiver.items("/outbox", paid).at("/0/state").asString("").equals("failed"));
+            await().until(() -> receiver.items("/outbox", paid)
+                    .at("/0/outcome")
+                    .asString("")
+                    .equals("failed"));
             assertThat(dump()).contains(address, hex(address));
 
             Response preview = receiver.post("/erasures", JSON, "{\"preview\":true,\"text\":\"" + address + "\"}");
@@ -280,7 +282,8 @@ class ErasureIntegrationTests {
 
             assertThat(erasure.at("/counts/events") + erasure.at("/counts/quotes"))
                     .isEqualTo("01");
-            assertThat(receiver.items("/outbox", id).at("/0/state").asString()).isEqualTo("failed");
+            assertThat(receiver.items("/outbox", id).at("/0/outcome").asString())
+                    .isEqualTo("failed");
             assertIsGone(name);
         }
 
@@ -387,8 +390,7 @@ class ErasureIntegrationTests {
             awaitEnd(receiver.get("/erasures").at("/items/0/href"));
 
             assertIsGone(name);
-            assertThat(receiver.get("/console" + receipt).text())
-                    .contains("An erasure", "dismissed its message to billing");
+            assertThat(receiver.get("/console" + receipt).text()).contains("An erasure", "dismissed it for ");
             String query = "?source=" + Receiver.SOURCE + "&id=" + id;
             for (String path : List.of(
                     receipt,
@@ -402,7 +404,7 @@ class ErasureIntegrationTests {
                 assertThat(receiver.get(path).status()).as(path).isEqualTo(200);
             }
             String message =
-                    receiver.get("/outbox" + query + "&state=dismissed").at("/items/0/href");
+                    receiver.get("/outbox" + query + "&outcome=dismissed").at("/items/0/href");
             receiver.post(message + "/retry", JSON, "{\"reason\":\"a test\"}");
             await().until(() -> receiver.get(message).at("/result").startsWith("not sent"));
         }

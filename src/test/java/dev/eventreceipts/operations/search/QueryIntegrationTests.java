@@ -188,12 +188,12 @@ class QueryIntegrationTests {
                 /consumers?id=x                | This endpoint has no parameters.
                 /events?source=x               | id is required.
                 /receipts?schemaVersion=one    | schemaVersion must be an integer.
-                /receipts?outcome=rejected     | Events with the outcome rejected have no receipt. Use GET /rejections.
+                /receipts?outcome=rejected   | Events with the outcome rejected have no receipt. Use GET /rejections.
                 /receipts?outcome=lost         | outcome must be one of failed, uncertain, rejected, retrying, pending, dismissed, delivered, superseded, recorded, filtered, unhandled.
                 /receipts?limit=201            | limit must be an integer from 1 to 200.
                 /rejections?state=open         | state must be rejected or contract-update-required. For open rejections, use resolution.
                 /rejections?resolution=closed  | resolution must be open, resolved or dismissed.
-                /outbox?state=broken           | state must be one of waiting, pending, sending, failed, uncertain, confirmed, dismissed, superseded.
+                /outbox?outcome=broken           | outcome must be one of failed, uncertain, retrying, pending, dismissed, delivered, superseded.
                 /rejections?cursor=x           | cursor must be the value of next from the previous page.
                 """)
         void badParameterIsExplained(String path, String detail) {
@@ -219,8 +219,8 @@ class QueryIntegrationTests {
             Response duplicate = receiver.binary(id, Receiver.data(1, "paid"));
 
             JsonNode receipt = duplicate.body().at("/receipts/0");
-            assertThat(receipt.at("/state").stringValue()).isEqualTo("effect-recorded");
-            assertThat(receipt.at("/repeats").longValue()).isEqualTo(1);
+            assertThat(receipt.at("/outcome").stringValue()).isEqualTo("recorded");
+            assertThat(receipt.at("/duplicates").longValue()).isEqualTo(1);
             assertThat(receiver.items("/receipts", id)).contains(receipt);
         }
 

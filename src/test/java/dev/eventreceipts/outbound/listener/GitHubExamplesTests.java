@@ -185,6 +185,6 @@ class GitHubExamplesTests {
     void exampleReachesItsListeners(String event, String body, @Autowired WebhookTester webhooks) {
         var result = webhooks.send("github", event, body);
 
-        assertThat(result).isHandledBy("any", WITH_OWN_RECORD.contains(event) ? event : "any");
+        assertThat(result).isDeliveredTo("any", WITH_OWN_RECORD.contains(event) ? event : "any");
     }
 }

@@ -19,6 +19,7 @@ import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractYaml;
 import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.contract.Verdict;
+import dev.eventreceipts.core.ledger.ImmutableReceipt;
 import dev.eventreceipts.core.producer.TestProducers;
 import dev.eventreceipts.outbound.sender.Handler;
 import dev.eventreceipts.support.host.Host;
@@ -241,7 +242,7 @@ class ListenerAnnotationsTests {
         ConsumerContract stored = readByOtherInstance(listener);
         ValidEvent event = event("{\"amount_paid\":-4}");
         Receipt any = TestReceipts.of("shop", Map.of());
-        var receipt = new Receipt(
+        var receipt = new ImmutableReceipt(
                 any.id(), "shop", "urn:a", "1", "github", 1, null, 1, any.projection(), any.recordedAt(), false);
 
         assertThat(stored.verdict(event)).isInstanceOf(Verdict.Accepted.class);

@@ -171,8 +171,8 @@ class ListenerCallIntegrationTests {
             send(old, "call.plain", "broken-once");
             send(old, "call.plain", "broken-and-lost");
         }
-        postpone(jdbc, "broken-once", "the handler failed");
-        postpone(jdbc, "broken-and-lost", "handler called, no result: the receiver was stopped");
+        postpone(jdbc, "broken-once", "IllegalStateException in Shop.handle");
+        postpone(jdbc, "broken-and-lost", "called, no result: the receiver was stopped");
 
         try (Deployment repaired = new Deployment(database, RepairedShop.class)) {
             awaitState(repaired, "broken-once", "confirmed");
@@ -189,7 +189,7 @@ class ListenerCallIntegrationTests {
             try (Deployment old = new Deployment(database, Shop.class)) {
                 send(repaired, "call.plain", "late");
                 awaitState(old, "late", "confirmed");
-                postpone(old.database(), "late", "the handler failed");
+                postpone(old.database(), "late", "IllegalStateException in Shop.handle");
             }
 
             awaitState(repaired, "late", "confirmed");

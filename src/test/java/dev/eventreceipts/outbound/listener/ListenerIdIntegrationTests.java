@@ -146,7 +146,7 @@ class ListenerIdIntegrationTests {
                             "evt_5 by new",
                             "evt_6 by new",
                             "evt_7 by new");
-            eventually(() -> log.getOut().contains("Events of the consumer old wait"));
+            eventually(() -> log.getOut().contains("Events of old cannot be delivered"));
             assertThat(log).contains("dismiss them instead, so that they are not handled twice");
             // The method has moved without a new revision, and the next startup must compare with its present name.
             assertThat(third.database()

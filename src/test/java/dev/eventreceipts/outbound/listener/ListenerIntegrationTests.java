@@ -193,7 +193,7 @@ class ListenerIntegrationTests {
         String id = Receiver.newId();
         String body = invoicePaid(id, "cus_1", "1200", true);
 
-        assertThat(send(body)).isHandledBy("book", "archive");
+        assertThat(send(body)).isDeliveredTo("book", "archive");
         assertThat(send(body)).isDuplicate();
 
         assertThat(effects(id, "book")).containsExactly("1200");
@@ -223,7 +223,7 @@ class ListenerIntegrationTests {
             @Autowired EventReceipts receipts, @Autowired TransactionTemplate transactions) {
         Erasure.Scope scope = Erasure.Scope.byText("cus_staying");
         assertThat(send(invoicePaid(Receiver.newId(), "cus_staying", "1200", true)))
-                .isHandledBy("book", "archive");
+                .isDeliveredTo("book", "archive");
 
         UUID erasure = transactions.execute(status -> {
             assertThat(receipts.previewErasure(scope).counts().events()).isOne();
@@ -240,8 +240,8 @@ class ListenerIntegrationTests {
         String id = Receiver.newId();
 
         assertThat(send(invoicePaid(id, "cus_1", "\"1200\"", true)))
-                .isRejectedByContractOf("book", "invalid-data-amountPaid")
-                .isHandledBy("archive");
+                .isRejectedBy("book", "invalid-data-amountPaid")
+                .isDeliveredTo("archive");
 
         assertThat(operator.get("/rejections?subject=" + id).at("/items/0/consumer"))
                 .isEqualTo("book");
@@ -253,7 +253,7 @@ class ListenerIntegrationTests {
         String id = Receiver.newId();
 
         assertThat(send(invoicePaid(id, "cus_1", "5", true).replace("invoice.paid", "refund.created")))
-                .isHandledBy("refund");
+                .isDeliveredTo("refund");
 
         assertThat(effects(id, "refund")).containsExactly("serializable within 7 s");
     }
@@ -264,7 +264,7 @@ class ListenerIntegrationTests {
         String id = Receiver.newId();
 
         assertThat(send(invoicePaid(id, "cus_1", "-5", true).replace("invoice.paid", "refund.created")))
-                .isRejectedByContractOf("refund", "invalid-data-amountPaid");
+                .isRejectedBy("refund", "invalid-data-amountPaid");
 
         assertThat(operator.get("/rejections?subject=" + id).at("/items/0/consumer"))
                 .isEqualTo("refund");
@@ -285,7 +285,7 @@ class ListenerIntegrationTests {
         assertThat(receipts.findByEvent(filtered.at("/items/0/event/source"), "evt_" + id))
                 .extracting(Receipt::consumer, Receipt::schemaVersionName)
                 .containsExactly(tuple("archive", "2025-09-30.clover"));
-        assertThat(stateOf(id, "book")).isEmpty();
+        assertThat(outcomeOf(id, "book")).isEqualTo("filtered");
     }
 
     @Test
@@ -302,18 +302,18 @@ class ListenerIntegrationTests {
     void nonRetryableExceptionRollsBackAndFailsTheMessage() {
         String id = Receiver.newId();
 
-        assertThat(send(invoicePaid(id, "unknown", "1", true))).hasFailedPermanentlyIn("book", "no such customer");
+        assertThat(send(invoicePaid(id, "unknown", "1", true))).hasFailedIn("book", "no such customer");
 
-        assertThat(stateOf(id, "book")).isEqualTo("failed");
+        assertThat(outcomeOf(id, "book")).isEqualTo("failed");
         assertThat(effects(id, "book")).isEmpty();
-        assertThat(operator.get("/outbox?target=book&state=failed").text()).contains("no such customer");
+        assertThat(operator.get("/outbox?target=book&outcome=failed").text()).contains("no such customer");
     }
 
     @Test
     void nonRetryableCauseFailsTheMessageToo() {
         String id = Receiver.newId();
 
-        assertThat(send(invoicePaid(id, "closed", "1", true))).hasFailedPermanentlyIn("book", "the account is closed");
+        assertThat(send(invoicePaid(id, "closed", "1", true))).hasFailedIn("book", "the account is closed");
 
         assertThat(effects(id, "book")).isEmpty();
     }
@@ -322,9 +322,9 @@ class ListenerIntegrationTests {
     void otherExceptionRollsBackAndIsRetried() {
         String id = Receiver.newId();
 
-        assertThat(send(invoicePaid(id, "flaky", "1", true))).hasFailedTemporarilyIn("book", IOException.class);
+        assertThat(send(invoicePaid(id, "flaky", "1", true))).isRetryingIn("book", IOException.class);
 
-        await().until(() -> stateOf(id, "book").equals("confirmed"));
+        await().until(() -> outcomeOf(id, "book").equals("delivered"));
         assertThat(effects(id, "book")).containsExactly("1");
     }
 
@@ -357,10 +357,10 @@ class ListenerIntegrationTests {
     }
 
     /** Empty if there is no message. */
-    private String stateOf(String subject, String listener) {
+    private String outcomeOf(String subject, String listener) {
         JsonNode receipts = operator.get("/receipts?consumer=" + listener + "&subject=" + subject)
                 .body();
-        return receipts.at("/items/0/messageState").asString("");
+        return receipts.at("/items/0/outcome").asString("");
     }
 
     private List<@Nullable String> effects(String subject, String listener) {

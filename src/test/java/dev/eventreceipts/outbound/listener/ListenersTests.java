@@ -9,6 +9,7 @@ import dev.eventreceipts.Receipt;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.JsonValues;
+import dev.eventreceipts.core.ledger.ImmutableReceipt;
 import dev.eventreceipts.core.producer.Producers;
 import dev.eventreceipts.core.producer.TestProducers;
 import dev.eventreceipts.outbound.sender.Handler;
@@ -201,7 +202,7 @@ class ListenersTests {
         var event = new ValidEvent(
                 "evt_1", "urn:a", "invoice.paid", null, null, null, null, Map.of(), null, body, named, null);
         Receipt old = TestReceipts.of("book", Map.of("total", 1));
-        var receipt = new Receipt(
+        var receipt = new ImmutableReceipt(
                 old.id(), "book", "urn:a", "evt_1", "stripe", 1, null, 1, old.projection(), old.recordedAt(), false);
         find(books)
                 .handlers()
@@ -248,7 +249,7 @@ class ListenersTests {
     private static Handler.Input input(String type, String data) {
         Receipt any = TestReceipts.of("a", Map.of());
         return new Handler.Input(
-                new Receipt(
+                new ImmutableReceipt(
                         any.id(), "a", "urn:a", "1", "github", 1, null, 1, any.projection(), any.recordedAt(), false),
                 new ValidEvent(
                         "1",

@@ -440,8 +440,8 @@ class PayloadChangeIntegrationTests {
             without.send(subscription(resumed, "sub_2", ACACIA).replace(":\"active\"", ":\"paused\""));
 
             eventually(() -> rows(with).equals(List.of("greet sub_1 active")));
-            eventually(
-                    () -> without.operator().get("/outbox?state=failed").text().contains("no longer fits"));
+            eventually(() ->
+                    without.operator().get("/outbox?outcome=failed").text().contains("no longer fits"));
         }
     }
 
@@ -474,7 +474,7 @@ class PayloadChangeIntegrationTests {
                 next.bean(Outbox.class).stop();
                 next.send(subscription(UPDATED, "sub_1", BASIL));
             }
-            eventually(() -> old.operator().get("/outbox?state=failed").text().contains("no longer fits"));
+            eventually(() -> old.operator().get("/outbox?outcome=failed").text().contains("no longer fits"));
             old.bean(DeploymentReplay.class).run();
             assertThat(deploymentsInAuditLog(old)).isEmpty();
         }

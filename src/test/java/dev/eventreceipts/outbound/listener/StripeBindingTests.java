@@ -8,10 +8,10 @@ import com.stripe.model.Event;
 import com.stripe.model.checkout.Session;
 import com.stripe.model.v2.core.EventNotification;
 import dev.eventreceipts.NonRetryableEventException;
-import dev.eventreceipts.Receipt;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.JsonValues;
+import dev.eventreceipts.core.ledger.ImmutableReceipt;
 import dev.eventreceipts.core.producer.TestProducers;
 import dev.eventreceipts.outbound.sender.Handler;
 import dev.eventreceipts.support.host.Host;
@@ -137,7 +137,7 @@ class StripeBindingTests {
                 .formatted(version == null ? "" : "\"api_version\": \"" + version + "\",", object));
         JsonNode named = version == null ? JsonValues.parse("1") : body.get("api_version");
         var event = new ValidEvent("evt_1", "urn:a", "a", null, null, null, null, Map.of(), null, body, named, null);
-        var receipt = new Receipt(
+        var receipt = new ImmutableReceipt(
                 UUID.randomUUID(), "fulfil", "urn:a", "evt_1", "stripe", 0, version, 1, body, Instant.EPOCH, false);
         find(bean).prepare(List.of(new Handler.Input(receipt, event))).run();
     }

@@ -93,7 +93,7 @@ abstract class AbstractOutboxIntegrationTests {
             case "wordy" -> {
                 exchange.sendResponseHeaders(422, 0);
                 exchange.getResponseBody()
-                        .write(("<b>" + id + " #" + requests.size() + " \0" + "x".repeat(9000))
+                        .write(("<b>" + id + " #" + requests.size() + " \0" + "x".repeat(9000) + " the cause")
                                 .getBytes(StandardCharsets.UTF_8));
                 exchange.close();
             }
@@ -229,11 +229,11 @@ abstract class AbstractOutboxIntegrationTests {
         return response.at("/receipts/0/id");
     }
 
-    Response awaitState(String message, String state) {
+    Response awaitOutcome(String message, String outcome) {
         return await().atMost(Duration.ofSeconds(30))
                 .until(
                         () -> receiver.get("/outbox/" + message),
-                        response -> response.at("/state").equals(state));
+                        response -> response.at("/outcome").equals(outcome));
     }
 
     List<String> deliverMany(int count, String target, String subject) {
@@ -249,7 +249,7 @@ abstract class AbstractOutboxIntegrationTests {
 
     void removeMessages(String target) {
         jdbc.update(
-                "update event_receipts_outbox set target = 'removed', state = 'dismissed', lease = null where target = ?",
+                "update event_receipts_outbox set target = 'removed', state = 'dismissed', lease = null, failed_at = null where target = ?",
                 target);
     }
 
@@ -264,14 +264,14 @@ abstract class AbstractOutboxIntegrationTests {
     }
 
     static HtmlPage press(HtmlPage page, String label) throws IOException {
-        HtmlButton button = page.getFirstByXPath("//button[.='" + label + "']");
+        HtmlButton button = page.getFirstByXPath("//button[normalize-space()='" + label + "']");
         assertThat(button).as(page.asNormalizedText()).isNotNull();
         button.getEnclosingForm().getInputsByName("reason").forEach(reason -> reason.setValue("repaired"));
         return button.click();
     }
 
-    String deliverUntil(String state, String target, String subject) {
-        return awaitState(deliver(Receiver.newId(), target, subject), state).at("/id");
+    String deliverUntil(String outcome, String target, String subject) {
+        return awaitOutcome(deliver(Receiver.newId(), target, subject), outcome).at("/id");
     }
 
     String readEvent(String message) throws IOException {

@@ -41,7 +41,7 @@ class DecisionIntegrationTests {
                             .limit(2000)
                             .toList());
             Response response = receiver.post(
-                    "/outbox/retry?target=crowd&state=failed",
+                    "/outbox/retry?target=crowd&outcome=failed",
                     Map.of("Content-Type", "application/json"),
                     "{\"reason\":\"test\"}");
             assertThat(response.status()).isEqualTo(202);
@@ -55,18 +55,18 @@ class DecisionIntegrationTests {
         @Test
         void deliveredEventIsSentAgainAfterAWarningWithANewKey() throws IOException {
             String id = Receiver.newId();
-            String message = awaitState(deliver(id, "billing", "200-500-200"), "confirmed")
+            String message = awaitOutcome(deliver(id, "billing", "200-500-200"), "delivered")
                     .at("/id");
             assertThat(decide(message, "retry").at("/detail")).contains("use resend");
             assertThat(decide(message, "resend").at("/detail")).contains("new Idempotency-Key", "processAgain");
 
             assertThat(resend("/outbox/" + message + "/resend").status()).isEqualTo(200);
-            awaitState(message, "confirmed");
-            HtmlPage warning = press(open("/console/receipts/" + message), "Resend to billing…");
+            awaitOutcome(message, "delivered");
+            HtmlPage warning = press(open("/console/receipts/" + message), "Resend to billing@1…");
             assertThat(warning.asNormalizedText()).contains("will process them once more");
             assertThat(REQUESTS.get(id)).hasSize(3);
-            assertThat(submit(warning, "Resend 1 message")).contains("resent it to billing");
-            awaitState(message, "confirmed");
+            assertThat(submit(warning, "Resend 1 event")).contains("resent it to billing");
+            awaitOutcome(message, "delivered");
 
             List<String> keys = REQUESTS.get(id).stream()
                     .map(each -> each.headers().get("idempotency-key"))
@@ -84,7 +84,7 @@ class DecisionIntegrationTests {
             List<String> messages =
                     ids.stream().map(id -> deliver(id, "mail", "200")).toList();
             String uncertain = deliverUntil("uncertain", "mail", "500");
-            messages.forEach(message -> awaitState(message, "confirmed"));
+            messages.forEach(message -> awaitOutcome(message, "delivered"));
             jdbc.update(
                     "update event_receipts_event set data = null, data_removed = true where event_id = ?", ids.get(2));
             assertThat(resend("/outbox/" + messages.get(2) + "/resend").at("/detail"))
@@ -92,7 +92,7 @@ class DecisionIntegrationTests {
             assertThat(resend("/outbox/" + uncertain + "/resend").status()).isEqualTo(409);
 
             assertThat(resend("/outbox/resend?target=mail").text()).isEqualTo("{\"changed\":2,\"withoutData\":1}");
-            messages.forEach(message -> awaitState(message, "confirmed"));
+            messages.forEach(message -> awaitOutcome(message, "delivered"));
 
             assertThat(ids).map(id -> REQUESTS.get(id).size()).containsExactly(2, 2, 1);
             assertThat(readEvent(messages.get(0))).contains("resent it to mail", "“test”");
@@ -103,7 +103,7 @@ class DecisionIntegrationTests {
             String target = Receiver.newId();
             List<String> messages = deliverMany(3, "billing", "200");
             for (int i = 0; i < 3; i++) {
-                awaitState(messages.get(i), "confirmed");
+                awaitOutcome(messages.get(i), "delivered");
                 jdbc.update(
                         "update event_receipts_outbox set target = ?, state = ?, changed_at = timestamp '200%d-01-01 00:00:00' where receipt = ?"
                                 .formatted(3 - i),
@@ -121,7 +121,7 @@ class DecisionIntegrationTests {
             jdbc.update(
                     "insert into event_receipts_outbox (receipt, consumer, target, state) select cast(lpad(cast(n as varchar), 32, '0') as uuid), 'other@1', ?, 'failed' from generate_series(1, 500) as s (n)",
                     target);
-            String filter = "?state=failed&target=%s&consumer=%s".formatted(target, first.at("/items/0/consumer"));
+            String filter = "?outcome=failed&target=%s&consumer=%s".formatted(target, first.at("/items/0/consumer"));
             Response page = receiver.get("/outbox" + filter);
             while (page.body().path("items").isEmpty()) {
                 assertThat(page.at("/next")).isNotEmpty();
@@ -139,8 +139,8 @@ class DecisionIntegrationTests {
         void personDecidesAboutAnUnknownOutcome() {
             String id = Receiver.newId();
             String message = deliver(id, "mail", "500-200");
-            awaitState(message, "uncertain");
-            assertThat(receiver.get("/outbox?state=uncertain&target=mail").text())
+            awaitOutcome(message, "uncertain");
+            assertThat(receiver.get("/outbox?outcome=uncertain&target=mail").text())
                     .contains(message);
 
             Map<String, String> json = Map.of("Content-Type", "application/json");
@@ -150,7 +150,7 @@ class DecisionIntegrationTests {
             assertThat(receiver.post("/outbox/" + message + "/retry", json, "{\"reason\":\"not sent\"}")
                             .status())
                     .isEqualTo(200);
-            awaitState(message, "confirmed");
+            awaitOutcome(message, "delivered");
             assertThat(receiver.post("/outbox/" + message + "/dismiss", json, "{\"reason\":\"x\"}")
                             .reason())
                     .isEqualTo("message-not-in-state");
@@ -161,27 +161,27 @@ class DecisionIntegrationTests {
         @Test
         void statusCountsWhatEachTargetGotAndWhatNeedsADecision() {
             TargetStatus before = reports.find("billing");
-            awaitState(deliver(Receiver.newId(), "billing", "200"), "confirmed");
-            awaitState(deliver(Receiver.newId(), "billing", "422"), "failed");
+            awaitOutcome(deliver(Receiver.newId(), "billing", "200"), "delivered");
+            awaitOutcome(deliver(Receiver.newId(), "billing", "422"), "failed");
             TargetStatus after = reports.find("billing");
             assertThat(after.delivered().value()).isEqualTo(before.delivered().value() + 1);
-            assertThat(after.needsDecision().value())
-                    .isEqualTo(before.needsDecision().value() + 1);
-            assertThat(after.onTheWay().value()).isZero();
+            assertThat(after.unfinished().failed().value())
+                    .isEqualTo(before.unfinished().failed().value() + 1);
+            assertThat(after.unfinished().onTheWay().value()).isZero();
         }
 
         @Test
         void oneDecisionCoversAllMatchingMessages() {
             String first = deliver(Receiver.newId(), "billing", "422");
             String second = deliver(Receiver.newId(), "billing", "422");
-            awaitState(first, "failed");
-            awaitState(second, "failed");
+            awaitOutcome(first, "failed");
+            awaitOutcome(second, "failed");
             Response decided = receiver.post(
-                    "/outbox/dismiss?state=failed&target=billing",
+                    "/outbox/dismiss?outcome=failed&target=billing",
                     Map.of("Content-Type", "application/json"),
                     "{\"reason\":\"wrong path\"}");
             assertThat(Integer.parseInt(decided.at("/changed"))).isGreaterThanOrEqualTo(2);
-            assertThat(receiver.get("/outbox/" + second).at("/state")).isEqualTo("dismissed");
+            assertThat(receiver.get("/outbox/" + second).at("/outcome")).isEqualTo("dismissed");
         }
     }
 }

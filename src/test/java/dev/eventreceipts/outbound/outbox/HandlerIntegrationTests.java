@@ -41,13 +41,13 @@ class HandlerIntegrationTests {
         @Test
         void handlerIsCalledOnceMoreForAResend() {
             String id = Receiver.newId();
-            String message =
-                    awaitState(deliver(id, "invoices", "order-1"), "confirmed").at("/id");
+            String message = awaitOutcome(deliver(id, "invoices", "order-1"), "delivered")
+                    .at("/id");
             jdbc.update("delete from invoice where event = ?", id);
 
             resend("/outbox/" + message + "/resend");
 
-            awaitState(message, "confirmed");
+            awaitOutcome(message, "delivered");
             assertThat(jdbc.queryForList("select 1 from invoice where event = ?", id))
                     .hasSize(1);
         }
@@ -55,19 +55,20 @@ class HandlerIntegrationTests {
         @Test
         void attemptsWithoutAResultAreLoggedShownAndWaitLongerEachTime(CapturedOutput log) {
             String id = Receiver.newId();
-            String message =
-                    awaitState(deliver(id, "invoices", "order-1"), "confirmed").at("/id");
+            String message = awaitOutcome(deliver(id, "invoices", "order-1"), "delivered")
+                    .at("/id");
             Map<Integer, Duration> delays = Map.of(4, Duration.ofMinutes(2), 5, Duration.ofMinutes(10));
 
             delays.forEach((attempts, delay) -> {
                 leaveBehind(message, "state = 'sending', retry = false, due_at = changed_at, attempts = " + attempts);
-                Instant due = Instant.parse(awaitState(message, "pending").at("/dueAt"));
+                await().until(() -> count("invoices", "state = 'pending' and receipt = '%s'".formatted(message)) == 1);
+                Instant due = Instant.parse(awaitOutcome(message, "retrying").at("/dueAt"));
                 assertThat(Duration.between(Instant.now(), due)).isCloseTo(delay, delay.dividedBy(3));
             });
 
-            String lost = "handler called, no result: the receiver was stopped";
+            String lost = "called, no result: the receiver was stopped";
             assertThat(receiver.get("/outbox/" + message).body().path("history").findValuesAsString("result"))
-                    .containsExactly(lost, lost, "handled");
+                    .containsExactly(lost, lost, "committed");
             assertThat(receiver.get("/target-failures").text()).contains(lost);
             await().untilAsserted(() -> assertThat(log).containsPattern("Attempt 5 .*" + id + ".* has no result"));
             decide(message, "dismiss");
@@ -78,10 +79,10 @@ class HandlerIntegrationTests {
             String held = Receiver.newId();
             String message = deliver(held, "invoices", "held");
             await().until(() -> HELD.containsKey(held));
-            awaitState(deliver(Receiver.newId(), "billing", "200"), "confirmed");
-            awaitState(deliver(Receiver.newId(), "invoices", "order-1"), "confirmed");
+            awaitOutcome(deliver(Receiver.newId(), "billing", "200"), "delivered");
+            awaitOutcome(deliver(Receiver.newId(), "invoices", "order-1"), "delivered");
             release(held);
-            awaitState(message, "confirmed");
+            awaitOutcome(message, "delivered");
         }
 
         @ParameterizedTest
@@ -90,7 +91,7 @@ class HandlerIntegrationTests {
         void messagesLeasedInAdvanceGoBackIfTheHandlerHangsOrTheInstanceStops(
                 boolean stops, @ReceiverBean Outbox outbox) {
             removeMessages("invoices");
-            deliverMany(20, "invoices", "quick").forEach(message -> awaitState(message, "confirmed"));
+            deliverMany(20, "invoices", "quick").forEach(message -> awaitOutcome(message, "delivered"));
             List<String> ids = Stream.generate(Receiver::newId).limit(10).toList();
             String event = """
                     {"specversion":"1.0", "id":"%s", "source":"%s", "type":"invoices", "subject":"held", "data":%s}""";
@@ -126,49 +127,51 @@ class HandlerIntegrationTests {
                                     .body()
                                     .path("history")
                                     .findValuesAsString("answer"))
-                            .endsWith("An earlier call has still not returned.", "The transaction was rolled back."));
+                            .contains("An earlier call has still not returned.")
+                            .last()
+                            .asString()
+                            .startsWith("The transaction was rolled back."));
             assertThat(receiver.get("/console/receipts/" + message).text())
                     .contains("No answer within 2 s")
                     .doesNotContainPattern("within 2 s</b>\\s*<span");
             // The handler's row would block this one, or make it a duplicate.
             jdbc.update("insert into invoice values (?)", held);
-            awaitState(deliver(Receiver.newId(), "hasty", "order-1"), "confirmed");
+            awaitOutcome(deliver(Receiver.newId(), "hasty", "order-1"), "delivered");
             leaveBehind(message, "state = 'pending', lease = null, due_at = current_timestamp + interval '1' hour");
             try (WebClient browser = new WebClient()) {
                 browser.getOptions().setJavaScriptEnabled(false);
                 browser.getOptions().setCssEnabled(false);
-                HtmlPage page = browser.getPage(receiver.request("/console/consumer?id=hasty@1&message=" + message)
+                HtmlPage page = browser.getPage(receiver.request("/console/receipts/" + message)
                         .build()
                         .uri()
                         .toURL());
-                press(page, "Dismiss selected");
+                press(page, "Dismiss");
             } finally {
                 release(held);
             }
-            awaitState(message, "dismissed");
+            awaitOutcome(message, "dismissed");
         }
 
         @Test
         void noErrorOrInterruptOfAHandlerStopsItsWorker() {
             List<String> failed = deliverMany(5, "invoices", "unprintable");
-            for (String message : failed) {
-                await().until(() ->
-                        receiver.get("/outbox/" + message).at("/result").equals("the handler failed"));
-            }
+            failed.forEach(message -> awaitOutcome(message, "retrying"));
 
-            deliverUntil("confirmed", "invoices", "interrupted");
-            deliverUntil("confirmed", "invoices", "order-1");
+            deliverUntil("delivered", "invoices", "interrupted");
+            deliverUntil("delivered", "invoices", "order-1");
             removeMessages("invoices");
         }
 
         @Test
         void handlerChangesItsTablesExactlyOnce(CapturedOutput log) {
             String id = Receiver.newId();
-            Response confirmed = awaitState(deliver(id, "invoices", "fail"), "confirmed");
+            Response confirmed = awaitOutcome(deliver(id, "invoices", "fail"), "delivered");
             assertThat(confirmed.at("/attempts")).isEqualTo("2");
             assertThat(confirmed.body().path("history").findValuesAsString("result"))
-                    .containsExactly("handled", "the handler failed");
-            assertThat(confirmed.at("/history/1/answer")).isEqualTo("java.io.IOException: no \0 paper");
+                    .satisfiesExactly(
+                            result -> assertThat(result).isEqualTo("committed"),
+                            result -> assertThat(result).startsWith("IOException in "));
+            assertThat(confirmed.at("/history/1/answer")).startsWith("java.io.IOException: printing has failed");
             assertThat(log).containsPattern(id + " .* to invoices has failed: java.io.IOException: no   paper");
             assertThat(jdbc.queryForObject("select count(*) from invoice where event = ?", Integer.class, id))
                     .isEqualTo(1);

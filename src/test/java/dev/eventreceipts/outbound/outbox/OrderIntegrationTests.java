@@ -247,11 +247,14 @@ class OrderIntegrationTests {
             messages.put(key + name, "/outbox/" + response.at("/receipts/0/id"));
         }
 
+        /** Reads the table, because the API does not tell whether a message waits behind its key. */
         private void awaitState(String name, String state) {
+            UUID id = UUID.fromString(messages.get(key + name).substring("/outbox/".length()));
+            String select = "select state from event_receipts_outbox where receipt = ?";
             await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(
-                                    receiver.get(messages.get(key + name)).at("/state"))
-                            .isEqualTo(state));
+                    .untilAsserted(
+                            () -> assertThat(running.bean(JdbcTemplate.class).queryForList(select, String.class, id))
+                                    .containsExactly(state));
         }
 
         private void decide(String name, String decision) {
@@ -403,9 +406,9 @@ class OrderIntegrationTests {
                 browser.getOptions().setCssEnabled(false);
                 HtmlPage page = browser.getPage("http://127.0.0.1:" + running.port() + "/console/consumer?target=crm");
                 assertThat(page.asNormalizedText())
-                        .contains("The key " + key + " is blocked", "status 422", "2 messages are waiting behind it");
+                        .contains("The key " + key + " is blocked", "status 422", "2 events are pending behind it");
                 page.<HtmlInput>querySelector("input[id^=reason-]").setValue("the customer has left");
-                page.<HtmlButton>getFirstByXPath("//button[.='Dismiss 1 message']")
+                page.<HtmlButton>getFirstByXPath("//button[.='Dismiss 1 failed event']")
                         .click();
             }
 

@@ -49,38 +49,17 @@ class OutboxConsoleIntegrationTests {
             String page = "/console/event?source=" + Receiver.SOURCE + "&id=" + id;
             jdbc.update(
                     "update event_receipts_outbox set history = replace(history, 'status 422', 'handled') where receipt = ?",
-                    UUID.fromString(awaitState(message, "failed").at("/id")));
+                    UUID.fromString(awaitOutcome(message, "failed").at("/id")));
             assertThat(open(page).querySelectorAll(".timeline .rejected")).hasSize(1);
 
             receiver.post(
-                    "/outbox/retry?target=billing&state=failed&id=" + id,
+                    "/outbox/retry?target=billing&outcome=failed&id=" + id,
                     Map.of("Content-Type", "application/json"),
                     "{\"reason\":\"test\"}");
-            awaitState(message, "confirmed");
+            awaitOutcome(message, "delivered");
 
             assertThat(open(page).querySelectorAll("main .rejected, main .bad")).isEmpty();
             assertThat(open(page).querySelectorAll(".timeline .delivered")).hasSize(1);
-        }
-
-        @Test
-        void lastTenAttemptsAreStoredWithTheBeginningOfTheirAnswers() throws IOException {
-            String id = Receiver.newId();
-            String message = deliver(id, "billing", "wordy");
-            String page = "/console/event?source=" + Receiver.SOURCE + "&id=" + id;
-            assertThat(awaitState(message, "failed").at("/history/0/answer")).hasSize(200);
-            assertThat(open(page).asNormalizedText())
-                    .contains("Failed at billing", "billing did not confirm it", "<b>" + id)
-                    .containsPattern("status 422 \\([\\d,]+ ms\\)");
-            for (int i = 0; i < 10; i++) {
-                receiver.post(
-                        "/outbox/retry?target=billing&state=failed&id=" + id,
-                        Map.of("Content-Type", "application/json"),
-                        "{\"reason\":\"test\"}");
-                awaitState(message, "failed");
-            }
-            assertThat(open(page).asNormalizedText())
-                    .containsSubsequence("The last 10 attempts", "#2 ", "#11 ")
-                    .doesNotContain("#1 ");
         }
 
         @Test
@@ -89,19 +68,18 @@ class OutboxConsoleIntegrationTests {
             List<String> messages = deliverMany(12, "billing", "422-wordy");
             await().until(() -> count("billing", "state = 'failed'") == 12);
             assertThat(open("/console").asNormalizedText())
-                    .containsPattern(
-                            "Messages for billing need a decision\\s*12 messages need a decision \\(status 422\\)")
-                    .containsPattern("\\d+ messages are not delivered yet");
+                    .containsPattern("Events of billing@1 are failing\\s*The cause: status 422. Events: 12 failed.")
+                    .containsPattern("\\d+ events are not delivered yet");
             assertThat(open("/console/consumer?id=billing@1").asNormalizedText())
-                    .contains("12 messages failed: status 422")
+                    .containsSubsequence("status 422", "12 failed")
                     .doesNotContain("Confirm");
             Response incidents = receiver.get("/target-failures");
             assertThat(incidents.at("/items/0/causes/0/events")).isEqualTo("12");
 
-            submit(open("/console/consumer?id=billing@1"), "Retry 12 messages");
+            submit(open("/console/consumer?id=billing@1"), "Retry 12 failed events");
 
             for (String message : messages) {
-                Response failed = awaitState(message, "failed");
+                Response failed = awaitOutcome(message, "failed");
                 assertThat(failed.at("/history/0/answer")).contains(failed.at("/event/id"));
             }
         }
@@ -110,12 +88,12 @@ class OutboxConsoleIntegrationTests {
         void eachCauseHasAnAnswerOfTheTargetHoweverOldItIs() throws IOException {
             removeMessages("billing");
             String old = Receiver.newId();
-            awaitState(deliver(old, "billing", "wordy"), "failed");
+            awaitOutcome(deliver(old, "billing", "wordy"), "failed");
             deliverMany(5, "billing", "400");
             await().until(() -> count("billing", "state = 'failed'") == 6);
 
             assertThat(open("/console/consumer?id=billing@1").asNormalizedText())
-                    .containsPattern("failed: status 422\\s*For example: <b>" + old);
+                    .containsPattern("(?s)status 422.*<b>" + old);
             removeMessages("billing");
         }
 
@@ -128,22 +106,22 @@ class OutboxConsoleIntegrationTests {
             leaveBehind(other, "consumer = 'ended@1'");
             HtmlPage page = open("/console/consumer?id=mail@1");
 
-            assertThat(submit(page, "Dismiss 1 message")).contains("applied to 1 message.");
+            assertThat(submit(page, "Dismiss 1 failed event")).contains("applied to 1 event.");
 
-            awaitState(own, "dismissed");
+            awaitOutcome(own, "dismissed");
             assertThat(page.getAnchorByText("ended@1").getHrefAttribute()).contains("/console/consumer?id=ended");
             HtmlPage ended = open("/console/consumer?target=mail");
             assertThat(ended.asNormalizedText())
-                    .contains("has ended", "1 message failed")
+                    .contains("has ended", "1 failed")
                     .doesNotContain("Retry");
-            submit(ended, "Dismiss 1 message");
-            awaitState(other, "dismissed");
+            submit(ended, "Dismiss 1 failed event");
+            awaitOutcome(other, "dismissed");
         }
 
         @ParameterizedTest
         @CsvSource({
             "Retry, failed, 422, retried, confirm, use retry or dismiss",
-            "Resend, confirmed, 200, resent, retry, use resend",
+            "Resend, delivered, 200, resent, retry, use resend",
             "Dismiss, failed, 422, dismissed, resend, use retry or dismiss",
             "Confirm, uncertain, 500, confirmed, resend, use retry or confirm or dismiss"
         })
@@ -154,14 +132,14 @@ class OutboxConsoleIntegrationTests {
             String verb = label.toLowerCase(Locale.ROOT);
             String message = deliverUntil(state, "mail", status);
             HtmlPage page =
-                    open(state.equals("confirmed") ? "/console/receipts/" + message : "/console/consumer?id=mail@1");
+                    open(state.equals("delivered") ? "/console/receipts/" + message : "/console/consumer?id=mail@1");
             List<HtmlButton> buttons = page.getByXPath("//button[@name='decision']");
             assertThat(buttons)
                     .allSatisfy(button ->
                             assertThat(button.getTextContent()).startsWithIgnoringCase(button.getValueAttribute()))
                     .anyMatch(button -> button.getTextContent().startsWith(label));
             assertThat(decide(message, wrongVerb).at("/detail")).contains(advice);
-            assertThat(resend("/outbox/" + wrongVerb + "?target=mail&state=" + state)
+            assertThat(resend("/outbox/" + wrongVerb + "?target=mail&outcome=" + state)
                             .at("/detail"))
                     .contains(advice);
 
@@ -169,7 +147,7 @@ class OutboxConsoleIntegrationTests {
 
             assertThat(receiver.get("/audit?target=/outbox/" + message).at("/items/0/action"))
                     .isEqualTo("outbox-" + verb);
-            assertThat(open("/console/activity?limit=1").asNormalizedText()).contains(pastTense + " a message");
+            assertThat(open("/console/activity?limit=1").asNormalizedText()).contains(pastTense + " an event");
             assertThat(readEvent(message)).contains("anonymous " + pastTense);
         }
 
@@ -183,16 +161,16 @@ class OutboxConsoleIntegrationTests {
                     "update event_receipts_outbox set due_at = timestamp with time zone '2100-01-01 00:00:00+00', state = 'pending', lease = null where target = 'serial'");
             jdbc.update("update event_receipts_event set subject = '200' where type = 'serial'");
             HtmlPage incident = open("/console/consumer?id=serial@1");
-            assertThat(incident.asNormalizedText()).contains("next attempt is at 2100-01-01", "retried automatically");
+            assertThat(incident.asNormalizedText()).contains("next automatic attempt is at 2100-01-01", "5 retrying");
             assertThat(incident.asXml()).contains("/console/runbooks#target-unreachable");
             assertThat(open("/console").asNormalizedText())
                     .contains("circuit breaker open, next attempt at 2100-01-01");
 
-            submit(incident, "Retry now");
+            submit(incident, "Retry all");
 
             await().until(() -> count("serial", "state = 'confirmed'") == 5);
             assertThat(open("/console/consumer?id=serial@1").asNormalizedText())
-                    .doesNotContain("waiting", "Retry", "do not reach");
+                    .doesNotContain("retrying", "Retry", "do not reach");
         }
 
         /** The circuit breaker of an instance stays open if another instance delivers the whole backlog. */
@@ -206,7 +184,7 @@ class OutboxConsoleIntegrationTests {
 
             assertThat(reports.find("serial").circuitBreakerOpen()).isFalse();
             assertThat(open("/console").asNormalizedText()).doesNotContain("circuit breaker open");
-            deliverUntil("confirmed", "serial", "200");
+            deliverUntil("delivered", "serial", "200");
         }
 
         @Test
@@ -214,16 +192,16 @@ class OutboxConsoleIntegrationTests {
             removeMessages("mail");
             String uncertain = deliverUntil("uncertain", "mail", "500-500-200");
             String failed = deliverUntil("failed", "mail", "422-200");
-            assertThat(submit(open("/console/consumer?id=mail@1&state=FAILED"), "Retry selected"))
-                    .contains("applied to 1 message.", "1 message may have arrived");
-            awaitState(failed, "confirmed");
-            assertThat(awaitState(uncertain, "uncertain").body().path("history"))
+            assertThat(submit(open("/console/consumer?id=mail@1&outcome=failed"), "Retry selected"))
+                    .contains("applied to 1 event.", "1 uncertain");
+            awaitOutcome(failed, "delivered");
+            assertThat(awaitOutcome(uncertain, "uncertain").body().path("history"))
                     .hasSize(1);
 
             HtmlPage incident = open("/console/consumer?id=mail@1");
             deliverUntil("uncertain", "mail", "500"); // not on the page
-            assertThat(submit(incident, "Retry 1 message")).contains("applied to 1 message.");
-            assertThat(awaitState(uncertain, "uncertain").body().path("history"))
+            assertThat(submit(incident, "Retry 1 uncertain event")).contains("applied to 1 event.");
+            assertThat(awaitOutcome(uncertain, "uncertain").body().path("history"))
                     .hasSize(2);
         }
 
@@ -235,30 +213,32 @@ class OutboxConsoleIntegrationTests {
             await().until(() -> count("mail", "state = 'uncertain'") == 5);
             HtmlPage incident = open("/console/consumer?id=mail@1");
             assertThat(incident.asNormalizedText())
-                    .contains(
-                            "2 messages may have arrived: status 500",
-                            "3 messages may have arrived: status 408",
-                            "Look up the events in mail");
+                    .containsSubsequence(
+                            "status 408",
+                            "3 uncertain",
+                            "status 500",
+                            "2 uncertain",
+                            "Look up the uncertain events in mail");
 
-            assertThat(submit(press(incident, "Retry 2 messages"), "Retry 2 messages"))
-                    .contains("applied to 2 messages.")
-                    .doesNotContain("arrived: status 500");
+            assertThat(submit(press(incident, "Retry 2 uncertain events"), "Retry 2 events"))
+                    .contains("applied to 2 events.")
+                    .doesNotContain("status 500");
 
-            errors.forEach(message -> awaitState(message, "confirmed"));
+            errors.forEach(message -> awaitOutcome(message, "delivered"));
             incident = open("/console/consumer?id=mail@1");
-            assertThat(incident.asNormalizedText()).contains("3 messages may have arrived");
+            assertThat(incident.asNormalizedText()).contains("3 uncertain");
             assertThat(open("/console").asNormalizedText()).doesNotContain("Events do not reach mail");
-            assertThat(submit(open("/console/consumer?id=mail@1"), "Retry 3 messages"))
-                    .contains("Retry 3 messages?", "process them twice");
-            HtmlPage list = incident.getAnchorByText("List the messages").click();
+            assertThat(submit(open("/console/consumer?id=mail@1"), "Retry 3 uncertain events"))
+                    .contains("Retry 3 events?", "process them twice");
+            HtmlPage list = incident.getAnchorByText("3 uncertain").click();
             assertThat(list.asNormalizedText()).contains("408-200");
             list.getElementByName("message").click();
-            assertThat(submit(list, "Confirm selected")).contains("applied to 1 message.");
-            HtmlPage question = press(open("/console/consumer?id=mail@1"), "Dismiss 2 messages");
+            assertThat(submit(list, "Confirm selected")).contains("applied to 1 event.");
+            HtmlPage question = press(open("/console/consumer?id=mail@1"), "Dismiss 2 uncertain events");
             assertThat(count("mail", "state = 'uncertain'")).isEqualTo(2);
-            assertThat(submit(question, "Dismiss 2 messages")).contains("No unfinished messages are left");
+            assertThat(submit(question, "Dismiss 2 events")).contains("No unfinished events are left");
 
-            assertThat(readEvent(errors.get(0))).containsPattern("anonymous retried it for mail\\s*“repaired”");
+            assertThat(readEvent(errors.get(0))).containsPattern("anonymous retried it for mail@1\\s*“repaired”");
             // The page lists them by the end of their attempts, which ran at the same time.
             assertThat(List.of(
                             readEvent(unanswered.get(0)), readEvent(unanswered.get(1)), readEvent(unanswered.get(2))))
@@ -267,8 +247,8 @@ class OutboxConsoleIntegrationTests {
                             page -> assertThat(page).contains("anonymous dismissed it for mail"),
                             page -> assertThat(page).contains("anonymous confirmed that it has arrived at mail"));
             assertThat(open("/console/activity").asNormalizedText())
-                    .containsPattern("retried 2 messages: “repaired”\\s+for mail")
-                    .containsPattern("confirmed a message: “repaired”\\s+\\S+ for mail");
+                    .containsPattern("retried 2 events: “repaired”\\s+for mail")
+                    .containsPattern("confirmed an event: “repaired”\\s+\\S+ for mail");
         }
 
         @Test
@@ -279,10 +259,10 @@ class OutboxConsoleIntegrationTests {
                     update event_receipts_outbox
                     set state = 'pending', due_at = timestamp with time zone '2100-01-01 00:00:00+00'
                     where target = 'mail'""");
-            deliverUntil("confirmed", "mail", "200");
+            deliverUntil("delivered", "mail", "200");
 
             assertThat(open("/console/consumer?id=mail@1").asNormalizedText())
-                    .contains("1 message is waiting", "retried automatically")
+                    .contains("1 retrying", "next automatic attempt")
                     .doesNotContain("Dismiss", "Confirm");
             removeMessages("mail");
         }
@@ -292,7 +272,7 @@ class OutboxConsoleIntegrationTests {
             removeMessages("mail");
             deliverUntil("uncertain", "mail", "500");
             deliverUntil("uncertain", "mail", "408");
-            HtmlPage list = open("/console/consumer?id=mail@1&state=UNCERTAIN");
+            HtmlPage list = open("/console/consumer?id=mail@1&outcome=uncertain");
             list.getElementByName("all").click();
 
             assertThat(submit(list, "Retry selected"))
@@ -345,17 +325,17 @@ class OutboxConsoleIntegrationTests {
             deliverUntil("uncertain", "mail", "408");
             deliverUntil("uncertain", "mail", "408");
             deliverUntil("uncertain", "mail", "500");
-            String filtered = "/console/consumer?id=mail@1&state=UNCERTAIN&result=status+408";
+            String filtered = "/console/consumer?id=mail@1&outcome=uncertain&result=status+408";
             HtmlPage unselected = open(filtered);
             assertThatExceptionOfType(FailingHttpStatusCodeException.class)
                     .isThrownBy(() -> press(unselected, "Confirm selected"))
                     .satisfies(e ->
-                            assertThat(e.getResponse().getContentAsString()).contains("Select at least one message"));
+                            assertThat(e.getResponse().getContentAsString()).contains("Select at least one event"));
 
             HtmlPage list = open(filtered);
             list.getElementByName("all").click();
 
-            assertThat(submit(list, "Confirm selected")).contains("applied to 2 messages.");
+            assertThat(submit(list, "Confirm selected")).contains("applied to 2 events.");
             assertThat(count("mail", "state = 'confirmed' and result = 'status 408'"))
                     .isEqualTo(2);
         }

@@ -45,7 +45,7 @@ class RoutingIntegrationTests {
                     "target = '%s', state = '%s', retry = false, due_at = current_timestamp + interval '%d' second"
                             .formatted(formerTarget, state, dueInSeconds));
 
-            assertThat(awaitState(message, "confirmed").at("/target")).isEqualTo("billing");
+            assertThat(awaitOutcome(message, "delivered").at("/target")).isEqualTo("billing");
         }
 
         @Test
@@ -55,31 +55,31 @@ class RoutingIntegrationTests {
 
             assertThat(decide(message, "retry").status()).isEqualTo(200);
 
-            assertThat(awaitState(message, "confirmed").at("/target")).isEqualTo("billing");
+            assertThat(awaitOutcome(message, "delivered").at("/target")).isEqualTo("billing");
         }
 
         @Test
         void messageOfAConsumerWithoutATargetIsAnIncidentAndCanBeDismissed(CapturedOutput log) throws IOException {
-            String message = deliverUntil("confirmed", "billing", "200");
+            String message = deliverUntil("delivered", "billing", "200");
             jdbc.update("update event_receipts_receipt set consumer = 'gone@1' where id = ?", UUID.fromString(message));
             leaveBehind(message, "consumer = 'gone@1', target = 'gone', state = 'pending', due_at = changed_at");
 
             assertThat(receiver.get("/target-failures").text()).contains("the consumer gone@1 has no target");
             assertThat(open("/console").asNormalizedText())
                     .contains("the consumer gone@1 has no target", "add deliver-to");
-            await().untilAsserted(() -> assertThat(log).contains("Events of the consumer gone@1 wait"));
+            await().untilAsserted(() -> assertThat(log).contains("Events of gone@1 cannot be delivered"));
             assertThat(decide(message, "retry").at("/detail")).contains("gone@1 has no target");
             Response retried = receiver.post(
-                    "/outbox/retry?target=gone&state=pending",
+                    "/outbox/retry?target=gone&outcome=pending",
                     Map.of("Content-Type", "application/json"),
                     "{\"reason\":\"test\"}");
             assertThat(retried.at("/changed")).isEqualTo("0");
             HtmlPage incident = open("/console/consumer?id=gone@1");
             assertThat(incident.asNormalizedText()).contains("add deliver-to").doesNotContain("Retry");
 
-            submit(incident.getAnchorByText("List all waiting messages").click(), "Dismiss selected");
+            submit(incident.getAnchorByText("1 event is pending").click(), "Dismiss selected");
 
-            awaitState(message, "dismissed");
+            awaitOutcome(message, "dismissed");
             assertThat(receiver.get("/target-failures").text()).doesNotContain("gone@1");
         }
 
@@ -96,7 +96,7 @@ class RoutingIntegrationTests {
             Instant start = Instant.now();
             String id = Receiver.newId();
             String message = deliver(id, "billing", "200");
-            awaitState(message, "confirmed");
+            awaitOutcome(message, "delivered");
             jdbc.update(
                     "delete from event_receipts_outbox where receipt = ?",
                     UUID.fromString(message)); // as if there was no target
@@ -104,7 +104,7 @@ class RoutingIntegrationTests {
             assertThat(receiver.get("/outbox/" + message).status()).isEqualTo(404);
             replay(start);
             replay(start);
-            awaitState(message, "confirmed");
+            awaitOutcome(message, "delivered");
             assertThat(REQUESTS.get(id)).hasSize(2);
         }
 
@@ -112,12 +112,12 @@ class RoutingIntegrationTests {
         void resendGoesToTheCurrentTargetOfTheConsumer() {
             String id = Receiver.newId();
             String message =
-                    awaitState(deliver(id, "billing", "200"), "confirmed").at("/id");
+                    awaitOutcome(deliver(id, "billing", "200"), "delivered").at("/id");
             leaveBehind(message, "target = 'former'");
 
             resend("/outbox/resend?target=former");
 
-            assertThat(awaitState(message, "confirmed").at("/target")).isEqualTo("billing");
+            assertThat(awaitOutcome(message, "delivered").at("/target")).isEqualTo("billing");
             assertThat(REQUESTS.get(id)).hasSize(2);
         }
 
@@ -126,7 +126,7 @@ class RoutingIntegrationTests {
         @ValueSource(strings = {"confirmed", "uncertain", "dismissed"})
         void replayRepeatsNothingThatARenamedTargetMayHaveProcessed(String state) {
             Instant start = Instant.now();
-            String message = deliverUntil("confirmed", "billing", "200");
+            String message = deliverUntil("delivered", "billing", "200");
             leaveBehind(message, "target = 'renamed', state = '%s'".formatted(state));
 
             replay(start);

@@ -123,7 +123,7 @@ class SendingIntegrationTests {
                     .filter(each -> each.name().equals("verbatim"))
                     .findFirst()
                     .orElseThrow();
-            String message = deliverUntil("confirmed", "verbatim", "200");
+            String message = deliverUntil("delivered", "verbatim", "200");
             sequencer.noteOrderedMessages("verbatim@1");
             poller.poll(List.of("verbatim"));
             transactions.executeWithoutResult(transaction -> {
@@ -157,12 +157,9 @@ class SendingIntegrationTests {
         @Test
         @Tag("plan")
         void periodicChecksSkipTheDeadEntriesOfTheIndexByState(
-                @ReceiverBean TransactionTemplate transactions,
-                @ReceiverBean OutboxDetector detector,
-                @ReceiverBean MessageCounts counts,
-                @ReceiverBean MessageRoutes routes) {
+                @ReceiverBean TransactionTemplate transactions, @ReceiverBean OutboxDetector detector) {
             var registry = new SimpleMeterRegistry();
-            var metrics = new OutboxMetrics(counts, routes, registry);
+            var metrics = new OutboxMetrics(reports, registry);
             String entriesRead = "select pg_stat_get_xact_tuples_returned('event_receipts_outbox_by_state'::regclass)";
             transactions.executeWithoutResult(transaction -> {
                 transaction.setRollbackOnly();
@@ -181,10 +178,10 @@ class SendingIntegrationTests {
                 assertThat(jdbc.queryForList(entriesRead, Long.class).get(0) - before)
                         .isLessThan(100);
                 assertThat(registry.get("event_receipts.outbox.messages")
-                                .tags("target", "busy", "state", "pending")
+                                .tags("consumer", "busy@1", "outcome", "pending")
                                 .gauge()
                                 .value())
-                        .isEqualTo(200);
+                        .isEqualTo(100);
             });
         }
 
@@ -210,7 +207,7 @@ class SendingIntegrationTests {
 
             leaveBehind(message, "state = 'pending', retry = false, due_at = current_timestamp - interval '1' hour");
 
-            awaitState(message, "confirmed");
+            awaitOutcome(message, "delivered");
         }
 
         @Test
@@ -234,7 +231,7 @@ class SendingIntegrationTests {
                                 Instant.now().minusSeconds(1800)))
                         .isEmpty();
             });
-            awaitState(message, "confirmed");
+            awaitOutcome(message, "delivered");
         }
 
         /** Its last change of state was before its backoff, so that time does not say how long it has waited. */
@@ -269,7 +266,7 @@ class SendingIntegrationTests {
             String id = Receiver.newId();
             String message = deliver(id, "billing", "200");
             assertThat(deliver(id, "billing", "200")).isEqualTo(message);
-            awaitState(message, "confirmed");
+            awaitOutcome(message, "delivered");
             assertThat(REQUESTS.get(id)).singleElement().satisfies(request -> {
                 assertThat(request.headers())
                         .containsEntry("idempotency-key", "\"" + message + "\"")
@@ -277,8 +274,8 @@ class SendingIntegrationTests {
                         .containsEntry("content-type", "application/json");
                 assertThat(request.body()).isEqualTo(Receiver.data(1, "paid"));
             });
-            assertThat(receiver.items("/receipts", id).at("/0/messageState").asString())
-                    .isEqualTo("confirmed");
+            assertThat(receiver.items("/receipts", id).at("/0/outcome").asString())
+                    .isEqualTo("delivered");
         }
 
         @Test
@@ -287,29 +284,29 @@ class SendingIntegrationTests {
             Map<String, String> headers = Receiver.headers(id);
             headers.putAll(Map.of("ce-type", "billing", "ce-subject", "200", "ce-shop", "tea.example"));
 
-            awaitState(
-                    receiver.post("/events", headers, Receiver.data(1, "paid")).at("/receipts/0/id"), "confirmed");
+            awaitOutcome(
+                    receiver.post("/events", headers, Receiver.data(1, "paid")).at("/receipts/0/id"), "delivered");
 
             assertThat(REQUESTS.get(id).get(0).headers()).containsEntry("ce-shop", "tea.example");
         }
 
         @ParameterizedTest
         @CsvSource({
-            "billing, 503-200, confirmed, 2",
-            "billing, broken-200, confirmed, 2",
-            "billing, 409-200, confirmed, 2",
+            "billing, 503-200, delivered, 2",
+            "billing, broken-200, delivered, 2",
+            "billing, 409-200, delivered, 2",
             "billing, 422, failed, 1",
-            "mail, 404-200, confirmed, 2",
+            "mail, 404-200, delivered, 2",
             "billing, 302, failed, 1",
-            "mail, 429-200, confirmed, 2",
+            "mail, 429-200, delivered, 2",
             "mail, 500, uncertain, 1",
             "mail, 408, uncertain, 1",
             "mail, broken, uncertain, 1",
-            "impatient, endless, confirmed, 1",
+            "impatient, endless, delivered, 1",
         })
-        void answerDecidesWhatHappensNext(String target, String statuses, String state, int requests) {
+        void answerDecidesWhatHappensNext(String target, String statuses, String outcome, int requests) {
             String id = Receiver.newId();
-            awaitState(deliver(id, target, statuses), state);
+            awaitOutcome(deliver(id, target, statuses), outcome);
             assertThat(REQUESTS.get(id)).hasSize(requests);
             assertThat(REQUESTS.get(id).stream().map(each -> each.headers().get("idempotency-key")))
                     .containsOnly(REQUESTS.get(id).get(0).headers().get("idempotency-key"));
@@ -363,7 +360,8 @@ class SendingIntegrationTests {
         @Test
         void requestWithoutAnAnswerInTimeIsUncertainAndIsNotRepeated() {
             String id = Receiver.newId();
-            assertThat(awaitState(deliver(id, "impatient", "held"), "uncertain").at("/result"))
+            assertThat(awaitOutcome(deliver(id, "impatient", "held"), "uncertain")
+                            .at("/result"))
                     .isEqualTo("No answer within 2 s");
             assertThat(REQUESTS.get(id)).hasSize(1);
         }
@@ -380,9 +378,9 @@ class SendingIntegrationTests {
             String adapted = "{\"schemaVersion\":2,\"orderNumber\":\"A-7\",\"orderId\":\"A-7\"}";
             String id = Receiver.newId();
             for (String target : List.of("mail", "verbatim", "invoices")) {
-                awaitState(deliver(id + target, target, "200", received), "confirmed");
+                awaitOutcome(deliver(id + target, target, "200", received), "delivered");
             }
-            String sealed = awaitState(deliver(id, "sealed", "200", received), "confirmed")
+            String sealed = awaitOutcome(deliver(id, "sealed", "200", received), "delivered")
                     .at("/id");
 
             assertThat(REQUESTS.get(id + "mail").get(0).body()).isEqualTo(adapted);
@@ -396,13 +394,13 @@ class SendingIntegrationTests {
         @Test
         void receiptIsSignedAndEqualInAllRequests() throws Exception {
             String message = deliver(Receiver.newId(), "signed", "order-1");
-            Response confirmed = awaitState(message, "confirmed");
+            Response confirmed = awaitOutcome(message, "delivered");
             Request request =
                     REQUESTS.getOrDefault("\"" + message + "\"", List.of()).get(0);
             verifySignature(request);
             assertThat(request.body())
                     .contains("\"projection\":{\"orderId\":\"order-104\"}", confirmed.at("/receipt"))
-                    .doesNotContain("repeats", "messageState");
+                    .doesNotContain("duplicates", "outcome");
         }
 
         /** Pretends that the lease of a message has ended while its request still runs. */
@@ -412,7 +410,8 @@ class SendingIntegrationTests {
             assertThat(decide(message, "dismiss").reason()).isEqualTo("message-not-in-state");
             jdbc.update(
                     "update event_receipts_outbox set due_at = changed_at where receipt = ?", UUID.fromString(message));
-            assertThat(awaitState(message, "uncertain").at("/history/0/result")).endsWith("the receiver was stopped");
+            assertThat(awaitOutcome(message, "uncertain").at("/history/0/result"))
+                    .endsWith("the receiver was stopped");
             return message;
         }
 
@@ -425,8 +424,8 @@ class SendingIntegrationTests {
             assertThat(decide(second, "dismiss").status()).isEqualTo(200);
             release(dismissed);
             release(uncertain);
-            awaitState(first, "confirmed");
-            assertThat(receiver.get("/outbox/" + second).at("/state")).isEqualTo("dismissed");
+            awaitOutcome(first, "delivered");
+            assertThat(receiver.get("/outbox/" + second).at("/outcome")).isEqualTo("dismissed");
         }
     }
 }

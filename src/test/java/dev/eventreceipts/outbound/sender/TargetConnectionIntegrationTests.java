@@ -141,21 +141,21 @@ class TargetConnectionIntegrationTests {
 
     @ParameterizedTest
     @CsvSource({
-        "plain, long-header, confirmed, status 200",
-        "plain, many-headers, confirmed, status 200",
-        "plain, invalid-header, confirmed, status 200",
-        "plain, invalid-length, confirmed, status 200",
+        "plain, long-header, delivered, status 200",
+        "plain, many-headers, delivered, status 200",
+        "plain, invalid-header, delivered, status 200",
+        "plain, invalid-length, delivered, status 200",
         "plain, invalid-rejection, failed, status 400",
         "plain, only-hints, uncertain, no answer",
         "tunnel, nothing, uncertain, no answer",
-        "forbidden, order, pending, not sent: the proxy answered 403",
-        "impostor, order, pending, not sent: TLS failed",
+        "forbidden, order, retrying, not sent: the proxy answered 403",
+        "impostor, order, retrying, not sent: TLS failed",
     })
-    void onlyTheStatusOfTheTargetCounts(String target, String subject, String state, String result) {
+    void onlyTheStatusOfTheTargetCounts(String target, String subject, String outcome, String result) {
         Response message = deliver(target, subject);
         assertThat(message.at("/result")).contains(result);
         assertThat(message.text()).doesNotContain("Exception");
-        assertThat(message.at("/state")).isEqualTo(state);
+        assertThat(message.at("/outcome")).isEqualTo(outcome);
     }
 
     @Test
@@ -182,8 +182,7 @@ class TargetConnectionIntegrationTests {
         return await().atMost(Duration.ofSeconds(30))
                 .until(
                         () -> client.get("/outbox/" + id),
-                        message -> !message.at("/attempts").equals("0")
-                                && !message.at("/state").equals("sending"));
+                        message -> !message.at("/outcome").equals("pending"));
     }
 
     private static Path createKeyStore(String name) throws Exception {

@@ -78,24 +78,35 @@ class TargetPropertiesTests {
                 .returns(2, TargetSettings::concurrency);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "http://crm:8080, http://crm:8080",
+        "https://crm.example/api/v1/stripe-events/, https://crm.example/api/v1/stripe-events/",
+        "https://acme.example/mysupersecret/correct-horse-battery, https://acme.example/***/***",
+        "https://hooks.slack.com/services/T01/B02/kXoPqa, https://hooks.slack.com/services/***/***/***",
+        "https://acme.example/hooks/qwertzuiopasdfghjkl?sig=abc, https://acme.example/hooks/***?***"
+    })
+    void urlIsShownWithoutWhatMayBeSecret(String url, String shown) {
+        assertThat(TargetHeaders.hideInUrl(url)).isEqualTo(shown);
+    }
+
+    @Test
+    void tokensInAUrlAreSecrets() {
+        assertThat(TargetHeaders.findSecretsInUrl("https://acme.example/hooks/8HqZ3vLm0w8HqZ?v=2&sig=Lm0w8HqZ3vLm0w"))
+                .containsExactly("8HqZ3vLm0w8HqZ", "Lm0w8HqZ3vLm0w");
+    }
+
     @Test
     void ordinaryWordsOfASecretStayReadable() {
-        Attempt attempt = AttemptResult.NO_ANSWER
-                .toAttempt()
-                .withAnswer("The webhook has the wrong secret: my-webhook-secret or 8HqZ3vLm0w8HqZ.");
+        String answer = "The webhook has the wrong secret: my-webhook-secret or 8HqZ3vLm0w8HqZ.";
 
-        assertThat(TargetHeaders.hideIn(attempt, List.of("my-webhook-secret", "whsec_8HqZ3vLm0w8HqZ"))
-                        .answer())
+        assertThat(TargetHeaders.hideIn(answer, List.of("my-webhook-secret", "whsec_8HqZ3vLm0w8HqZ")))
                 .isEqualTo("The webhook has the wrong secret: *** or ***.");
     }
 
     @Test
     void answerThatIsCutWithinAHeadersValueHidesItsBeginning() {
-        String padding = ".".repeat(Attempt.MAX_ANSWER - 10);
-        Attempt attempt = AttemptResult.NO_ANSWER.toAttempt().withAnswer(padding + "8HqZ3vLm0w8HqZ");
-
-        assertThat(TargetHeaders.hideIn(attempt, List.of("Bearer 8HqZ3vLm0w8HqZ"))
-                        .answer())
-                .isEqualTo(padding + "***");
+        assertThat(TargetHeaders.hideIn("got 8HqZ3vLm" + Attempt.CUT_MARK, List.of("Bearer 8HqZ3vLm0w8HqZ")))
+                .isEqualTo("got ***" + Attempt.CUT_MARK);
     }
 }

@@ -9,18 +9,29 @@ import dev.eventreceipts.OnH2;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.ReceiverBean;
+import jakarta.persistence.Entity;
+import java.io.IOException;
+import java.lang.reflect.RecordComponent;
 import java.net.http.HttpRequest;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.web.server.LocalServerPort;
+import org.springframework.core.ResolvableType;
 import org.springframework.test.context.TestPropertySource;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.cfg.JsonNodeFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The description of the API and all links, under a context path and behind a proxy that has another prefix. */
 @OnH2
@@ -72,11 +83,60 @@ class ApiIntegrationTests {
                 && controller.isAnnotationPresent(RestController.class);
     }
 
+    /** Clients rely on the API, so each change of it must show in a review. */
+    @Test
+    void descriptionEqualsTheCommittedOne() throws IOException {
+        Path committed = Path.of("src/docs/openapi.json");
+        ObjectNode description = (ObjectNode) get("/api/openapi.json").body();
+        description.remove("servers");
+        // One method serves all webhooks, and springdoc numbers its operations in no fixed order.
+        description
+                .findParents("operationId")
+                .forEach(operation -> ((ObjectNode) operation)
+                        .put(
+                                "operationId",
+                                operation.path("operationId").asString().replaceFirst("_\\d+$", "")));
+        description.withObjectProperty("info").put("version", "1");
+        String actual = JsonMapper.builder()
+                        .enable(JsonNodeFeature.WRITE_PROPERTIES_SORTED)
+                        .build()
+                        .writerWithDefaultPrettyPrinter()
+                        .writeValueAsString(description)
+                        .replace("\r\n", "\n")
+                + "\n";
+        Path generated = Files.writeString(Path.of("target/openapi.json"), actual);
+
+        assertThat(generated)
+                .as("The API has changed. If that is intended, copy %s to %s", generated, committed)
+                .hasSameTextualContentAs(committed);
+    }
+
+    /** A new column of an entity would otherwise become part of the API. */
+    @Test
+    void noResponseContainsAnEntity(@ReceiverBean RequestMappingHandlerMapping requestMappingHandlerMapping) {
+        Set<Class<?>> types = new HashSet<>();
+        requestMappingHandlerMapping.getHandlerMethods().values().stream()
+                .filter(ApiIntegrationTests::isForPrograms)
+                .forEach(handler -> collectTypes(ResolvableType.forMethodReturnType(handler.getMethod()), types));
+
+        assertThat(types).contains(Page.class).noneMatch(type -> type.isAnnotationPresent(Entity.class));
+    }
+
+    private static void collectTypes(ResolvableType type, Set<Class<?>> found) {
+        if (found.add(type.toClass()) && type.toClass().isRecord()) {
+            for (RecordComponent component : type.toClass().getRecordComponents()) {
+                collectTypes(ResolvableType.forType(component.getGenericType()), found);
+            }
+        }
+        Stream.of(type.getGenerics()).forEach(generic -> collectTypes(generic, found));
+    }
+
     @Test
     void descriptionHasOneSchemaOfReceipts() {
         JsonNode schemas = get("/api/openapi.json").body().at("/components/schemas");
         assertThat(schemas.propertyNames()).noneMatch(name -> name.matches(".*(StoredReceipt|ReceiptView).*"));
-        assertThat(schemas.at("/Receipt/properties").propertyNames()).contains("key", "projection", "applied", "href");
+        assertThat(schemas.at("/Receipt/properties").propertyNames())
+                .contains("key", "projection", "adaptations", "href");
     }
 
     @Test

@@ -93,7 +93,7 @@ class KotlinListenerTests(@Autowired val webhooks: WebhookTester, @Autowired val
 
     @Test
     fun dataClassIsTheRecord() {
-        send(invoice).assertThat().isHandledBy("book")
+        send(invoice).assertThat().isDeliveredTo("book")
 
         assertThat(books.invoices).containsExactly(
             Invoice(
@@ -124,7 +124,7 @@ class KotlinListenerTests(@Autowired val webhooks: WebhookTester, @Autowired val
         """ 1200, "status" | 0, "status"  | violates @Positive""",
     ])
     fun eventThatDoesNotFitIsRejected(right: String, wrong: String, reason: String) {
-        send(invoice.replace(right, wrong)).assertThat().isRejectedByContractOf("book", reason)
+        send(invoice.replace(right, wrong)).assertThat().isRejectedBy("book", reason)
     }
 
     @ParameterizedTest

@@ -31,6 +31,6 @@ class InvoicesModuleTests {
 
         assertThat(webhooks.send("stripe", """
                 {"id": "evt_1", "type": "invoice.paid",
-                 "data": {"object": {"id": "in_1", "customer": "cus_1", "amount_paid": 1200}}}""")).isHandledBy("book-invoices");
+                 "data": {"object": {"id": "in_1", "customer": "cus_1", "amount_paid": 1200}}}""")).isDeliveredTo("book-invoices");
     }
 }

@@ -34,7 +34,7 @@ class ShopTests {
         String json = """
                 {"id": "evt_%s", "type": "invoice.paid",
                  "data": {"object": {"id": "%s", "customer": "cus_1", "amount_paid": 1200}}}""".formatted(UUID.randomUUID(), invoice);
-        assertThat(webhooks.send("stripe", json)).isHandledBy("book-invoices");
+        assertThat(webhooks.send("stripe", json)).isDeliveredTo("book-invoices");
 
         assertThat(webhooks.send("stripe", json)).isDuplicate();
         String sql = "select cents from booking where invoice = ?";
@@ -51,7 +51,7 @@ class ShopTests {
     void paidOrderIsShipped() {
         jdbc.update("insert into orders values ('order-1')");
 
-        assertThat(completeCheckout("order-1", "paid")).isHandledBy("ship-orders");
+        assertThat(completeCheckout("order-1", "paid")).isDeliveredTo("ship-orders");
 
         assertThat(column("select email from parcel where order_id = 'order-1'"))
                 .containsExactly("ada@example.com");
@@ -64,8 +64,7 @@ class ShopTests {
 
     @Test
     void unknownOrderIsRetried() {
-        assertThat(completeCheckout("order-3", "paid"))
-                .hasFailedTemporarilyIn("ship-orders", IllegalStateException.class);
+        assertThat(completeCheckout("order-3", "paid")).isRetryingIn("ship-orders", IllegalStateException.class);
     }
 
     @ParameterizedTest
@@ -78,7 +77,7 @@ class ShopTests {
                 {"id": "sub_%s", "status": "active", %s}""".formatted(version, period);
 
         assertThat(sendFromStripe("customer.subscription.updated", version, subscription))
-                .isHandledBy("extend-subscriptions");
+                .isDeliveredTo("extend-subscriptions");
 
         String sql = "select ends_at from subscription_period where subscription = ?";
         assertThat(jdbc.queryForObject(sql, Instant.class, "sub_" + version)).isEqualTo("2027-01-01T00:00:00Z");
@@ -90,14 +89,14 @@ class ShopTests {
                 {"action": "published", "release": {"id": 1, "tag_name": "v2.1", "assets": [
                   {"name": "acme.zip", "browser_download_url": "https://example.com/v2.1/acme.zip"}]}}""";
 
-        assertThat(webhooks.send("github", "release", json)).isHandledBy("offer-downloads");
+        assertThat(webhooks.send("github", "release", json)).isDeliveredTo("offer-downloads");
 
         assertThat(column("select url from download")).containsExactly("https://example.com/v2.1/acme.zip");
     }
 
     @Test
     void goodsAreCounted() {
-        assertThat(webhooks.send("warehouse", goodsArrived(12))).isHandledBy("count-stock");
+        assertThat(webhooks.send("warehouse", goodsArrived(12))).isDeliveredTo("count-stock");
 
         assertThat(column("select quantity from stock_entry")).containsExactly("12");
     }
@@ -105,7 +104,7 @@ class ShopTests {
     @Test
     void negativeQuantityIsRejected() {
         assertThat(webhooks.send("warehouse", goodsArrived(-1)))
-                .isRejectedByContractOf("count-stock", "quantity must be positive");
+                .isRejectedBy("count-stock", "quantity must be positive");
     }
 
     @Test
@@ -115,7 +114,7 @@ class ShopTests {
                 .withExtension("tenant", "acme")
                 .build();
 
-        assertThat(webhooks.send("warehouse", event)).isHandledBy("store-returns");
+        assertThat(webhooks.send("warehouse", event)).isDeliveredTo("store-returns");
         assertThat(webhooks.from("warehouse").structured().send(event)).isDuplicate();
 
         assertThat(column("select tenant from returned_article")).containsExactly("acme");

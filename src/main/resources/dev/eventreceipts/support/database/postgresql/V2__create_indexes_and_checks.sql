@@ -14,7 +14,7 @@ create index event_receipts_outbox_by_due on event_receipts_outbox (target, cons
 create index event_receipts_outbox_by_lease on event_receipts_outbox (target, retry, due_at) where state = 'sending';
 
 -- A message that is delivered at its first attempt never enters these indexes.
-create index event_receipts_outbox_by_result on event_receipts_outbox (target, result, state, changed_at, receipt)
+create index event_receipts_outbox_by_result on event_receipts_outbox (target, consumer, result, state, changed_at, receipt)
     where failed_at is not null;
 create index event_receipts_outbox_by_failure on event_receipts_outbox (target, failed_at) where failed_at is not null;
 create index event_receipts_outbox_by_first_failure on event_receipts_outbox (consumer, first_failed_at)

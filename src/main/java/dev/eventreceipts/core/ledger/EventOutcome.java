@@ -1,55 +1,59 @@
-package dev.eventreceipts.operations.search;
+package dev.eventreceipts.core.ledger;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.Resolution;
-import dev.eventreceipts.outbound.outbox.MessageState;
 import dev.eventreceipts.support.web.Conditions;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.data.jpa.domain.Specification;
 
-/** What became of an event at one consumer. The outcome that most needs a person comes first. */
+/**
+ * What became of an event at one consumer. These are the only names of states that the API, the console, metrics and
+ * logs use. The outcome that most needs a person comes first.
+ */
 public enum EventOutcome {
-    FAILED("failed"),
-    UNCERTAIN("uncertain"),
+    /** The consumer did not process it, and it is not retried until an operator decides so. */
+    FAILED,
+    /** The consumer may have processed it or not, and must not get it twice. An operator decides what happens next. */
+    UNCERTAIN,
+    /** It is stored as a rejection, because it is invalid or does not match the consumer's contract. */
     REJECTED,
-    RETRYING("retrying-waiting", "retrying-pending", "retrying-sending"),
-    PENDING("waiting", "pending", "sending"),
-    DISMISSED("dismissed"),
-    DELIVERED("confirmed"),
-    SUPERSEDED("superseded"),
+    /** Its last attempt has failed, and another one follows. */
+    RETRYING,
+    /** It is on its way, and no attempt has failed since it was recorded or an operator retried it. */
+    PENDING,
+    /** It is never delivered, because of an operator's decision or an erasure. */
+    DISMISSED,
+    /** The consumer has processed it, or an operator has said so. */
+    DELIVERED,
+    /** A newer event of its key was delivered, and the consumer wants only the latest. */
+    SUPERSEDED,
     /** Accepted, and there is no message: the consumer has no target, or retention has removed the message. */
     RECORDED,
+    /** It does not meet the contract's {@code when}. */
     FILTERED,
     /** Stored as a rejection, because no consumer subscribed to this type of a provider when it arrived. */
     UNHANDLED;
 
-    /** The values of {@link StoredReceipt#messageProgress} that mean this outcome. */
-    @SuppressWarnings("ImmutableEnumChecker") // List.of
-    private final List<String> progress;
-
-    EventOutcome(String... progress) {
-        this.progress = List.of(progress);
-    }
-
-    public static EventOutcome of(StoredReceipt receipt) {
-        String progress = receipt.messageProgress();
-        if (progress == null) {
-            return receipt.filteredBy() == null ? RECORDED : FILTERED;
+    /**
+     * The outcome of a receipt.
+     *
+     * @param ofMessage the name of its message's outcome; null if it has no message
+     */
+    static EventOutcome ofReceipt(@Nullable String ofMessage, @Nullable String filteredBy) {
+        if (ofMessage != null) {
+            return valueOf(ofMessage.toUpperCase(Locale.ROOT));
         }
-        return Stream.of(values())
-                .filter(outcome -> outcome.progress.contains(progress))
-                .findFirst()
-                .orElseThrow();
+        return filteredBy == null ? RECORDED : FILTERED;
     }
 
     /** @throws ProblemException with 400 if the string is not the name of an outcome in lower case */
-    static EventOutcome parse(String text) {
+    public static EventOutcome parse(String text) {
         List<String> names = Stream.of(values()).map(EventOutcome::toString).toList();
         ProblemType.INVALID_PARAMETER.throwIf(
                 !names.contains(text), "outcome must be one of " + String.join(", ", names) + ".");
@@ -57,19 +61,17 @@ public enum EventOutcome {
     }
 
     /** Whether events with this outcome have a rejection instead of a receipt. */
-    boolean isOfRejections() {
+    public boolean isOfRejections() {
         return this == REJECTED || this == UNHANDLED;
     }
 
-    /** The states of the messages with this outcome; none if it has no messages. */
-    List<MessageState> messageStates() {
-        return Stream.of(MessageState.values())
-                .filter(state -> progress.contains(state.toString()) || progress.contains("retrying-" + state))
-                .toList();
+    /** Whether events with this outcome have a message in the outbox. */
+    public boolean hasMessage() {
+        return this != RECORDED && this != FILTERED && !isOfRejections();
     }
 
     /** The ranges of the index {@code rejection_by_filter} that have the rejections with this outcome. */
-    List<Specification<Rejection>> rejections() {
+    public List<Specification<Rejection>> rejections() {
         Specification<Rejection> isOpen = Conditions.equal("resolution", Resolution.OPEN);
         Specification<Rejection> isResolved = Conditions.equal("resolution", Resolution.RESOLVED);
         Specification<Rejection> isDismissed = Conditions.equal("resolution", Resolution.DISMISSED);
@@ -81,14 +83,15 @@ public enum EventOutcome {
         };
     }
 
-    Specification<StoredReceipt> receipts() {
+    /** Selects the receipts with this outcome. */
+    public Specification<StoredReceipt> receipts() {
         ProblemType.INVALID_PARAMETER.throwIf(
                 isOfRejections(), "Events with the outcome " + this + " have no receipt. Use GET /rejections.");
         Specification<StoredReceipt> isUnfiltered = Conditions.equal("filteredBy", "");
         return switch (this) {
             case FILTERED -> Specification.not(isUnfiltered);
-            case RECORDED -> isUnfiltered.and(Conditions.equal("messageProgress", ""));
-            default -> (row, query, criteria) -> row.get("messageProgress").in(progress);
+            case RECORDED -> isUnfiltered.and(Conditions.equal("messageOutcome", ""));
+            default -> Conditions.equal("messageOutcome", toString());
         };
     }
 

@@ -1,0 +1,40 @@
+package dev.eventreceipts.outbound.outbox;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.eventreceipts.core.cloudevent.EventSummary;
+import dev.eventreceipts.core.ledger.EventOutcome;
+import dev.eventreceipts.outbound.outbox.OutboxMessage.PastAttempt;
+import io.swagger.v3.oas.annotations.media.Schema;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A recorded event on its way to a consumer, as responses show it.
+ *
+ * @param id the receipt's id
+ * @param attempts how many attempts it has had since it was recorded, or since an operator retried it
+ * @param result how the last of them ended, such as {@code status 500}
+ * @param changedAt when it was recorded, or when it last became or ceased to be pending or retrying
+ * @param dueAt when the next attempt is due, or when the current one counts as lost
+ * @param overtaken whether a newer event of its key was delivered before it had its turn
+ * @param history the last ten attempts, the newest first
+ * @param receipt the link to the receipt
+ */
+@Schema(name = "Message")
+public record MessageView(
+        UUID id,
+        String consumer,
+        String target,
+        EventOutcome outcome,
+        int attempts,
+        @Nullable String result,
+        Instant changedAt,
+        @Nullable Instant dueAt,
+        EventSummary event,
+        UUID idempotencyKey,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean overtaken,
+        List<PastAttempt> history,
+        String receipt,
+        String href) {}

@@ -1,0 +1,118 @@
+package dev.eventreceipts.outbound.sender;
+
+import dev.eventreceipts.outbound.outbox.Attempt;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Describes the exceptions of one handler for the team that has written it. A frame belongs to the application if its
+ * package begins with the same two names as the handler's, such as {@code com.acme}.
+ */
+final class ExceptionFormatter {
+
+    /** Of a longer chain, the outermost exception and the innermost causes are shown. */
+    private static final int MAX_EXCEPTIONS = 4;
+
+    /** How many frames are shown from the place where an exception was created, even if they belong to a library. */
+    private static final int TOP_FRAMES = 3;
+
+    private static final int MAX_FRAMES = 12;
+
+    private final Set<String> handlerClasses;
+    private final Set<String> packagePrefixes;
+
+    ExceptionFormatter(List<Handler.BeanMethod> methods) {
+        this.handlerClasses = methods.stream()
+                .flatMap(method -> Stream.of(method.beanClass(), method.method().getDeclaringClass()))
+                .map(Class::getName)
+                .collect(Collectors.toSet());
+        this.packagePrefixes = methods.stream()
+                .map(method -> method.beanClass().getName().replaceFirst("^((?:[^.]+\\.){0,2}).*", "$1"))
+                .collect(Collectors.toSet());
+    }
+
+    /**
+     * Names the cause by which failures are grouped, such as "DataIntegrityViolationException in Books.book, caused by
+     * PSQLException". It goes into notifications, so it has no exception's message, which may quote the event.
+     */
+    String summarize(Throwable failure) {
+        Throwable root = Attempt.findRootCause(failure);
+        String place = findPlace(root).or(() -> findPlace(failure)).orElse("");
+        String cause =
+                root.getClass() == failure.getClass() ? "" : ", caused by " + ClassUtils.getShortName(root.getClass());
+        return ClassUtils.getShortName(failure.getClass()) + place + cause;
+    }
+
+    private Optional<String> findPlace(Throwable failure) {
+        return findFramesFromHandler(failure).stream()
+                .filter(this::isOfApplication)
+                .findFirst()
+                .map(frame -> " in %s.%s"
+                        .formatted(
+                                ClassUtils.getShortName(frame.getClassName()),
+                                frame.getMethodName().replaceFirst("^lambda\\$(.*)\\$\\d+$", "$1")));
+    }
+
+    /**
+     * Formats an exception and its causes like a stack trace, without most frames of libraries. Each gets an equal
+     * share of {@link Attempt#MAX_ANSWER}, so that a long message cannot displace the root cause.
+     */
+    String format(Throwable failure) {
+        List<Throwable> chain = Attempt.withCauses(failure).distinct().collect(Collectors.toCollection(ArrayList::new));
+        int omitted = Math.max(0, chain.size() - MAX_EXCEPTIONS);
+        chain.subList(1, 1 + omitted).clear();
+        String gap = omitted == 0 ? "" : "\n... %s more causes".formatted(omitted);
+        String separator = "\nCaused by: ";
+        int share = (Attempt.MAX_ANSWER - gap.length()) / chain.size() - separator.length();
+        return formatOne(failure, share)
+                + gap
+                + chain.stream()
+                        .skip(1)
+                        .map(cause -> separator + formatOne(cause, share))
+                        .collect(Collectors.joining());
+    }
+
+    private String formatOne(Throwable failure, int maxLength) {
+        String frames = formatFrames(findFramesFromHandler(failure));
+        String message = Attempt.cut(failure.toString(), Math.max(maxLength / 2, maxLength - frames.length()));
+        return Attempt.cut(message + frames, maxLength);
+    }
+
+    private String formatFrames(List<StackTraceElement> frames) {
+        List<String> lines = new ArrayList<>();
+        int omitted = 0;
+        for (int i = 0; i < frames.size(); i++) {
+            StackTraceElement frame = frames.get(i);
+            boolean isShown = (i < TOP_FRAMES || isOfApplication(frame)) && lines.size() < MAX_FRAMES;
+            if (isShown && omitted > 0) {
+                lines.add("\n    ... %s more".formatted(omitted));
+            }
+            if (isShown) {
+                lines.add("\n    at " + frame);
+            }
+            omitted = isShown ? 0 : omitted + 1;
+        }
+        return String.join("", lines) + (omitted > 0 ? "\n    ... %s more".formatted(omitted) : "");
+    }
+
+    /** The frames up to the handler's own method. If the exception was created elsewhere, such as in a commit, all. */
+    private List<StackTraceElement> findFramesFromHandler(Throwable failure) {
+        List<StackTraceElement> frames = List.of(failure.getStackTrace());
+        for (int end = frames.size(); end > 0; end--) {
+            if (handlerClasses.contains(frames.get(end - 1).getClassName())) {
+                return frames.subList(0, end);
+            }
+        }
+        return frames;
+    }
+
+    private boolean isOfApplication(StackTraceElement frame) {
+        String name = frame.getClassName();
+        return !name.contains("$$") && packagePrefixes.stream().anyMatch(name::startsWith);
+    }
+}
