@@ -995,7 +995,7 @@
         <fuzz.seconds>120</fuzz.seconds>
         <fuzz.command>-Xmx256m -cp %classpath${path.separator}target/test-classes com.code_intelligence.jazzer.Jazzer
           --instrumentation_includes=dev.eventreceipts.**:tools.jackson.core.**:tools.jackson.dataformat.**:org.snakeyaml.**:org.apache.avro.io.**
-          --reproducer_path=target/fuzz -artifact_prefix=target/fuzz/ -max_len=262144 -timeout=60
+          --reproducer_path=target/fuzz -artifact_prefix=target/fuzz/ -max_len=262144 -timeout=60 -rss_limit_mb=4096
           -max_total_time=${fuzz.seconds}</fuzz.command>
       </properties>
       <dependencies>
