@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.core.traffic.Traffic;
-import dev.eventreceipts.support.host.VitalThreads;
+import dev.eventreceipts.support.host.VitalThreadMonitor;
 import java.io.ByteArrayInputStream;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
@@ -193,7 +193,7 @@ class BoundsIntegrationTests {
         /** Comes last, because a receiver does not recover. */
         @Test
         @Order(Integer.MAX_VALUE)
-        void livenessFailsWhenAThreadHasDied(@ReceiverBean VitalThreads threads) {
+        void livenessFailsWhenAThreadHasDied(@ReceiverBean VitalThreadMonitor threads) {
             List<String> watched = Thread.getAllStackTraces().keySet().stream()
                     .filter(thread -> !(thread.getUncaughtExceptionHandler() instanceof ThreadGroup))
                     .map(Thread::getName)

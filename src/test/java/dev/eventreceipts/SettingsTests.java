@@ -3,7 +3,7 @@ package dev.eventreceipts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
-import dev.eventreceipts.autoconfigure.Settings;
+import dev.eventreceipts.autoconfigure.SettingsBinder;
 import dev.eventreceipts.core.producer.TestProducers;
 import dev.eventreceipts.core.revision.ContractProperties;
 import dev.eventreceipts.core.revision.ContractSource;
@@ -32,10 +32,10 @@ class SettingsTests {
     /** All settings and the contracts, without web server and database. */
     static class SettingsAndContracts {
         SettingsAndContracts(Environment environment, ApplicationContext context) throws Exception {
-            Settings settings = new Settings(environment);
+            SettingsBinder settings = new SettingsBinder(environment);
             BeanUtils.instantiateClass(
                     EventReceiptsApplication.class.getDeclaredConstructors()[0], settings, environment);
-            Constructor<?> contracts = Class.forName("dev.eventreceipts.core.revision.ContractFiles")
+            Constructor<?> contracts = Class.forName("dev.eventreceipts.core.revision.FileContractSource")
                     .getDeclaredConstructors()[0];
             var files = (ContractSource) BeanUtils.instantiateClass(
                     contracts, settings.get(ContractProperties.class), TestProducers.of(), new Host(context));

@@ -62,7 +62,7 @@ class TableOwnershipTests {
                 .filteredOn(file -> update.matcher(contentOf(file.toFile(), StandardCharsets.UTF_8))
                         .find())
                 .map(file -> file.getFileName().toString())
-                .containsExactly("MessageUpdates.java");
+                .containsExactly("MessageUpdater.java");
     }
 
     private static List<Path> findSources() throws IOException {

@@ -40,8 +40,8 @@ import org.springframework.web.context.WebApplicationContext;
 public final class EventReceiptsAutoConfiguration {
 
     @Bean
-    Settings eventReceiptsSettings(Environment environment, ObjectProvider<SettingOverrides> overrides) {
-        return new Settings(environment, overrides.getIfAvailable(() -> SettingOverrides.NONE));
+    SettingsBinder eventReceiptsSettings(Environment environment, ObjectProvider<SettingOverrides> overrides) {
+        return new SettingsBinder(environment, overrides.getIfAvailable(() -> SettingOverrides.NONE));
     }
 
     /** Starts after the host's migrations, and stops before the handlers and their transaction managers. */
@@ -50,7 +50,7 @@ public final class EventReceiptsAutoConfiguration {
     @DependsOnDatabaseInitialization
     ReceiverContext eventReceiptsContext(
             WebApplicationContext host,
-            Settings settings,
+            SettingsBinder settings,
             DataSource dataSource,
             List<EventHandler> handlers,
             List<PlatformTransactionManager> transactionManagers)
@@ -64,7 +64,7 @@ public final class EventReceiptsAutoConfiguration {
     }
 
     @Bean
-    StartupLog eventReceiptsStartupLog(ReceiverContext receiver, Settings settings) {
+    StartupLog eventReceiptsStartupLog(ReceiverContext receiver, SettingsBinder settings) {
         return new StartupLog(receiver, settings);
     }
 

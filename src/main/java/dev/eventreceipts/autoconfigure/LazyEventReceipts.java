@@ -4,7 +4,7 @@ import dev.eventreceipts.Erasure;
 import dev.eventreceipts.EventReceipts;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.core.ledger.ReceiptLookup;
-import dev.eventreceipts.operations.retention.Erasures;
+import dev.eventreceipts.operations.retention.ErasureService;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -18,12 +18,12 @@ import org.springframework.util.function.SingletonSupplier;
 final class LazyEventReceipts implements EventReceipts {
 
     private final SingletonSupplier<ReceiptLookup> lookup;
-    private final SingletonSupplier<Erasures> erasures;
+    private final SingletonSupplier<ErasureService> erasures;
 
     LazyEventReceipts(ObjectProvider<ReceiverContext> receiver) {
         this.lookup = SingletonSupplier.of(() -> receiver.getObject().context().getBean(ReceiptLookup.class));
         this.erasures =
-                SingletonSupplier.of(() -> receiver.getObject().context().getBean(Erasures.class));
+                SingletonSupplier.of(() -> receiver.getObject().context().getBean(ErasureService.class));
     }
 
     @Override

@@ -27,7 +27,7 @@ final class PeriodicTask implements Runnable {
 
     PeriodicTask(Runnable task, BooleanSupplier isShuttingDown) {
         this.task = task;
-        // "Sessions.removeExpired" for a @Scheduled method, "JobRunner" for a lambda in that class
+        // "SessionFilter.removeExpired" for a @Scheduled method, "JobRunner" for a lambda in that class
         this.name = task.toString().replaceAll("^([a-z]+\\.)+|\\$\\$Lambda.*", "");
         this.isShuttingDown = isShuttingDown;
     }

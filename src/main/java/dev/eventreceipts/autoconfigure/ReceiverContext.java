@@ -7,9 +7,9 @@ import dev.eventreceipts.support.host.BackgroundThread;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.HostProperties;
 import dev.eventreceipts.support.security.ApplicationLogin;
-import dev.eventreceipts.support.security.Sessions;
+import dev.eventreceipts.support.security.SessionFilter;
 import dev.eventreceipts.support.web.BodyLimit;
-import dev.eventreceipts.support.web.MalformedUrls;
+import dev.eventreceipts.support.web.MalformedUrlHandler;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
@@ -83,7 +83,7 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
             throw new NoHandlerFoundException(request.getMethod(), request.getRequestURI(), HttpHeaders.EMPTY);
         }
     };
-    private final Filter malformedUrls = new MalformedUrls();
+    private final Filter malformedUrls = new MalformedUrlHandler();
     private final CompositeFilter security = new CompositeFilter();
     private final CompositeFilter securityOfHost = new CompositeFilter();
     private final ApplicationLogin applicationLogin;
@@ -105,7 +105,8 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
     /** Stays true if the host refuses traffic later, because an instance that sheds load is not a rollback. */
     private volatile boolean hasBeenReady;
 
-    ReceiverContext(WebApplicationContext application, Settings settings, DataSource dataSource) throws IOException {
+    ReceiverContext(WebApplicationContext application, SettingsBinder settings, DataSource dataSource)
+            throws IOException {
         this.application = application;
         Host host = new Host(application);
         hostBeans = ((ConfigurableApplicationContext) application).getBeanFactory();
@@ -135,7 +136,7 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
                 malformedUrls,
                 new BodyLimit(),
                 new RequestContextFilter(),
-                context.getBean(Sessions.class),
+                context.getBean(SessionFilter.class),
                 context.getBean("springSecurityFilterChain", Filter.class)));
         applicationLogin = context.getBean(ApplicationLogin.class);
         securityOfHost.setFilters(

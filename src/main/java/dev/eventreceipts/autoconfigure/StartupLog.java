@@ -4,7 +4,7 @@ import dev.eventreceipts.core.cloudevent.CloudEventReader;
 import dev.eventreceipts.core.cloudevent.EventRules;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.producer.ProducerProperties;
-import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.producer.Provider;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.TargetNames;
@@ -34,12 +34,12 @@ final class StartupLog {
     private static final Logger LOG = LoggerFactory.getLogger(StartupLog.class);
 
     private final ReceiverContext receiver;
-    private final Settings settings;
+    private final SettingsBinder settings;
     private final ApplicationContext beans;
     private final String path;
     private final Host host;
     private final Environment environment;
-    private final Producers producers;
+    private final ProducerRegistry producers;
     private final boolean isOpen;
     private final boolean hasConsole;
     private final HostDatabase database;
@@ -48,14 +48,14 @@ final class StartupLog {
 
     private volatile boolean hasLogged;
 
-    StartupLog(ReceiverContext receiver, Settings settings) {
+    StartupLog(ReceiverContext receiver, SettingsBinder settings) {
         this.receiver = receiver;
         this.settings = settings;
         this.beans = receiver.context();
         this.path = receiver.path();
         this.host = beans.getBean(Host.class);
         this.environment = host.context().getEnvironment();
-        this.producers = beans.getBean(Producers.class);
+        this.producers = beans.getBean(ProducerRegistry.class);
         this.isOpen = beans.getBean(LocalAccess.class).isOpen();
         this.hasConsole = beans.getBeanNamesForType(ReceiverConfiguration.Console.class).length > 0;
         this.database = beans.getBean(HostDatabase.class);

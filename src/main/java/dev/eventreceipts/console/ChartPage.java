@@ -8,7 +8,7 @@ import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.core.traffic.Traffic.Sum;
 import dev.eventreceipts.operations.incident.Incident;
-import dev.eventreceipts.operations.incident.Incidents;
+import dev.eventreceipts.operations.incident.IncidentService;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
@@ -28,13 +28,17 @@ class ChartPage {
     private static final int MAX_MARKS = 6;
 
     private final Traffic traffic;
-    private final Incidents incidents;
-    private final Statuses statuses;
+    private final IncidentService incidents;
+    private final StatusService statuses;
     private final ContractRegistry contracts;
     private final DatabaseClock clock;
 
     ChartPage(
-            Traffic traffic, Incidents incidents, Statuses statuses, ContractRegistry contracts, DatabaseClock clock) {
+            Traffic traffic,
+            IncidentService incidents,
+            StatusService statuses,
+            ContractRegistry contracts,
+            DatabaseClock clock) {
         this.traffic = traffic;
         this.incidents = incidents;
         this.statuses = statuses;
@@ -61,8 +65,8 @@ class ChartPage {
         if (consumer != null) {
             ConsumerContract contract =
                     contracts.current().find(consumer).orElseThrow(() -> ProblemException.notFound("consumer"));
-            shown = Statuses.selectOfConsumer(shown, contract);
-            layers = Statuses.layersOf(contract);
+            shown = StatusService.selectOfConsumer(shown, contract);
+            layers = StatusService.layersOf(contract);
             model.addAttribute("delay", contract.deliverTo() == null ? null : Chart.ofDelay(axis, sums));
         } else if (producer != null) {
             shown = statuses.selectOfProducer(shown, producer);

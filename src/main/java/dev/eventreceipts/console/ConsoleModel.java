@@ -2,8 +2,8 @@ package dev.eventreceipts.console;
 
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.search.ExportAudit;
-import dev.eventreceipts.support.security.Operators;
-import dev.eventreceipts.support.web.OperatorTexts;
+import dev.eventreceipts.support.security.CurrentOperator;
+import dev.eventreceipts.support.web.OperatorTextValidator;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.beans.PropertyEditorSupport;
@@ -52,7 +52,7 @@ class ConsoleModel implements WebMvcConfigurer, HandlerInterceptor {
     @Override
     public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
         if (handler instanceof HandlerMethod) {
-            OperatorTexts.checkParameters(request);
+            OperatorTextValidator.checkParameters(request);
         }
         return true;
     }
@@ -92,9 +92,9 @@ class ConsoleModel implements WebMvcConfigurer, HandlerInterceptor {
 
     @ModelAttribute
     void addAttributes(Model model) {
-        model.addAttribute("operator", Operators.currentName())
-                .addAttribute("maySignOut", Operators.maySignOut())
-                .addAttribute("isAdmin", Operators.isAdmin())
+        model.addAttribute("operator", CurrentOperator.currentName())
+                .addAttribute("maySignOut", CurrentOperator.maySignOut())
+                .addAttribute("isAdmin", CurrentOperator.isAdmin())
                 .addAttribute("version", beans.getEnvironment().getProperty("spring.application.version"))
                 .addAttribute("hasApiPage", beans.containsBean("swaggerWelcome"))
                 .addAttribute("contracts", contracts.current().all())

@@ -8,8 +8,8 @@ import dev.eventreceipts.core.contract.Field;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.operations.compatibility.ContractDraft;
 import dev.eventreceipts.operations.compatibility.ContractDraft.MissingField;
-import dev.eventreceipts.operations.compatibility.Proposals;
-import dev.eventreceipts.operations.search.EventTypes;
+import dev.eventreceipts.operations.compatibility.ProposalService;
+import dev.eventreceipts.operations.search.EventTypeService;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -28,10 +28,10 @@ import tools.jackson.databind.node.MissingNode;
 class ContractProposal {
 
     private final ContractDraft draft;
-    private final Proposals proposals;
+    private final ProposalService proposals;
     private final CloudEventReader reader;
 
-    ContractProposal(ContractDraft draft, Proposals proposals, CloudEventReader reader) {
+    ContractProposal(ContractDraft draft, ProposalService proposals, CloudEventReader reader) {
         this.draft = draft;
         this.proposals = proposals;
         this.reader = reader;
@@ -79,7 +79,7 @@ class ContractProposal {
         AcceptedVersion version = contract.findVersion(event);
         Map<JsonPointer, String> fields = new LinkedHashMap<>();
         for (Field field : contract.partFor(event).reads()) {
-            fields.put(version == null ? field.pointer() : EventTypes.pointer(field, version), field.name());
+            fields.put(version == null ? field.pointer() : EventTypeService.pointer(field, version), field.name());
         }
         return fields;
     }

@@ -1,17 +1,17 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.core.ledger.EventOutcome;
-import dev.eventreceipts.outbound.outbox.MessageDecisions;
-import dev.eventreceipts.outbound.outbox.MessageDecisions.Command;
-import dev.eventreceipts.outbound.outbox.MessageDecisions.Decision;
-import dev.eventreceipts.outbound.outbox.MessageDecisions.Preview;
+import dev.eventreceipts.outbound.outbox.DecisionService;
+import dev.eventreceipts.outbound.outbox.DecisionService.Command;
+import dev.eventreceipts.outbound.outbox.DecisionService.Decision;
+import dev.eventreceipts.outbound.outbox.DecisionService.Preview;
 import dev.eventreceipts.outbound.outbox.MessageFilter;
+import dev.eventreceipts.outbound.outbox.MessageRepository;
 import dev.eventreceipts.outbound.outbox.MessageState;
 import dev.eventreceipts.outbound.outbox.Outbox;
-import dev.eventreceipts.outbound.outbox.OutboxMessages;
 import dev.eventreceipts.support.audit.AuditLog;
 import dev.eventreceipts.support.job.Job;
-import dev.eventreceipts.support.security.Operators;
+import dev.eventreceipts.support.security.CurrentOperator;
 import dev.eventreceipts.support.web.Paging;
 import dev.eventreceipts.support.web.ProblemType;
 import java.time.Instant;
@@ -32,11 +32,11 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 class DecisionPages {
 
     private final Outbox outbox;
-    private final OutboxMessages messages;
-    private final MessageDecisions decisions;
+    private final MessageRepository messages;
+    private final DecisionService decisions;
     private final AuditLog audit;
 
-    DecisionPages(Outbox outbox, OutboxMessages messages, MessageDecisions decisions, AuditLog audit) {
+    DecisionPages(Outbox outbox, MessageRepository messages, DecisionService decisions, AuditLog audit) {
         this.outbox = outbox;
         this.messages = messages;
         this.decisions = decisions;
@@ -72,7 +72,7 @@ class DecisionPages {
         // The repair may have taken a while, so "Retry all" also covers what has failed since the page was shown.
         boolean isRetryAll = isForAll && form.decision == Decision.RETRY && filter.outcome() == null;
         Instant seenAt = isRetryAll ? messages.now() : form.seenAt;
-        Command command = new Command(form.decision, outcomes, seenAt, Operators.actingAs(null), form.reason);
+        Command command = new Command(form.decision, outcomes, seenAt, CurrentOperator.actingAs(null), form.reason);
         boolean isHarmless = form.decision == Decision.RETRY && !outcomes.contains(EventOutcome.UNCERTAIN);
         if (!Boolean.TRUE.equals(form.confirmed) && !isHarmless) {
             Preview preview =
@@ -81,13 +81,13 @@ class DecisionPages {
                 fields.keySet().removeAll(List.of("reason", "confirmed", "_csrf"));
                 model.addAttribute("preview", preview)
                         .addAttribute("fields", fields)
-                        .addAttribute("resendWarning", MessageDecisions.RESEND_WARNING);
+                        .addAttribute("resendWarning", DecisionService.RESEND_WARNING);
                 return "decision";
             }
         }
         if (isForAll) {
             Job job = decisions.decideAll(filter, command);
-            next.addAttribute("decided", job.count(MessageDecisions.CHANGED))
+            next.addAttribute("decided", job.count(DecisionService.CHANGED))
                     .addAttribute("inBackground", !job.hasEnded());
         } else {
             next.addAttribute("decided", decisions.decide(selected, command));

@@ -1,8 +1,8 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.Erasure;
-import dev.eventreceipts.operations.retention.Erasures;
-import dev.eventreceipts.support.security.Operators;
+import dev.eventreceipts.operations.retention.ErasureService;
+import dev.eventreceipts.support.security.CurrentOperator;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import java.util.UUID;
@@ -19,9 +19,9 @@ import org.springframework.web.bind.annotation.RequestParam;
 @Controller
 class ErasurePages {
 
-    private final Erasures erasures;
+    private final ErasureService erasures;
 
-    ErasurePages(Erasures erasures) {
+    ErasurePages(ErasureService erasures) {
         this.erasures = erasures;
     }
 
@@ -32,7 +32,7 @@ class ErasurePages {
             @Nullable String text) {
 
         Erasure.Scope toScope() {
-            return Erasures.toScope(subject, source, id, text);
+            return ErasureService.toScope(subject, source, id, text);
         }
     }
 
@@ -55,13 +55,13 @@ class ErasurePages {
     @PostMapping("/console/erasures")
     String start(Form form, @RequestParam String reason) {
         ProblemType.INVALID_PARAMETER.throwIf(!StringUtils.hasText(reason), "reason is required.");
-        erasures.start(form.toScope(), Operators.actingAs(null), reason);
+        erasures.start(form.toScope(), CurrentOperator.actingAs(null), reason);
         return "redirect:/console/erasures";
     }
 
     @PostMapping("/console/erasures/{erasure}/cancel")
     String cancel(@PathVariable UUID erasure) {
-        erasures.cancel(erasure, Operators.actingAs(null));
+        erasures.cancel(erasure, CurrentOperator.actingAs(null));
         return "redirect:/console/erasures";
     }
 }

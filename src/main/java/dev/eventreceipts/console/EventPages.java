@@ -2,7 +2,7 @@ package dev.eventreceipts.console;
 
 import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.ledger.StoredReceipt;
-import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.operations.search.EventRow;
 import dev.eventreceipts.operations.search.EventSearch;
@@ -47,10 +47,10 @@ class EventPages {
 
     private final EventSearch search;
     private final Traffic traffic;
-    private final Producers producers;
+    private final ProducerRegistry producers;
     private final DatabaseClock clock;
 
-    EventPages(EventSearch search, Traffic traffic, Producers producers, DatabaseClock clock) {
+    EventPages(EventSearch search, Traffic traffic, ProducerRegistry producers, DatabaseClock clock) {
         this.search = search;
         this.traffic = traffic;
         this.producers = producers;
@@ -66,7 +66,7 @@ class EventPages {
     @GetMapping("/console/events")
     String events(
             ReceiptFilter filter,
-            EventSearch.RejectionDetails details,
+            EventSearch.RejectionCriteria details,
             @RequestParam(required = false) @Nullable String period,
             Paging paging,
             @RequestParam(required = false) @Nullable Integer shown,

@@ -1,8 +1,8 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.core.rejection.RejectionCause;
-import dev.eventreceipts.operations.incident.RejectionGroups;
-import dev.eventreceipts.operations.incident.RejectionGroups.Group;
+import dev.eventreceipts.operations.incident.RejectionGroupService;
+import dev.eventreceipts.operations.incident.RejectionGroupService.Group;
 import dev.eventreceipts.operations.search.RejectionFilter;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,7 @@ record IncidentCause(String reason, String consumer, String type, String schemaV
     }
 
     String incidentKey() {
-        return RejectionGroups.incidentOf(toRejectionCause());
+        return RejectionGroupService.incidentOf(toRejectionCause());
     }
 
     RejectionCause toRejectionCause() {

@@ -8,8 +8,8 @@ import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.compatibility.ContractDraft.MissingField;
-import dev.eventreceipts.operations.incident.RejectionGroups;
-import dev.eventreceipts.operations.incident.RejectionGroups.Group;
+import dev.eventreceipts.operations.incident.RejectionGroupService;
+import dev.eventreceipts.operations.incident.RejectionGroupService.Group;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
@@ -19,20 +19,20 @@ import org.springframework.ui.Model;
 @Component
 class IncidentDiagnosis {
 
-    private final RejectionGroups incidents;
-    private final IncidentEvents events;
+    private final RejectionGroupService incidents;
+    private final IncidentEventSampler events;
     private final RejectionDiagnosis diagnosis;
     private final ContractProposal proposal;
     private final ContractRegistry contracts;
-    private final Texts texts;
+    private final TextFormatter texts;
 
     IncidentDiagnosis(
-            RejectionGroups incidents,
-            IncidentEvents events,
+            RejectionGroupService incidents,
+            IncidentEventSampler events,
             RejectionDiagnosis diagnosis,
             ContractProposal proposal,
             ContractRegistry contracts,
-            Texts texts) {
+            TextFormatter texts) {
         this.incidents = incidents;
         this.events = events;
         this.diagnosis = diagnosis;
@@ -62,7 +62,7 @@ class IncidentDiagnosis {
             return;
         }
         model.addAttribute("ids", events.findIds(cause))
-                .addAttribute("hasAllIds", group.count() <= IncidentEvents.MAX_IDS)
+                .addAttribute("hasAllIds", group.count() <= IncidentEventSampler.MAX_IDS)
                 .addAttribute("isBatch", events.isBatch(newest.get(0)));
         List<ValidEvent> samples = isConflict ? List.of() : events.readSamples(cause, group, newest.get(0));
         if (!samples.isEmpty() && contract == null) {

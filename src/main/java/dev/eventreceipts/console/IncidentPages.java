@@ -2,20 +2,20 @@ package dev.eventreceipts.console;
 
 import dev.eventreceipts.core.rejection.Resolution;
 import dev.eventreceipts.operations.incident.Incident;
-import dev.eventreceipts.operations.incident.Incidents;
-import dev.eventreceipts.operations.incident.RejectionGroups;
-import dev.eventreceipts.operations.incident.RejectionGroups.Group;
-import dev.eventreceipts.operations.replay.Dismissals;
+import dev.eventreceipts.operations.incident.IncidentService;
+import dev.eventreceipts.operations.incident.RejectionGroupService;
+import dev.eventreceipts.operations.incident.RejectionGroupService.Group;
+import dev.eventreceipts.operations.replay.DismissalService;
 import dev.eventreceipts.operations.replay.ReplayJob;
-import dev.eventreceipts.operations.replay.ReplayJobs;
+import dev.eventreceipts.operations.replay.ReplayService;
 import dev.eventreceipts.operations.replay.Selection;
 import dev.eventreceipts.operations.search.RejectionFilter;
 import dev.eventreceipts.outbound.outbox.Backlog;
-import dev.eventreceipts.outbound.outbox.OutboxMessages;
+import dev.eventreceipts.outbound.outbox.MessageRepository;
 import dev.eventreceipts.outbound.outbox.OutcomeCounts;
-import dev.eventreceipts.outbound.outbox.TargetReports;
+import dev.eventreceipts.outbound.outbox.TargetStatusService;
 import dev.eventreceipts.support.database.DatabaseClock;
-import dev.eventreceipts.support.security.Operators;
+import dev.eventreceipts.support.security.CurrentOperator;
 import dev.eventreceipts.support.web.OffsetPaging;
 import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.ProblemException;
@@ -42,23 +42,23 @@ class IncidentPages {
 
     private static final int MAX_CONSUMERS = 10;
 
-    private final Incidents incidents;
-    private final RejectionGroups groups;
+    private final IncidentService incidents;
+    private final RejectionGroupService groups;
     private final IncidentDiagnosis diagnosis;
-    private final ReplayJobs replays;
-    private final Dismissals dismissals;
-    private final TargetReports reports;
-    private final OutboxMessages messages;
+    private final ReplayService replays;
+    private final DismissalService dismissals;
+    private final TargetStatusService reports;
+    private final MessageRepository messages;
     private final DatabaseClock clock;
 
     IncidentPages(
-            Incidents incidents,
-            RejectionGroups groups,
+            IncidentService incidents,
+            RejectionGroupService groups,
             IncidentDiagnosis diagnosis,
-            ReplayJobs replays,
-            Dismissals dismissals,
-            TargetReports reports,
-            OutboxMessages messages,
+            ReplayService replays,
+            DismissalService dismissals,
+            TargetStatusService reports,
+            MessageRepository messages,
             DatabaseClock clock) {
         this.incidents = incidents;
         this.groups = groups;
@@ -81,7 +81,7 @@ class IncidentPages {
     @GetMapping("/incidents/{id}")
     String incident(@PathVariable UUID id, @RequestParam(required = false) @Nullable String type, Model model) {
         model.addAttribute("shownAt", clock.instant());
-        Incidents.Item item = incidents.get(id);
+        IncidentService.Item item = incidents.get(id);
         Incident incident = item.incident();
         List<Group> rejected = item.rejections();
         model.addAttribute("incident", incident)
@@ -120,7 +120,7 @@ class IncidentPages {
     }
 
     /** The consumers whose events an incident about messages concerns. */
-    static List<String> findConsumers(Incident incident, TargetReports reports) {
+    static List<String> findConsumers(Incident incident, TargetStatusService reports) {
         if (!incident.isAboutTarget()) {
             return List.of(incident.subject());
         }
@@ -170,7 +170,10 @@ class IncidentPages {
     String replay(IncidentCause cause) {
         String page = findPage(cause);
         replays.start(
-                Selection.ofRejections(cause.wholeIncident()), ReplayJobs.DEFAULT_RATE, Operators.actingAs(null), null);
+                Selection.ofRejections(cause.wholeIncident()),
+                ReplayService.DEFAULT_RATE,
+                CurrentOperator.actingAs(null),
+                null);
         return "redirect:" + page;
     }
 
@@ -180,7 +183,7 @@ class IncidentPages {
             IncidentCause cause, @RequestParam String why, @RequestParam Instant shownAt, RedirectAttributes redirect) {
         String page = findPage(cause);
         if (!dismissals
-                .dismissAll(cause.wholeIncident().withTo(shownAt), Operators.actingAs(null), why)
+                .dismissAll(cause.wholeIncident().withTo(shownAt), CurrentOperator.actingAs(null), why)
                 .hasEnded()) {
             redirect.addAttribute("dismissing", true);
         }
@@ -190,7 +193,7 @@ class IncidentPages {
     @PostMapping("/incidents/{id}/dismiss")
     String dismissGap(
             @PathVariable UUID id, @RequestParam(required = false) @Nullable Long count, @RequestParam String reason) {
-        boolean isClosed = incidents.dismiss(id, count, Operators.actingAs(null), reason);
+        boolean isClosed = incidents.dismiss(id, count, CurrentOperator.actingAs(null), reason);
         return "redirect:" + pathOf(id) + (isClosed ? "" : "?changed=true");
     }
 

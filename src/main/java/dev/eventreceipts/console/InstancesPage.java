@@ -1,8 +1,8 @@
 package dev.eventreceipts.console;
 
-import dev.eventreceipts.core.revision.Instances;
-import dev.eventreceipts.core.revision.Instances.Instance;
-import dev.eventreceipts.core.revision.Instances.Metadata;
+import dev.eventreceipts.core.revision.InstanceTable;
+import dev.eventreceipts.core.revision.InstanceTable.Instance;
+import dev.eventreceipts.core.revision.InstanceTable.Metadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,9 +15,9 @@ import org.springframework.web.bind.annotation.GetMapping;
 @Controller
 class InstancesPage {
 
-    private final Instances instances;
+    private final InstanceTable instances;
 
-    InstancesPage(Instances instances) {
+    InstancesPage(InstanceTable instances) {
         this.instances = instances;
     }
 

@@ -1,14 +1,14 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.core.contract.ConsumerContract;
-import dev.eventreceipts.core.ledger.Receipts;
+import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.revision.ContractRegistry;
-import dev.eventreceipts.operations.incident.Incidents;
-import dev.eventreceipts.operations.incident.Incidents.OpenIncidents;
+import dev.eventreceipts.operations.incident.IncidentService;
+import dev.eventreceipts.operations.incident.IncidentService.OpenIncidents;
 import dev.eventreceipts.outbound.outbox.OutcomeCounts;
 import dev.eventreceipts.outbound.outbox.TargetFailures;
-import dev.eventreceipts.outbound.outbox.TargetReports;
 import dev.eventreceipts.outbound.outbox.TargetStatus;
+import dev.eventreceipts.outbound.outbox.TargetStatusService;
 import dev.eventreceipts.support.web.CappedCount;
 import dev.eventreceipts.support.web.OffsetPaging;
 import dev.eventreceipts.support.web.Page;
@@ -33,21 +33,21 @@ import org.springframework.web.bind.annotation.GetMapping;
 @Controller
 class OverviewPage {
 
-    private final Incidents incidents;
-    private final Receipts receipts;
+    private final IncidentService incidents;
+    private final ReceiptRepository receipts;
     private final HealthIndicator database;
-    private final TargetReports reports;
+    private final TargetStatusService reports;
     private final ContractRegistry contracts;
-    private final Statuses statuses;
+    private final StatusService statuses;
     private final ProducerPages producers;
 
     OverviewPage(
-            Incidents incidents,
-            Receipts receipts,
+            IncidentService incidents,
+            ReceiptRepository receipts,
             @Qualifier("ledgerHealthIndicator") HealthIndicator database,
-            TargetReports reports,
+            TargetStatusService reports,
             ContractRegistry contracts,
-            Statuses statuses,
+            StatusService statuses,
             ProducerPages producers) {
         this.incidents = incidents;
         this.receipts = receipts;
@@ -68,7 +68,7 @@ class OverviewPage {
         int total = open.total();
         boolean isUnused =
                 total == 0 && !hasReceipts && open.rejected().unhandled().isEmpty();
-        String title = (open.rejected().exact() ? "" : "At least ") + Texts.quantity(total, "open incident");
+        String title = (open.rejected().exact() ? "" : "At least ") + TextFormatter.quantity(total, "open incident");
         if (total == 0) {
             title = isUnused ? "Waiting for the first event" : "No open incidents";
         }
@@ -95,7 +95,7 @@ class OverviewPage {
     }
 
     private void addStatuses(List<TargetStatus> targets, Map<String, OutcomeCounts> unfinished, Model model) {
-        Statuses.Snapshot snapshot = statuses.read();
+        StatusService.Snapshot snapshot = statuses.read();
         List<ProducerPages.Setup> setups = producers.describeAll();
         Map<String, TargetStatus> byName = targets.stream().collect(Collectors.toMap(TargetStatus::name, each -> each));
         model.addAttribute("setups", setups)

@@ -2,15 +2,15 @@ package dev.eventreceipts.console;
 
 import dev.eventreceipts.core.producer.CloudEventsProducer;
 import dev.eventreceipts.core.producer.Producer;
-import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.producer.Provider;
 import dev.eventreceipts.core.provider.SignatureScheme;
 import dev.eventreceipts.core.rejection.RejectionCause;
 import dev.eventreceipts.inbound.delivery.WebhookPaths;
-import dev.eventreceipts.operations.incident.Incidents;
+import dev.eventreceipts.operations.incident.IncidentService;
 import dev.eventreceipts.operations.incident.NotificationProperties;
-import dev.eventreceipts.operations.incident.RejectionGroups;
-import dev.eventreceipts.operations.search.EventTypes;
+import dev.eventreceipts.operations.incident.RejectionGroupService;
+import dev.eventreceipts.operations.search.EventTypeService;
 import dev.eventreceipts.support.web.OffsetPaging;
 import dev.eventreceipts.support.web.ProblemException;
 import java.util.List;
@@ -27,21 +27,21 @@ import org.springframework.web.util.UriComponents;
 @Controller
 class ProducerPages {
 
-    private final Producers producers;
+    private final ProducerRegistry producers;
     private final WebhookPaths paths;
-    private final Statuses statuses;
-    private final EventTypes types;
-    private final Incidents incidents;
-    private final RejectionGroups rejections;
+    private final StatusService statuses;
+    private final EventTypeService types;
+    private final IncidentService incidents;
+    private final RejectionGroupService rejections;
     private final boolean consoleHasOwnUrl;
 
     ProducerPages(
-            Producers producers,
+            ProducerRegistry producers,
             WebhookPaths paths,
-            Statuses statuses,
-            EventTypes types,
-            Incidents incidents,
-            RejectionGroups rejections,
+            StatusService statuses,
+            EventTypeService types,
+            IncidentService incidents,
+            RejectionGroupService rejections,
             NotificationProperties notifications) {
         this.producers = producers;
         this.paths = paths;

@@ -7,16 +7,16 @@ import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.StrictJson;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
-import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.rejection.Rejection;
-import dev.eventreceipts.core.rejection.Rejections;
+import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.inbound.delivery.DeliveryService;
 import dev.eventreceipts.inbound.delivery.ValidationService;
 import dev.eventreceipts.operations.replay.DryRun;
-import dev.eventreceipts.operations.replay.DryRuns;
-import dev.eventreceipts.operations.search.EventHistories;
+import dev.eventreceipts.operations.replay.DryRunService;
+import dev.eventreceipts.operations.search.EventHistoryService;
 import dev.eventreceipts.support.web.Sized;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,18 +43,18 @@ class RejectionDiagnosis {
 
     private final ValidationService validation;
     private final ContractRegistry contracts;
-    private final Rejections rejections;
-    private final DryRuns dryRuns;
-    private final EventHistories histories;
-    private final Producers producers;
+    private final RejectionRepository rejections;
+    private final DryRunService dryRuns;
+    private final EventHistoryService histories;
+    private final ProducerRegistry producers;
 
     RejectionDiagnosis(
             ValidationService validation,
             ContractRegistry contracts,
-            Rejections rejections,
-            DryRuns dryRuns,
-            EventHistories histories,
-            Producers producers) {
+            RejectionRepository rejections,
+            DryRunService dryRuns,
+            EventHistoryService histories,
+            ProducerRegistry producers) {
         this.validation = validation;
         this.contracts = contracts;
         this.rejections = rejections;
@@ -90,7 +90,7 @@ class RejectionDiagnosis {
         Iterator<Rejection> rest = rejected.iterator();
         while (rest.hasNext()) {
             List<Rejection> batch = new ArrayList<>();
-            while (rest.hasNext() && batch.size() < DryRuns.INPUTS_AT_ONCE && !Sized.reachPayloadLimit(batch)) {
+            while (rest.hasNext() && batch.size() < DryRunService.INPUTS_AT_ONCE && !Sized.reachPayloadLimit(batch)) {
                 batch.add(rest.next());
             }
             for (DryRun run : dryRuns.tryReplay(batch)) {

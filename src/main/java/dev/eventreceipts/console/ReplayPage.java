@@ -2,11 +2,11 @@ package dev.eventreceipts.console;
 
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.replay.ReplayJob;
-import dev.eventreceipts.operations.replay.ReplayJobs;
+import dev.eventreceipts.operations.replay.ReplayService;
 import dev.eventreceipts.operations.replay.Selection;
 import dev.eventreceipts.operations.replay.Selection.EventFilter;
 import dev.eventreceipts.support.job.Job;
-import dev.eventreceipts.support.security.Operators;
+import dev.eventreceipts.support.security.CurrentOperator;
 import dev.eventreceipts.support.web.ProblemException;
 import java.time.Instant;
 import java.util.UUID;
@@ -24,10 +24,10 @@ import org.springframework.web.bind.annotation.RequestParam;
 @RequestMapping("/console/replay")
 class ReplayPage {
 
-    private final ReplayJobs replays;
+    private final ReplayService replays;
     private final ContractRegistry contracts;
 
-    ReplayPage(ReplayJobs replays, ContractRegistry contracts) {
+    ReplayPage(ReplayService replays, ContractRegistry contracts) {
         this.replays = replays;
         this.contracts = contracts;
     }
@@ -48,7 +48,10 @@ class ReplayPage {
             @RequestParam(required = false) @Nullable Instant from,
             @RequestParam(required = false) @Nullable Instant to) {
         ReplayJob replay = replays.start(
-                Selection.ofPeriod(consumer, from, to), ReplayJobs.DEFAULT_RATE, Operators.actingAs(null), null);
+                Selection.ofPeriod(consumer, from, to),
+                ReplayService.DEFAULT_RATE,
+                CurrentOperator.actingAs(null),
+                null);
         return "redirect:/console/replay/" + replay.id();
     }
 
@@ -64,7 +67,7 @@ class ReplayPage {
             @PathVariable UUID id,
             @RequestParam Job.State state,
             @RequestParam(required = false) @Nullable UUID incident) {
-        replays.changeState(id, state, Operators.actingAs(null), null);
+        replays.changeState(id, state, CurrentOperator.actingAs(null), null);
         return "redirect:" + (incident == null ? "/console/replay/" + id : IncidentPages.pathOf(incident));
     }
 

@@ -1,11 +1,11 @@
 package dev.eventreceipts.standalone;
 
 import dev.eventreceipts.autoconfigure.ReceiverContext;
-import dev.eventreceipts.autoconfigure.Settings;
+import dev.eventreceipts.autoconfigure.SettingsBinder;
 import dev.eventreceipts.core.trace.EventSpan;
 import dev.eventreceipts.inbound.delivery.ProducerAuthentication;
 import dev.eventreceipts.support.host.HostProperties;
-import dev.eventreceipts.support.host.VitalThreads;
+import dev.eventreceipts.support.host.VitalThreadMonitor;
 import io.micrometer.observation.ObservationPredicate;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
@@ -46,14 +46,14 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
         SpringApplication.run(EventReceiptsApplication.class, args);
     }
 
-    EventReceiptsApplication(Settings settings, Environment environment) {
+    EventReceiptsApplication(SettingsBinder settings, Environment environment) {
         new ProgramChecks(settings, environment).run();
     }
 
     /** Without credentials configured, the receiver and the actuator listen on this machine only. */
     @Bean
     WebServerFactoryCustomizer<ConfigurableWebServerFactory> listeningAddress(
-            Settings settings, ServerProperties server, ObjectProvider<ManagementServerProperties> management) {
+            SettingsBinder settings, ServerProperties server, ObjectProvider<ManagementServerProperties> management) {
         if (settings.hasCredentials()) {
             return factory -> {};
         }
@@ -63,7 +63,7 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
         return factory -> factory.setAddress(address);
     }
 
-    private static InetAddress requireLoopback(Settings settings, String key, @Nullable InetAddress address) {
+    private static InetAddress requireLoopback(SettingsBinder settings, String key, @Nullable InetAddress address) {
         if (address != null && !address.isLoopbackAddress()) {
             throw settings.mistake(
                     key
@@ -100,7 +100,7 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
     }
 
     @Bean("/")
-    HttpRequestHandler home(Settings settings) {
+    HttpRequestHandler home(SettingsBinder settings) {
         String console = settings.get(HostProperties.class).path() + "/console";
         return (request, response) -> response.sendRedirect(request.getContextPath() + console);
     }
@@ -119,7 +119,7 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
     ApplicationListener<ApplicationReadyEvent> watchTomcat(ObjectProvider<ReceiverContext> receiver) {
         return ready -> Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().matches("https?-.*-(Acceptor|Poller)"))
-                .forEach(receiver.getObject().context().getBean(VitalThreads.class)::watch);
+                .forEach(receiver.getObject().context().getBean(VitalThreadMonitor.class)::watch);
     }
 
     /**

@@ -1,6 +1,6 @@
 package dev.eventreceipts.standalone;
 
-import dev.eventreceipts.autoconfigure.Settings;
+import dev.eventreceipts.autoconfigure.SettingsBinder;
 import dev.eventreceipts.core.producer.ProducerProperties;
 import dev.eventreceipts.outbound.sender.TargetProperties;
 import dev.eventreceipts.support.host.InvalidSetupException;
@@ -10,10 +10,10 @@ import org.springframework.core.env.Environment;
 /** Fails startup for configurations that the library must tolerate in an application, but the program need not. */
 final class ProgramChecks {
 
-    private final Settings settings;
+    private final SettingsBinder settings;
     private final Environment environment;
 
-    ProgramChecks(Settings settings, Environment environment) {
+    ProgramChecks(SettingsBinder settings, Environment environment) {
         this.settings = settings;
         this.environment = environment;
     }

@@ -6,7 +6,7 @@ import dev.eventreceipts.core.cloudevent.CloudEventWriter;
 import dev.eventreceipts.core.cloudevent.Header;
 import dev.eventreceipts.core.producer.Producer;
 import dev.eventreceipts.core.producer.Provider;
-import dev.eventreceipts.core.producer.ProviderSecrets;
+import dev.eventreceipts.core.producer.ProviderSecretResolver;
 import dev.eventreceipts.core.provider.OutgoingWebhook;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.provider.SigningKey;
@@ -188,7 +188,7 @@ public final class DeliveryBuilder {
 
     private Optional<SigningKey> findKey() {
         if (producer instanceof Provider provider && tenant != null) {
-            return receiver.getBean(ProviderSecrets.class).find(provider, tenant).stream()
+            return receiver.getBean(ProviderSecretResolver.class).find(provider, tenant).stream()
                     .flatMap(secret -> provider.definition().keys().findSigningKey(secret).stream())
                     .findFirst();
         }

@@ -4,7 +4,7 @@ import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.revision.ContractRegistry;
-import dev.eventreceipts.operations.search.EventHistories;
+import dev.eventreceipts.operations.search.EventHistoryService;
 import dev.eventreceipts.outbound.outbox.AttemptEnded;
 import dev.eventreceipts.outbound.sender.TargetProperties;
 import dev.eventreceipts.test.ConsumerOutcome.Kind;
@@ -65,7 +65,7 @@ final class Exchange {
 
     private List<ConsumerOutcome> sendAndWait(TestedReceiver.Request request)
             throws IOException, ServletException, InterruptedException {
-        try (Attempts attempts = receiver.collectAttempts()) {
+        try (AttemptCollector attempts = receiver.collectAttempts()) {
             readResponse(receiver.post(request));
             Duration timeout = awaited.values().stream().map(Awaited::timeout).reduce(GRACE, Duration::plus);
             Map<UUID, AttemptEnded> ended = attempts.await(awaited.keySet(), timeout);
@@ -142,7 +142,7 @@ final class Exchange {
         if (!attributes.hasNonNull("source") || !attributes.hasNonNull("id")) {
             return List.of();
         }
-        List<Rejection> rejections = receiver.getBean(EventHistories.class)
+        List<Rejection> rejections = receiver.getBean(EventHistoryService.class)
                 .find(
                         attributes.path("source").asString(),
                         attributes.path("id").asString())

@@ -29,21 +29,21 @@ final class TestedReceiver {
     }
 
     /**
-     * Publishes this context's attempts to {@link Attempts}, once the receiver exists. This is needed even if the
-     * context's tests use no tester, because other contexts may share its database.
+     * Publishes this context's attempts to {@link AttemptCollector}, once the receiver exists. This is needed even if
+     * the context's tests use no tester, because other contexts may share its database.
      */
     void announceAttempts() {
         String database = database();
         ((ConfigurableApplicationContext) receiver().context())
                 .addApplicationListener(ApplicationListener.forPayload(payload -> {
                     if (payload instanceof AttemptEnded attempt) {
-                        Attempts.announce(database, attempt);
+                        AttemptCollector.announce(database, attempt);
                     }
                 }));
     }
 
-    Attempts collectAttempts() {
-        return Attempts.open(database());
+    AttemptCollector collectAttempts() {
+        return AttemptCollector.open(database());
     }
 
     /** Calls the receiver as its servlet filter does, which works with and without a web server. */

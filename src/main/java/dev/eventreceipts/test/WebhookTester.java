@@ -1,7 +1,7 @@
 package dev.eventreceipts.test;
 
 import dev.eventreceipts.core.producer.Producer;
-import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.producer.ProducerRegistry;
 import io.cloudevents.CloudEvent;
 
 /**
@@ -80,7 +80,7 @@ public final class WebhookTester {
      * @throws IllegalArgumentException if no producer with this name is configured
      */
     public DeliveryBuilder from(String producer) {
-        Producers producers = receiver.getBean(Producers.class);
+        ProducerRegistry producers = receiver.getBean(ProducerRegistry.class);
         Producer sender = producers
                 .find(producer)
                 .orElseThrow(() -> new IllegalArgumentException(

@@ -76,7 +76,7 @@ class FootprintIntegrationTests {
 
     @ParameterizedTest
     @CsvSource(textBlock = """
-            SharedRevisions.reloadIfChanged, event-receipts-(urgent-)?
+            RevisionCoordinator.reloadIfChanged, event-receipts-(urgent-)?
             IncidentWatcher.watch,           event-receipts-
             ProducerActivity.run,            event-receipts-
             Outbox.poll,                     event-receipts-

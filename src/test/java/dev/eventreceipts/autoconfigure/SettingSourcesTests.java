@@ -219,9 +219,9 @@ class SettingSourcesTests {
                 .addFirst(new SystemEnvironmentPropertySource("test-systemEnvironment", variables));
     }
 
-    private Settings settings() {
+    private SettingsBinder settings() {
         ConfigurationPropertySources.attach(environment);
-        return new Settings(environment);
+        return new SettingsBinder(environment);
     }
 
     private ProducerProperties properties() {

@@ -62,16 +62,16 @@ public record AcceptedVersion(
         public record Mapping(JsonNode from, JsonNode to) {
 
             public Mapping {
-                Checks.require(from != null, "/from", "is missing");
-                Checks.require(to != null, "/to", "is missing");
+                ContractChecks.require(from != null, "/from", "is missing");
+                ContractChecks.require(to != null, "/to", "is missing");
             }
         }
 
         public Adapter {
-            Checks.name("/field", field);
-            values = Checks.copyOf("/values", values);
-            Checks.require(pointer != null || !values.isEmpty(), "", "needs a pointer, values, or both");
-            Checks.distinct("/values", values, "/from", Mapping::from);
+            ContractChecks.name("/field", field);
+            values = ContractChecks.copyOf("/values", values);
+            ContractChecks.require(pointer != null || !values.isEmpty(), "", "needs a pointer, values, or both");
+            ContractChecks.distinct("/values", values, "/from", Mapping::from);
         }
 
         /** The mapped value; null if there is no mapping for this value. */
@@ -92,19 +92,19 @@ public record AcceptedVersion(
 
     public AcceptedVersion {
         if (name != null) {
-            Checks.name("/name", name);
+            ContractChecks.name("/name", name);
         }
-        Checks.require(
+        ContractChecks.require(
                 dataschema == null || AttributeSyntax.isAbsoluteUri(dataschema),
                 "/dataschema",
                 "must be an absolute URI, such as https://example.com/a");
-        Checks.require(avro != null || avroId == null, "/avro-id", "needs the key avro");
-        Checks.require(
+        ContractChecks.require(avro != null || avroId == null, "/avro-id", "needs the key avro");
+        ContractChecks.require(
                 avro == null || avroId != null || dataschema != null,
                 "/avro",
                 "needs avro-id or dataschema, to identify the version");
-        adapt = Checks.copyOf("/adapt", adapt);
-        Checks.distinct("/adapt", adapt, "/field", Adapter::field);
+        adapt = ContractChecks.copyOf("/adapt", adapt);
+        ContractChecks.distinct("/adapt", adapt, "/field", Adapter::field);
     }
 
     /** The versions for a list of numbers, names and patterns. Their order does not change what receipts store. */

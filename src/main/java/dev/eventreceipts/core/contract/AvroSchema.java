@@ -75,11 +75,11 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
      */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     static AvroSchema load(JsonNode location, @JacksonInject("schemas") UnaryOperator<String> files) {
-        Checks.require(ClassUtils.isPresent("org.apache.avro.Schema", null), "", "needs the dependency avro");
+        ContractChecks.require(ClassUtils.isPresent("org.apache.avro.Schema", null), "", "needs the dependency avro");
         List<String> texts = (location.isArray() ? location.valueStream() : Stream.of(location))
                 .map(path -> files.apply(path.asString("")))
                 .toList();
-        Checks.require(!texts.isEmpty(), "", "must name a file");
+        ContractChecks.require(!texts.isEmpty(), "", "must name a file");
         // as lenient as Avro's reader of files: neither names nor defaults change what the bytes mean
         Schema.Parser parser = new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
         try {

@@ -26,7 +26,7 @@ public record Condition(String place, boolean isNegated, String pattern) {
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public static Condition parse(String text) {
         Matcher parts = SYNTAX.matcher(text.strip());
-        Checks.require(
+        ContractChecks.require(
                 parts.matches(),
                 "",
                 "must compare a JSON Pointer or an attribute with a value, as in /livemode=true or subject!=test");

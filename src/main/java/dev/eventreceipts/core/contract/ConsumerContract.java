@@ -68,25 +68,25 @@ public record ConsumerContract(
 
     /** @throws InvalidContractException if the contract contradicts itself */
     public ConsumerContract {
-        Checks.name("/id", id);
-        from = Checks.copyOf("/from", from);
-        types = Checks.copyOf("/types", types);
-        when = Checks.copyOf("/when", when);
-        accepts = Checks.copyOf("/accepts", accepts);
-        reads = Checks.copyOf("/reads", reads);
-        Checks.require(!types.isEmpty(), "/types", "must list at least one event type; \"*\" is any");
+        ContractChecks.name("/id", id);
+        from = ContractChecks.copyOf("/from", from);
+        types = ContractChecks.copyOf("/types", types);
+        when = ContractChecks.copyOf("/when", when);
+        accepts = ContractChecks.copyOf("/accepts", accepts);
+        reads = ContractChecks.copyOf("/reads", reads);
+        ContractChecks.require(!types.isEmpty(), "/types", "must list at least one event type; \"*\" is any");
         for (int i = 0; i < types.size(); i++) {
-            Checks.name("/types/" + i, types.get(i));
-            Checks.require(
+            ContractChecks.name("/types/" + i, types.get(i));
+            ContractChecks.require(
                     TYPE_OR_PREFIX.matcher(types.get(i)).matches(),
                     "/types/" + i,
                     "may have a * only at the end, as in com.github.*");
         }
-        Checks.require(resultVersion > 0, "/result-version", "must be a whole number from 1");
-        Checks.distinct("/types", types, "", type -> type);
-        Checks.distinct("/accepts", accepts, "/version", each -> each.hasNumber() ? each.version() : null);
-        Checks.distinct("/accepts", accepts, "/name", AcceptedVersion::name);
-        Checks.distinct("/reads", reads, "/field", Field::name);
+        ContractChecks.require(resultVersion > 0, "/result-version", "must be a whole number from 1");
+        ContractChecks.distinct("/types", types, "", type -> type);
+        ContractChecks.distinct("/accepts", accepts, "/version", each -> each.hasNumber() ? each.version() : null);
+        ContractChecks.distinct("/accepts", accepts, "/name", AcceptedVersion::name);
+        ContractChecks.distinct("/reads", reads, "/field", Field::name);
         if (order != null && parts.isEmpty()) {
             order.check(reads);
         }
@@ -115,13 +115,13 @@ public record ConsumerContract(
             List<Field> reads,
             @Nullable Ordering order,
             @Nullable String deliverTo) {
-        Checks.require(
+        ContractChecks.require(
                 accepts == null || versions == null, "/versions", "is a short form of accepts. Write only one of them");
-        Checks.require(
+        ContractChecks.require(
                 !List.of().equals(accepts) && !List.of().equals(versions),
                 "/accepts",
                 "must list at least one schema version: [{ version: 1 }]");
-        List<String> names = versions == null ? List.of() : Checks.copyOf("/versions", versions);
+        List<String> names = versions == null ? List.of() : ContractChecks.copyOf("/versions", versions);
         return new ConsumerContract(
                 id,
                 from,
@@ -247,14 +247,14 @@ public record ConsumerContract(
 
     private static void checkAdapter(String place, AcceptedVersion version, Adapter adapter, List<Field> reads) {
         List<String> names = reads.stream().map(Field::name).toList();
-        Checks.require(
+        ContractChecks.require(
                 names.contains(adapter.field()),
                 place + "/field",
                 "must be one of the fields that the consumer reads: " + String.join(", ", names));
         Field field = reads.get(names.indexOf(adapter.field()));
         for (int i = 0; i < adapter.values().size(); i++) {
             JsonNode to = adapter.values().get(i).to();
-            Checks.require(
+            ContractChecks.require(
                     field.allows(to, version.version()) && JsonValues.isStorable(to),
                     place + "/values/" + i + "/to",
                     "must be %s, not %s".formatted(field.expectation(version.version()), to));

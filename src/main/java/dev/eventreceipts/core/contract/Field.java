@@ -69,22 +69,22 @@ public record Field(
     }
 
     public Field {
-        Checks.name("/field", name);
-        Checks.require(type != null, "/type", "must be one of " + List.of(Type.values()));
+        ContractChecks.name("/field", name);
+        ContractChecks.require(type != null, "/type", "must be one of " + List.of(Type.values()));
         pointer = pointer == null ? pointerTo(name) : pointer;
-        otherPointers = Checks.copyOf("/other-pointers", otherPointers);
-        values = Checks.copyOf("/values", values);
+        otherPointers = ContractChecks.copyOf("/other-pointers", otherPointers);
+        values = ContractChecks.copyOf("/values", values);
         for (int i = 0; i < values.size(); i++) {
             checkValue("/values/" + i, type, values.get(i));
         }
         if (defaultValue != null && !defaultValue.isNull()) {
             checkValue("/default", type, defaultValue);
-            Checks.require(
+            ContractChecks.require(
                     isListed(values, defaultValue),
                     "/default",
                     "must be one of the values %s, not %s".formatted(values, defaultValue));
         }
-        Checks.require(
+        ContractChecks.require(
                 since == null || defaultValue != null,
                 "/since",
                 "needs a default, which is used for schema versions before " + since);
@@ -97,7 +97,8 @@ public record Field(
         } else if (value.isString()) {
             hint = "; write it without quotes";
         }
-        Checks.require(type.includes(value), place, "must be %s, not %s%s".formatted(withArticle(type), value, hint));
+        ContractChecks.require(
+                type.includes(value), place, "must be %s, not %s%s".formatted(withArticle(type), value, hint));
     }
 
     static JsonPointer pointerTo(String member) {

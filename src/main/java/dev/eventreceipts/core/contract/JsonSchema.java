@@ -31,7 +31,8 @@ public record JsonSchema(@JsonValue String location, String text, Validator sche
      */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     static JsonSchema load(String location, @JacksonInject("schemas") UnaryOperator<String> files) {
-        Checks.require(isValidatorPresent(), "", "needs the dependency com.networknt:json-schema-validator, version 3");
+        ContractChecks.require(
+                isValidatorPresent(), "", "needs the dependency com.networknt:json-schema-validator, version 3");
         String text = files.apply(location);
         return new JsonSchema(location, text, new NetworkntValidator(text));
     }

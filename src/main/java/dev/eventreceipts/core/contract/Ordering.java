@@ -35,9 +35,9 @@ public record Ordering(
 
     /** @throws InvalidContractException if it contradicts itself */
     public Ordering {
-        Checks.name("/key", key);
+        ContractChecks.name("/key", key);
         mode = Objects.requireNonNullElse(mode, EventOrder.ONE_AT_A_TIME);
-        Checks.require(
+        ContractChecks.require(
                 by == null || mode != EventOrder.STRICT,
                 "/by",
                 "cannot be combined with strict, which keeps the order of arrival");
@@ -46,12 +46,12 @@ public record Ordering(
     /** @throws InvalidContractException if it names something that the consumer cannot read */
     void check(List<Field> reads) {
         List<String> names = reads.stream().map(Field::name).toList();
-        Checks.require(
+        ContractChecks.require(
                 names.contains(key) || ATTRIBUTE_NAME.matcher(key).matches(),
                 "/order/key",
                 "must be subject, the name of an extension, or one of the fields that the consumer reads: " + names
                         + ". For a nested value, add such a field with its pointer (in a record, a component with @At)");
-        Checks.require(
+        ContractChecks.require(
                 by == null || names.contains(by),
                 "/order/by",
                 "must be one of the fields that the consumer reads: " + names);

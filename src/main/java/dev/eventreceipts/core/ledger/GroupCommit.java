@@ -63,7 +63,7 @@ final class GroupCommit implements AutoCloseable {
     static final class Pending {
 
         final List<? extends Candidate> candidates;
-        final CompletableFuture<List<Outcome>> outcomes = new CompletableFuture<>();
+        final CompletableFuture<List<RecordingResult>> outcomes = new CompletableFuture<>();
         private volatile boolean isBegun;
 
         private Pending(List<? extends Candidate> candidates) {
@@ -92,7 +92,7 @@ final class GroupCommit implements AutoCloseable {
      *
      * @throws DatabaseUnavailableException if that fails, if it takes too long, or if too many deliveries wait
      */
-    List<Outcome> record(List<? extends Candidate> candidates, Duration timeout) {
+    List<RecordingResult> record(List<? extends Candidate> candidates, Duration timeout) {
         Pending delivery = new Pending(candidates);
         enqueue(delivery);
         try {

@@ -27,8 +27,8 @@ import org.springframework.dao.ConcurrencyFailureException;
 
 /**
  * Records the events that waited at the same moment, each a {@link Candidate}, in three steps: it claims receipts, lets
- * {@link Decisions} decide each candidate's outcome, and stores the duplicate counts and the rejections. Replays use
- * the first two steps.
+ * {@link ResultResolver} decide each candidate's outcome, and stores the duplicate counts and the rejections. Replays
+ * use the first two steps.
  *
  * <p>Receipts are always written before rejections, and rows in the order of their ids. Groups can therefore wait for
  * one another, but never deadlock.
@@ -71,19 +71,19 @@ final class GroupRecorder {
     }
 
     /** Records what producers have sent, and returns the outcome of each candidate, in the same order. */
-    List<Outcome> recordDeliveries(List<? extends Candidate> group) {
+    List<RecordingResult> recordDeliveries(List<? extends Candidate> group) {
         group.forEach(this::timeOf);
         KnownReceipts known = claimForDeliveries(group);
 
-        Decisions decisions = Decisions.forDeliveries(known, winners, now);
-        List<Outcome> outcomes = group.stream().map(decisions::decide).toList();
+        ResultResolver decisions = ResultResolver.forDeliveries(known, winners, now);
+        List<RecordingResult> outcomes = group.stream().map(decisions::decide).toList();
 
         receipts.countDuplicates(writer, decisions.duplicates(), now);
         return storeRejections(group, outcomes);
     }
 
     /** Records the missing receipts of stored events. The caller adds the outbox messages and stores the rejections. */
-    List<Outcome> recordReplay(List<Candidate.Valid> events) {
+    List<RecordingResult> recordReplay(List<Candidate.Valid> events) {
         events.forEach(this::timeOf);
         if (!withConsumers(events).isEmpty()) {
             receipts.pauseRetention(writer);
@@ -93,25 +93,25 @@ final class GroupRecorder {
         claimOrFind(proposeForReplay(events, known), known);
         replaceFiltered(proposeReplacements(events, known), known);
 
-        Decisions decisions = Decisions.forReplay(known, winners);
+        ResultResolver decisions = ResultResolver.forReplay(known, winners);
         return events.stream().map(decisions::decide).toList();
     }
 
     /** Predicts the result of {@link #recordReplay}, and writes nothing. Only a stored receipt makes a duplicate. */
-    List<Outcome> dryRun(List<Candidate.Valid> events) {
+    List<RecordingResult> dryRun(List<Candidate.Valid> events) {
         KnownReceipts known = findForReplay(events);
         Map<UUID, NewReceipt> missing = proposeForReplay(events, known);
         missing.putAll(proposeReplacements(events, known));
         missing.values().forEach(receipt -> known.add(receipt.asRecorded(timeOf(receipt.candidate()), false)));
 
-        Decisions decisions = Decisions.forReplay(known, Map.of());
+        ResultResolver decisions = ResultResolver.forReplay(known, Map.of());
         return events.stream()
                 .map(event -> decisions.decide(event).withNewReceipts(missing.keySet()))
                 .toList();
     }
 
     /** Counts the new receipts of deliveries or of a replay as traffic. Call it after the commit. */
-    void countReceipts(List<Outcome> outcomes) {
+    void countReceipts(List<RecordingResult> outcomes) {
         traffic.count(kindsOfNewReceipts(outcomes), now);
     }
 
@@ -223,24 +223,24 @@ final class GroupRecorder {
     }
 
     /** Stores the rejected inputs. Returns the same outcomes, with the id of each rejection. */
-    private List<Outcome> storeRejections(List<? extends Candidate> group, List<Outcome> outcomes) {
+    private List<RecordingResult> storeRejections(List<? extends Candidate> group, List<RecordingResult> outcomes) {
         List<List<NewRejection>> byCandidate = new ArrayList<>();
         for (int i = 0; i < group.size(); i++) {
             byCandidate.add(toRejections(group.get(i), outcomes.get(i), timeOf(group.get(i))));
         }
         List<NewRejection> all = byCandidate.stream().flatMap(List::stream).toList();
         rejections.store(writer, all, now);
-        List<Outcome> results = new ArrayList<>();
+        List<RecordingResult> results = new ArrayList<>();
         for (int i = 0; i < group.size(); i++) {
-            Outcome outcome = outcomes.get(i);
+            RecordingResult outcome = outcomes.get(i);
             List<RejectionDetails> details =
                     byCandidate.get(i).stream().map(NewRejection::asStored).toList();
-            results.add(outcome.erased() ? outcome : new Outcome(outcome.event(), outcome.receipts(), details));
+            results.add(outcome.erased() ? outcome : new RecordingResult(outcome.event(), outcome.receipts(), details));
         }
         return results;
     }
 
-    private List<NewRejection> toRejections(Candidate candidate, Outcome outcome, Instant seenAt) {
+    private List<NewRejection> toRejections(Candidate candidate, RecordingResult outcome, Instant seenAt) {
         if (outcome.erased()) {
             return List.of();
         }
@@ -352,7 +352,7 @@ final class GroupRecorder {
         return Ids.eventKey(timeOf(event), event.contentHash());
     }
 
-    private Map<UUID, RegisteredKind> kindsOfNewReceipts(List<Outcome> outcomes) {
+    private Map<UUID, RegisteredKind> kindsOfNewReceipts(List<RecordingResult> outcomes) {
         Map<UUID, RegisteredKind> recorded = new HashMap<>();
         outcomes.stream()
                 .flatMap(outcome -> outcome.receipts().stream())

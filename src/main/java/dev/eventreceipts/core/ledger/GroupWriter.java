@@ -73,7 +73,7 @@ final class GroupWriter {
     private void writeTogether(List<Pending> group, GroupRecorder recorder) {
         List<Candidate> candidates = new ArrayList<>();
         group.forEach(delivery -> candidates.addAll(delivery.candidates));
-        List<Outcome> outcomes = writer.inSteps(() -> recorder.recordDeliveries(candidates));
+        List<RecordingResult> outcomes = writer.inSteps(() -> recorder.recordDeliveries(candidates));
         afterCommit(outcomes, recorder);
         int start = 0;
         for (Pending delivery : group) {
@@ -85,7 +85,7 @@ final class GroupWriter {
 
     private void writeOneByOne(Pending delivery, GroupRecorder recorder) {
         try {
-            List<Outcome> outcomes = new ArrayList<>();
+            List<RecordingResult> outcomes = new ArrayList<>();
             for (Candidate candidate : delivery.candidates) {
                 if (delivery.outcomes.isDone()) { // Its request has timed out.
                     return;
@@ -104,10 +104,10 @@ final class GroupWriter {
     /**
      * If the event itself causes the failure, it is rejected, because the producer's retry would fail in the same way.
      */
-    private Outcome writeAlone(Candidate candidate, GroupRecorder recorder) {
+    private RecordingResult writeAlone(Candidate candidate, GroupRecorder recorder) {
         try {
             // The rest of the group waits for this event, so it must not wait long for a locked row.
-            List<Outcome> outcomes =
+            List<RecordingResult> outcomes =
                     writer.inTransactionWithShortLockTimeout(() -> recorder.recordDeliveries(List.of(candidate)));
             afterCommit(outcomes, recorder);
             return outcomes.get(0);
@@ -133,15 +133,16 @@ final class GroupWriter {
         }
     }
 
-    private Outcome reject(Candidate.Valid event, Violation violation, GroupRecorder recorder) {
+    private RecordingResult reject(Candidate.Valid event, Violation violation, GroupRecorder recorder) {
         var invalid = new ReadResult.Invalid(List.of(violation), event.event().summary());
         return writeAlone(new Candidate.Invalid(event.delivery(), invalid), recorder);
     }
 
-    private void afterCommit(List<Outcome> outcomes, GroupRecorder recorder) {
+    private void afterCommit(List<RecordingResult> outcomes, GroupRecorder recorder) {
         recorder.countReceipts(outcomes);
-        Set<String> consumers =
-                outcomes.stream().flatMap(Outcome::consumersWithNewMessage).collect(Collectors.toSet());
+        Set<String> consumers = outcomes.stream()
+                .flatMap(RecordingResult::consumersWithNewMessage)
+                .collect(Collectors.toSet());
         if (!consumers.isEmpty()) {
             announceMessages.accept(consumers);
         }

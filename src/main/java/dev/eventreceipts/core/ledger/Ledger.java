@@ -9,7 +9,7 @@ import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
 import dev.eventreceipts.support.database.SqlWriter;
-import dev.eventreceipts.support.host.VitalThreads;
+import dev.eventreceipts.support.host.VitalThreadMonitor;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -72,7 +72,7 @@ public class Ledger implements AutoCloseable {
             MessageTable messages,
             TrafficCounter traffic,
             ApplicationEventPublisher publisher,
-            VitalThreads threads) {
+            VitalThreadMonitor threads) {
         this.database = database;
         this.clock = clock;
         this.receipts = receipts;
@@ -94,7 +94,7 @@ public class Ledger implements AutoCloseable {
      * @return the outcome of each candidate, in their order
      * @throws DatabaseUnavailableException if nothing is known to be committed
      */
-    public List<Outcome> record(List<? extends Candidate> candidates, Duration timeout) {
+    public List<RecordingResult> record(List<? extends Candidate> candidates, Duration timeout) {
         return groupCommit.record(candidates, timeout);
     }
 
@@ -107,12 +107,12 @@ public class Ledger implements AutoCloseable {
      *
      * @return the outcome of each event, in their order. It is final once the caller's transaction is committed
      */
-    public List<Outcome> replay(List<Candidate.Valid> events) {
+    public List<RecordingResult> replay(List<Candidate.Valid> events) {
         GroupRecorder recorder = newRecorder(database.shared());
-        List<Outcome> outcomes = recorder.recordReplay(events);
+        List<RecordingResult> outcomes = recorder.recordReplay(events);
         List<NewMessage> wanted = new ArrayList<>();
         for (int i = 0; i < events.size(); i++) {
-            Outcome outcome = outcomes.get(i);
+            RecordingResult outcome = outcomes.get(i);
             messagesOf(events.get(i)).stream()
                     .filter(message -> !outcome.erased() && outcome.hasUnfilteredReceipt(message.receipt()))
                     .forEach(wanted::add);
@@ -128,7 +128,7 @@ public class Ledger implements AutoCloseable {
     }
 
     /** Predicts the result of {@link #replay}, and writes nothing. Only stored receipts make duplicates. */
-    public List<Outcome> dryRun(List<Candidate.Valid> events) {
+    public List<RecordingResult> dryRun(List<Candidate.Valid> events) {
         return newRecorder(database.shared()).dryRun(events);
     }
 

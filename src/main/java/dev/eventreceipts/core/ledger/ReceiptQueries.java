@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
-/** Narrows a search of receipts by reading only indexes. {@link Receipts} then loads the rows. */
+/** Narrows a search of receipts by reading only indexes. {@link ReceiptRepository} then loads the rows. */
 @Component
 public class ReceiptQueries {
 

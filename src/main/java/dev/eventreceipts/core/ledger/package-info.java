@@ -15,11 +15,11 @@
  *       {@code ReceiptTable.claim} inserts the receipt, the event and the outbox message together. On PostgreSQL it is
  *       one statement, and a group of first deliveries for one consumer needs no other. An event with a tombstone gets
  *       no receipt.
- *   <li><b>Decide.</b> Where the claim has lost, the existing receipt is read. {@code Decisions} then gives each event
- *       its outcome: first delivery, duplicate, identity conflict, or rejected by a contract.
+ *   <li><b>Decide.</b> Where the claim has lost, the existing receipt is read. {@code ResultResolver} then gives each
+ *       event its outcome: first delivery, duplicate, identity conflict, or rejected by a contract.
  *   <li><b>Store.</b> Duplicates are counted in their receipts, and rejected inputs go to the
  *       {@link dev.eventreceipts.core.rejection.RejectionStore}.
- *   <li>Only now does each request get its {@link dev.eventreceipts.core.ledger.Outcome}. The
+ *   <li>Only now does each request get its {@link dev.eventreceipts.core.ledger.RecordingResult}. The
  *       {@link dev.eventreceipts.support.database.Dialect} has made sure that all commits are on disk.
  * </ol>
  *
@@ -35,10 +35,11 @@
  *
  * <h2>Reading</h2>
  *
- * <p>The JPA repositories {@link dev.eventreceipts.core.ledger.Receipts} and
- * {@link dev.eventreceipts.core.ledger.Events} answer queries. Their entities never write, because JPA cannot report
- * which rows an insert has won. {@link dev.eventreceipts.core.ledger.ReceiptQueries} has the SQL of searches that must
- * follow an index, and {@link dev.eventreceipts.core.ledger.ReceiptLookup} finds receipts for the application.
+ * <p>The JPA repositories {@link dev.eventreceipts.core.ledger.ReceiptRepository} and
+ * {@link dev.eventreceipts.core.ledger.EventRepository} answer queries. Their entities never write, because JPA cannot
+ * report which rows an insert has won. {@link dev.eventreceipts.core.ledger.ReceiptQueries} has the SQL of searches
+ * that must follow an index, and {@link dev.eventreceipts.core.ledger.ReceiptLookup} finds receipts for the
+ * application.
  *
  * <h2>Later changes</h2>
  *

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A producer such as Stripe, which sends webhooks in its own format to {@code /webhooks/<name>}. In all methods, the
  * tenant {@code null} stands for the provider's own URL.
  *
- * @param secrets the secrets for the provider's own URL. {@link ProviderSecrets} also finds those of tenants
+ * @param secrets the secrets for the provider's own URL. {@link ProviderSecretResolver} also finds those of tenants
  * @param path a second path for its webhooks, which need not be below {@code event-receipts.path}
  */
 public record Provider(

@@ -1,7 +1,7 @@
 /**
  * Who may send events. A {@link dev.eventreceipts.core.producer.Producer} is either a provider, which sends webhooks in
  * its own format, or a producer of CloudEvents. Other packages look producers up in
- * {@link dev.eventreceipts.core.producer.Producers}. The credentials of a request are checked in
+ * {@link dev.eventreceipts.core.producer.ProducerRegistry}. The credentials of a request are checked in
  * {@code inbound.delivery}.
  */
 @NullMarked

@@ -122,8 +122,8 @@ public final class IncomingWebhook {
     JsonNode json() {
         if (json == null) {
             JsonNode parsed = StrictJson.parse(body);
-            if (parsed == null && Forms.isForm(body)) {
-                data = Forms.toJson(body);
+            if (parsed == null && FormConverter.isForm(body)) {
+                data = FormConverter.toJson(body);
                 parsed = StrictJson.parse(data);
             }
             json = parsed == null ? MissingNode.getInstance() : parsed;
@@ -131,10 +131,12 @@ public final class IncomingWebhook {
         return json;
     }
 
-    /** Like {@link #json()}, but tolerates {@link OddItems} in this list, and in the lists nested in its items. */
+    /**
+     * Like {@link #json()}, but tolerates {@link LenientListReader} in this list, and in the lists nested in its items.
+     */
     JsonNode jsonWithList(JsonPointer list, List<String> nested) {
         if (json().isMissingNode()) {
-            json = Objects.requireNonNullElse(OddItems.parse(body, list, nested), json());
+            json = Objects.requireNonNullElse(LenientListReader.parse(body, list, nested), json());
         }
         return json();
     }
@@ -154,7 +156,7 @@ public final class IncomingWebhook {
 
     private String readOuterValue(Reference reference) {
         if (reference.kind() == Reference.Kind.SIGNED_QUERY) {
-            return Queries.withoutCredentials(Queries.of(signedUrl()), List.of());
+            return QueryStrings.withoutCredentials(QueryStrings.of(signedUrl()), List.of());
         }
         String value = member(reference.pointer());
         return value.length() > MAX_OUTER_LENGTH ? "" : value;
@@ -167,16 +169,17 @@ public final class IncomingWebhook {
                 .matcher(event.toString())
                 .replaceAll(found -> Matcher.quoteReplacement(
                         "\\u%04X".formatted((int) found.group().charAt(0))));
-        return new IncomingWebhook(headers, query, url, OddItems.restore(event, text.getBytes(UTF_8)), outerValues);
+        return new IncomingWebhook(
+                headers, query, url, LenientListReader.restore(event, text.getBytes(UTF_8)), outerValues);
     }
 
     /**
      * The same request with only the signed part of its form, as JSON: {@code {fields}} signs a repeated value once.
      */
     IncomingWebhook withSignedFields() {
-        MultiValueMap<String, String> fields = Forms.fields(ByteStrings.of(body));
+        MultiValueMap<String, String> fields = FormConverter.fields(ByteStrings.of(body));
         fields.replaceAll((name, values) -> values.stream().distinct().toList());
-        return new IncomingWebhook(headers, query, url, Forms.toJson(fields), outerValues);
+        return new IncomingWebhook(headers, query, url, FormConverter.toJson(fields), outerValues);
     }
 
     /** The same request without these members of the body. */
@@ -228,8 +231,8 @@ public final class IncomingWebhook {
     }
 
     /**
-     * Like {@link #time}, but also reads seconds with a fraction, and {@link ProviderTimes}. A signed time must not
-     * have these forms, because a dot or a space could be mistaken for a separator.
+     * Like {@link #time}, but also reads seconds with a fraction, and {@link ProviderTimeParser}. A signed time must
+     * not have these forms, because a dot or a space could be mistaken for a separator.
      */
     @Nullable
     String eventTime(@Nullable Template template) {
@@ -238,7 +241,7 @@ public final class IncomingWebhook {
                 ? Instant.EPOCH
                         .plus(new BigDecimal(text).movePointRight(6).longValue(), ChronoUnit.MICROS)
                         .toString()
-                : toTime(ProviderTimes.toRfc3339(text));
+                : toTime(ProviderTimeParser.toRfc3339(text));
     }
 
     boolean lacks(Placeholder placeholder) {
@@ -290,12 +293,13 @@ public final class IncomingWebhook {
     }
 
     private String parameter(String name) {
-        MultiValueMap<String, String> parameters = Forms.fields(ByteStrings.encode(Objects.toString(query, "")));
+        MultiValueMap<String, String> parameters =
+                FormConverter.fields(ByteStrings.encode(Objects.toString(query, "")));
         return Objects.toString(parameters.getFirst(ByteStrings.encode(name)), "");
     }
 
     private String sortedFields() {
-        return Forms.fields(ByteStrings.of(body)).entrySet().stream()
+        return FormConverter.fields(ByteStrings.of(body)).entrySet().stream()
                 .flatMap(field -> field.getValue().stream().distinct().sorted().map(field.getKey()::concat))
                 .collect(Collectors.joining());
     }
@@ -306,7 +310,9 @@ public final class IncomingWebhook {
      */
     private String signedUrl() {
         String configured = Objects.toString(url, "");
-        return url == null || query == null || Forms.fields(query).equals(Forms.fields(Queries.of(configured)))
+        return url == null
+                        || query == null
+                        || FormConverter.fields(query).equals(FormConverter.fields(QueryStrings.of(configured)))
                 ? configured
                 : configured.split("\\?")[0] + "?" + query;
     }

@@ -57,7 +57,7 @@ public final class SignatureVerifier {
     }
 
     private final List<SignatureScheme> schemes;
-    private final ProviderKeys keys;
+    private final SigningKeyFactory keys;
     private final WebhookSplitter splitter;
 
     SignatureVerifier(ProviderDefinition definition) {
@@ -96,8 +96,8 @@ public final class SignatureVerifier {
 
     /**
      * The request is split in the same way as for recording, so that exactly what is recorded is verified. An empty
-     * list has no signature: it is verified as a whole, and fails. So does a list with {@link OddItems}, which have no
-     * readable signature and are expensive to find.
+     * list has no signature: it is verified as a whole, and fails. So does a list with {@link LenientListReader}, which
+     * have no readable signature and are expensive to find.
      */
     private Stream<IncomingWebhook> signedParts(SignatureScheme scheme, IncomingWebhook request) {
         if (!scheme.signsEachEvent()) {

@@ -30,7 +30,7 @@ public final class StandardWebhooks {
                 KEY.matcher(text).matches() && DEFINITION.keys().isKey(text),
                 key + " must be whsec_ and at least 24 bytes in Base64, or whpk_ and an"
                         + " Ed25519 public key. To make one: echo whsec_$(openssl rand -base64 32)");
-        Secrets.requireHardToGuess(key, text);
+        SecretValidator.requireHardToGuess(key, text);
     }
 
     /**

@@ -182,7 +182,7 @@ public class Rejection implements Sized {
         return resolution;
     }
 
-    /** Whether it is open only because its type was {@linkplain UnhandledTypes unhandled} when it arrived. */
+    /** Whether it is open only because its type was {@linkplain UnhandledTypePolicy unhandled} when it arrived. */
     public boolean isUnhandled() {
         return unhandled && resolution == Resolution.OPEN;
     }

@@ -23,7 +23,7 @@ import org.springframework.data.jpa.domain.Specification;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
-/** Counts and groups rejections, mostly from their indexes alone. {@link Rejections} loads whole rows. */
+/** Counts and groups rejections, mostly from their indexes alone. {@link RejectionRepository} loads whole rows. */
 @Component
 public class RejectionQueries {
 

@@ -44,11 +44,11 @@ public class RejectionStore {
     /** An index entry is limited to 2,700 bytes. The stored input still has the whole value. */
     private static final int MAX_INDEXED_LENGTH = 250;
 
-    private final UnhandledTypes unhandled;
+    private final UnhandledTypePolicy unhandled;
     private final Database database;
     private final DatabaseClock clock;
 
-    RejectionStore(UnhandledTypes unhandled, Database database, DatabaseClock clock) {
+    RejectionStore(UnhandledTypePolicy unhandled, Database database, DatabaseClock clock) {
         this.unhandled = unhandled;
         this.database = database;
         this.clock = clock;

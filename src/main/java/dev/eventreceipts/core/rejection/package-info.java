@@ -4,11 +4,11 @@
  *
  * <ol>
  *   <li>{@link dev.eventreceipts.core.rejection.RejectionStore} stores a rejection, or counts it again if it exists.
- *   <li>{@link dev.eventreceipts.core.rejection.OpenRejections} closes a rejection as resolved or dismissed.
+ *   <li>{@link dev.eventreceipts.core.rejection.OpenRejectionTable} closes a rejection as resolved or dismissed.
  *   <li>{@link dev.eventreceipts.core.rejection.RejectionRetention} deletes it, for retention or for an erasure.
  * </ol>
  *
- * <p>The JPA repository {@link dev.eventreceipts.core.rejection.Rejections} loads rejections, and
+ * <p>The JPA repository {@link dev.eventreceipts.core.rejection.RejectionRepository} loads rejections, and
  * {@link dev.eventreceipts.core.rejection.RejectionQueries} counts and groups them.
  */
 @NullMarked

@@ -22,12 +22,13 @@ public class ContractRegistry {
     /** How far apart the end of one consumer and the start of another may be, if the second one replaces the first. */
     private static final Duration MAX_HANDOVER = Duration.ofDays(1);
 
-    private final OwnContracts own;
-    private final ContractFiles files;
-    private final SharedRevisions shared;
-    private final Instances instances;
+    private final LocalContractRegistry own;
+    private final FileContractSource files;
+    private final RevisionCoordinator shared;
+    private final InstanceTable instances;
 
-    ContractRegistry(OwnContracts own, ContractFiles files, SharedRevisions shared, Instances instances) {
+    ContractRegistry(
+            LocalContractRegistry own, FileContractSource files, RevisionCoordinator shared, InstanceTable instances) {
         this.own = own;
         this.files = files;
         this.shared = shared;

@@ -3,7 +3,7 @@ package dev.eventreceipts.core.revision;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractYaml;
 import dev.eventreceipts.core.contract.InvalidContractException;
-import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.producer.ProducerRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -70,7 +70,7 @@ record DirectoryContent(Path directory, Map<Path, Optional<String>> texts) {
      *
      * @throws InvalidContractException if one is invalid, or if there is none
      */
-    List<Declaration> declarations(Producers producers) {
+    List<Declaration> declarations(ProducerRegistry producers) {
         List<Declaration> declarations = new ArrayList<>();
         Set<String> ids = new HashSet<>();
         for (Path file : contractFiles()) {
@@ -92,7 +92,7 @@ record DirectoryContent(Path directory, Map<Path, Optional<String>> texts) {
      *
      * @throws InvalidContractException if the contract is invalid, or names an unknown schema or producer
      */
-    ConsumerContract parse(ContractYaml yaml, Producers producers) {
+    ConsumerContract parse(ContractYaml yaml, ProducerRegistry producers) {
         ConsumerContract contract = yaml.read(this::schema);
         yaml.requireProducers(contract, producers.names());
         return contract;

@@ -1,7 +1,7 @@
 package dev.eventreceipts.core.revision;
 
-import dev.eventreceipts.core.revision.Instances.Instance;
-import dev.eventreceipts.core.revision.Instances.Metadata;
+import dev.eventreceipts.core.revision.InstanceTable.Instance;
+import dev.eventreceipts.core.revision.InstanceTable.Metadata;
 import dev.eventreceipts.core.revision.Revision.Source;
 import java.time.Duration;
 import java.time.Instant;

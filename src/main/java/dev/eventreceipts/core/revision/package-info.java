@@ -2,12 +2,12 @@
  * Decides which revision of each contract is active, and keeps that the same on all instances.
  *
  * <ol>
- *   <li>Each {@code ContractSource} (files, listeners, {@code forward-to}) declares contracts, and {@code OwnContracts}
- *       combines the sources of this instance.
- *   <li>Once the application is ready, {@code SharedRevisions} sends a heartbeat with these declarations to
- *       {@code Instances} every second.
+ *   <li>Each {@code ContractSource} (files, listeners, {@code forward-to}) declares contracts, and
+ *       {@code LocalContractRegistry} combines the sources of this instance.
+ *   <li>Once the application is ready, {@code RevisionCoordinator} sends a heartbeat with these declarations to
+ *       {@code InstanceTable} every second.
  *   <li>{@code RevisionRules} compares the declarations of all running instances with each consumer's {@code History},
- *       and {@code RevisionChanges} writes the change that is due.
+ *       and {@code RevisionWriter} writes the change that is due.
  *   <li>Other packages get a snapshot of the active contracts from the {@code ContractRegistry}.
  * </ol>
  */

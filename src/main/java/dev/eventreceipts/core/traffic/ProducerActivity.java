@@ -2,7 +2,7 @@ package dev.eventreceipts.core.traffic;
 
 import dev.eventreceipts.core.producer.CloudEventsProducer;
 import dev.eventreceipts.core.producer.Producer;
-import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.traffic.ProducerState.Dropped;
 import dev.eventreceipts.core.traffic.ProducerState.Requests;
 import dev.eventreceipts.support.database.Database;
@@ -43,7 +43,7 @@ public class ProducerActivity implements AutoCloseable {
     /** Before the name of a topic, it stands for that topic's sender. No producer's name contains a space. */
     public static final String TOPIC_PREFIX = "the topic ";
 
-    private final Producers producers;
+    private final ProducerRegistry producers;
     private final Database database;
     private final DatabaseClock clock;
     private final TrafficCounter traffic;
@@ -57,7 +57,7 @@ public class ProducerActivity implements AutoCloseable {
 
     private Instant renewAt = Instant.EPOCH;
 
-    ProducerActivity(Producers producers, Database database, DatabaseClock clock, TrafficCounter traffic) {
+    ProducerActivity(ProducerRegistry producers, Database database, DatabaseClock clock, TrafficCounter traffic) {
         this.traffic = traffic;
         this.producers = producers;
         this.database = database;

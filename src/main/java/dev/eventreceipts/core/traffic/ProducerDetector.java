@@ -5,7 +5,7 @@ import dev.eventreceipts.core.detection.IncidentDetector;
 import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.core.producer.Producer;
 import dev.eventreceipts.core.producer.ProducerProperties;
-import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.traffic.ProducerState.Dropped;
 import dev.eventreceipts.core.traffic.ProducerState.Requests;
 import dev.eventreceipts.support.database.DatabaseClock;
@@ -30,12 +30,12 @@ class ProducerDetector implements IncidentDetector {
     private static final Duration MARGIN = Duration.ofMinutes(1);
 
     private final ProducerActivity activity;
-    private final Producers producers;
+    private final ProducerRegistry producers;
     private final ProducerProperties properties;
     private final DatabaseClock clock;
 
     ProducerDetector(
-            ProducerActivity activity, Producers producers, ProducerProperties properties, DatabaseClock clock) {
+            ProducerActivity activity, ProducerRegistry producers, ProducerProperties properties, DatabaseClock clock) {
         this.activity = activity;
         this.producers = producers;
         this.properties = properties;

@@ -3,7 +3,7 @@ package dev.eventreceipts.inbound.delivery;
 import dev.eventreceipts.core.cloudevent.AvroData;
 import dev.eventreceipts.core.cloudevent.DeliveryState;
 import dev.eventreceipts.core.provider.ProviderDefinition;
-import dev.eventreceipts.inbound.delivery.Uploads.Upload;
+import dev.eventreceipts.inbound.delivery.UploadBuffer.Upload;
 import dev.eventreceipts.support.web.LogLimit;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
@@ -68,7 +68,7 @@ final class BodyReader {
     private final DeliveryProperties limits;
     private final Clock clock;
     private final long heap;
-    private final Uploads uploads;
+    private final UploadBuffer uploads;
     private final Budget verifying;
     private final Budget processing;
     private final LogLimit logLimit = new LogLimit();
@@ -84,7 +84,7 @@ final class BodyReader {
         this.limits = properties;
         this.clock = clock;
         this.heap = heap;
-        this.uploads = new Uploads(heap / 8);
+        this.uploads = new UploadBuffer(heap / 8);
         this.verifying = new Budget(heap / 16);
         this.processing = new Budget(heap / 4);
     }

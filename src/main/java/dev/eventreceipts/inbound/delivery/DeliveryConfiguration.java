@@ -3,7 +3,7 @@ package dev.eventreceipts.inbound.delivery;
 import dev.eventreceipts.core.cloudevent.CloudEventReader;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.EventRules;
-import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.producer.Provider;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import java.util.HashMap;
@@ -22,7 +22,7 @@ class DeliveryConfiguration {
 
     @Bean
     CloudEventReader cloudEventReader(
-            EventRules rules, Producers producers, ContractRegistry contracts, Environment environment) {
+            EventRules rules, ProducerRegistry producers, ContractRegistry contracts, Environment environment) {
         Map<String, Function<Delivery, Map<String, Object>>> webhooks = new HashMap<>();
         for (Provider provider : producers.providers()) {
             webhooks.put(

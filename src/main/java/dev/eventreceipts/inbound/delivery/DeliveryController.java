@@ -4,7 +4,7 @@ import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.Header;
 import dev.eventreceipts.core.cloudevent.TraceContext;
 import dev.eventreceipts.core.producer.Producer;
-import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.traffic.GapCause;
 import dev.eventreceipts.inbound.delivery.BodyReader.Body;
 import dev.eventreceipts.inbound.delivery.ProducerAuthentication.PendingSender;
@@ -43,18 +43,18 @@ import tools.jackson.databind.json.JsonMapper;
 @RestController
 class DeliveryController {
 
-    private final Producers producers;
+    private final ProducerRegistry producers;
     private final ProducerAuthentication authentication;
-    private final RateLimits rateLimits;
+    private final RateLimiter rateLimits;
     private final DeliveryService deliveries;
     private final DeliveryMonitor monitor;
     private final BodyReader bodies;
     private final JsonMapper mapper;
 
     DeliveryController(
-            Producers producers,
+            ProducerRegistry producers,
             ProducerAuthentication authentication,
-            RateLimits rateLimits,
+            RateLimiter rateLimits,
             DeliveryService deliveries,
             DeliveryMonitor monitor,
             BodyReader bodies,
@@ -74,7 +74,7 @@ class DeliveryController {
         Instant arrivedAt = monitor.now();
         PendingSender sender = authentication.checkHeaders(request);
         try {
-            DeliveryResponses.Response response = readAndProcess(request, sender, arrivedAt);
+            DeliveryResponseFactory.Response response = readAndProcess(request, sender, arrivedAt);
             return toEntity(response, Preferences.from(request));
         } catch (ProblemException e) {
             if (e.getBody().getStatus() == ProblemType.EVENT_TOO_LARGE.status()) {
@@ -88,7 +88,7 @@ class DeliveryController {
         }
     }
 
-    private DeliveryResponses.Response readAndProcess(
+    private DeliveryResponseFactory.Response readAndProcess(
             HttpServletRequest request, PendingSender sender, Instant arrivedAt) {
         try (Body body = bodies.read(request)) {
             String producer = sender.verify(body.bytes());
@@ -98,17 +98,17 @@ class DeliveryController {
         }
     }
 
-    private DeliveryResponses.Response process(Delivery delivery, Instant arrivedAt) {
+    private DeliveryResponseFactory.Response process(Delivery delivery, Instant arrivedAt) {
         String producer = delivery.producer();
         DeliveryService.Result result =
                 deliveries.process(delivery, arrivedAt, events -> rateLimits.consume(producer, events));
         if (producers.acknowledgesRejected(producer) && result.isRejectedAndStored()) {
-            return DeliveryResponses.acknowledge(result);
+            return DeliveryResponseFactory.acknowledge(result);
         }
-        return DeliveryResponses.respond(result);
+        return DeliveryResponseFactory.respond(result);
     }
 
-    private ResponseEntity<byte[]> toEntity(DeliveryResponses.Response response, Preferences preferences) {
+    private ResponseEntity<byte[]> toEntity(DeliveryResponseFactory.Response response, Preferences preferences) {
         HttpHeaders headers = new HttpHeaders();
         if (response.location() != null) {
             headers.set(HttpHeaders.LOCATION, response.location());

@@ -3,7 +3,7 @@ package dev.eventreceipts.inbound.delivery;
 import dev.eventreceipts.core.cloudevent.DeliveryState;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.contract.Verdict;
-import dev.eventreceipts.core.ledger.Outcome;
+import dev.eventreceipts.core.ledger.RecordingResult;
 import dev.eventreceipts.core.rejection.RejectionDetails;
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
 import dev.eventreceipts.support.web.ProblemType;
@@ -50,11 +50,11 @@ class DeliveryMetrics {
         return Objects.toString(request.getAttribute(PRODUCER), NONE);
     }
 
-    void count(@Nullable String producer, Outcome outcome) {
+    void count(@Nullable String producer, RecordingResult outcome) {
         if (outcome.receipts().isEmpty() && outcome.rejections().isEmpty()) { // A rejected event that was erased.
             count(producer, NONE, outcome.state().text(), NONE);
         }
-        for (Outcome.Entry entry : outcome.receipts()) {
+        for (RecordingResult.Entry entry : outcome.receipts()) {
             DeliveryState state =
                     entry.duplicate() ? DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED : DeliveryState.EFFECT_RECORDED;
             boolean isFiltered = !entry.duplicate() && entry.receipt().filteredBy() != null;

@@ -3,10 +3,10 @@ package dev.eventreceipts.inbound.delivery;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.Candidate;
-import dev.eventreceipts.core.ledger.Outcome;
 import dev.eventreceipts.core.ledger.ReceiptView;
+import dev.eventreceipts.core.ledger.RecordingResult;
 import dev.eventreceipts.core.rejection.RejectionDetails;
-import dev.eventreceipts.core.rejection.UnhandledTypes;
+import dev.eventreceipts.core.rejection.UnhandledTypePolicy;
 import dev.eventreceipts.core.traffic.GapCause;
 import dev.eventreceipts.core.traffic.Measure;
 import dev.eventreceipts.core.traffic.ProducerActivity;
@@ -41,7 +41,7 @@ class DeliveryMonitor {
     private final TrafficCounter traffic;
     private final ProducerActivity activity;
     private final DatabaseClock clock;
-    private final UnhandledTypes unhandledTypes;
+    private final UnhandledTypePolicy unhandledTypes;
     private final ApplicationEventPublisher publisher;
     private final ObservationRegistry observations;
 
@@ -50,7 +50,7 @@ class DeliveryMonitor {
             TrafficCounter traffic,
             ProducerActivity activity,
             DatabaseClock clock,
-            UnhandledTypes unhandledTypes,
+            UnhandledTypePolicy unhandledTypes,
             ApplicationEventPublisher publisher,
             Host host) {
         this.metrics = metrics;
@@ -78,7 +78,7 @@ class DeliveryMonitor {
     }
 
     /** Reports an event that is rejected, and not stored, because its producer may not use its source. */
-    void noteForeignSource(@Nullable String producer, Outcome outcome, Instant arrivedAt) {
+    void noteForeignSource(@Nullable String producer, RecordingResult outcome, Instant arrivedAt) {
         metrics.count(producer, outcome);
         String source = LogFormatUtils.formatValue(outcome.event().source(), 200, true);
         noteNotStored(
@@ -127,7 +127,7 @@ class DeliveryMonitor {
         }
 
         /** @param outcomes one for each candidate, in the same order */
-        void noteCommitted(List<Outcome> outcomes) {
+        void noteCommitted(List<RecordingResult> outcomes) {
             for (int i = 0; i < spans.size(); i++) {
                 spans.get(i).setOutcome(outcomes.get(i));
             }
@@ -148,7 +148,7 @@ class DeliveryMonitor {
         }
     }
 
-    private void report(Candidate candidate, Outcome outcome) {
+    private void report(Candidate candidate, RecordingResult outcome) {
         String producer = candidate.delivery().producer();
         metrics.count(producer, outcome);
         outcome.storedRejections(candidate).forEach(publisher::publishEvent);
@@ -157,7 +157,7 @@ class DeliveryMonitor {
     }
 
     /** An event counts once for its producer, however many consumers it has. */
-    private Measure measureOf(@Nullable String producer, Outcome outcome) {
+    private Measure measureOf(@Nullable String producer, RecordingResult outcome) {
         List<RejectionDetails> rejections = outcome.rejections();
         if (rejections.isEmpty()) {
             return outcome.hasEffect() ? Measure.ACCEPTED : Measure.DUPLICATE;
@@ -166,13 +166,13 @@ class DeliveryMonitor {
         return unhandledTypes.contains(last, outcome.event().type(), producer) ? Measure.UNHANDLED : Measure.REJECTED;
     }
 
-    private void countTrafficOfConsumers(Outcome outcome) {
+    private void countTrafficOfConsumers(RecordingResult outcome) {
         for (RejectionDetails rejection : outcome.rejections()) {
             if (rejection.consumer() != null) {
                 traffic.add(Measure.REJECTED_BY_CONSUMER, rejection.consumer(), 1);
             }
         }
-        for (Outcome.Entry entry : outcome.receipts()) {
+        for (RecordingResult.Entry entry : outcome.receipts()) {
             if (entry.duplicate()) {
                 continue;
             }

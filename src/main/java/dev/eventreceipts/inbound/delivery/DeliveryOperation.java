@@ -2,8 +2,8 @@ package dev.eventreceipts.inbound.delivery;
 
 import static io.swagger.v3.oas.annotations.enums.ParameterIn.HEADER;
 
-import dev.eventreceipts.inbound.delivery.DeliveryResponses.Batch;
-import dev.eventreceipts.inbound.delivery.DeliveryResponses.Recorded;
+import dev.eventreceipts.inbound.delivery.DeliveryResponseFactory.BatchResponse;
+import dev.eventreceipts.inbound.delivery.DeliveryResponseFactory.Recorded;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.headers.Header;
@@ -50,11 +50,11 @@ import java.lang.annotation.Target;
 @ApiResponse(
         responseCode = "200",
         description = "Duplicate, a batch without rejections, or a stored rejection with acknowledge-rejected",
-        content = @Content(schema = @Schema(oneOf = {Recorded.class, Batch.class})))
+        content = @Content(schema = @Schema(oneOf = {Recorded.class, BatchResponse.class})))
 @ApiResponse(
         responseCode = "207",
         description = "Batch with rejections",
-        content = @Content(schema = @Schema(implementation = Batch.class)))
+        content = @Content(schema = @Schema(implementation = BatchResponse.class)))
 @ApiResponse(responseCode = "400", description = "The event is invalid")
 @ApiResponse(responseCode = "401", description = "Credentials are missing or wrong")
 @ApiResponse(responseCode = "403", description = "The producer may not use this source")

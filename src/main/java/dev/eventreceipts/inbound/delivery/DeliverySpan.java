@@ -3,7 +3,7 @@ package dev.eventreceipts.inbound.delivery;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.TraceContext;
 import dev.eventreceipts.core.ledger.Candidate;
-import dev.eventreceipts.core.ledger.Outcome;
+import dev.eventreceipts.core.ledger.RecordingResult;
 import dev.eventreceipts.core.trace.EventSpan;
 import dev.eventreceipts.inbound.delivery.DeliveryService.Result;
 import io.micrometer.observation.ObservationRegistry;
@@ -21,7 +21,7 @@ final class DeliverySpan {
     private final Candidate candidate;
 
     /** Null as long as nothing is known to be recorded. */
-    private @Nullable Outcome outcome;
+    private @Nullable RecordingResult outcome;
 
     /** Starts the span. */
     DeliverySpan(ObservationRegistry registry, Candidate untraced) {
@@ -46,7 +46,7 @@ final class DeliverySpan {
         return candidate;
     }
 
-    void setOutcome(Outcome outcome) {
+    void setOutcome(RecordingResult outcome) {
         this.outcome = outcome;
     }
 

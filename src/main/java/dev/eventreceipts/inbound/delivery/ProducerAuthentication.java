@@ -7,16 +7,16 @@ import dev.eventreceipts.core.cloudevent.Fingerprint;
 import dev.eventreceipts.core.producer.CloudEventsProducer;
 import dev.eventreceipts.core.producer.Producer;
 import dev.eventreceipts.core.producer.ProducerProperties.Jwt;
-import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.producer.Provider;
-import dev.eventreceipts.core.producer.ProviderSecrets;
+import dev.eventreceipts.core.producer.ProviderSecretResolver;
 import dev.eventreceipts.core.provider.IncomingWebhook;
 import dev.eventreceipts.core.provider.SignatureVerifier.Failure;
 import dev.eventreceipts.core.provider.StandardWebhooks;
 import dev.eventreceipts.core.traffic.ProducerActivity;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.security.AccessRules;
-import dev.eventreceipts.support.security.IdentityTokens;
+import dev.eventreceipts.support.security.JwtVerifier;
 import dev.eventreceipts.support.security.LocalAccess;
 import dev.eventreceipts.support.security.RequestOrigin;
 import dev.eventreceipts.support.web.Links;
@@ -69,9 +69,9 @@ public class ProducerAuthentication {
     }
 
     private final Map<String, String> producerByTokenHash = new HashMap<>();
-    private final Map<String, IdentityTokens> identityTokensByProducer = new HashMap<>();
-    private final Producers producers;
-    private final ProviderSecrets providerSecrets;
+    private final Map<String, JwtVerifier> identityTokensByProducer = new HashMap<>();
+    private final ProducerRegistry producers;
+    private final ProviderSecretResolver providerSecrets;
     private final LocalAccess localAccess;
     private final Host host;
     private final Clock clock;
@@ -79,8 +79,8 @@ public class ProducerAuthentication {
     private final MeterRegistry metrics;
 
     ProducerAuthentication(
-            Producers producers,
-            ProviderSecrets providerSecrets,
+            ProducerRegistry producers,
+            ProviderSecretResolver providerSecrets,
             LocalAccess localAccess,
             Host host,
             Clock clock,
@@ -99,7 +99,7 @@ public class ProducerAuthentication {
             Jwt jwt = producer.access().jwt();
             if (jwt != null) {
                 identityTokensByProducer.put(
-                        producer.name(), new IdentityTokens(jwt.issuer(), jwt.audience(), jwt.subject()));
+                        producer.name(), new JwtVerifier(jwt.issuer(), jwt.audience(), jwt.subject()));
             }
         }
     }
@@ -220,7 +220,7 @@ public class ProducerAuthentication {
     List<String> findSecrets(Provider provider, @Nullable String tenant) {
         try {
             return providerSecrets.find(provider, tenant);
-        } catch (ProviderSecrets.UnavailableException e) {
+        } catch (ProviderSecretResolver.UnavailableException e) {
             throw new ProblemException(ProblemType.SECRETS_UNAVAILABLE, e.getMessage() + " Send the webhook again.");
         }
     }
@@ -324,7 +324,7 @@ public class ProducerAuthentication {
     }
 
     private boolean isIdentityTokenOf(Producer producer, String token) {
-        IdentityTokens identityTokens = identityTokensByProducer.get(producer.name());
+        JwtVerifier identityTokens = identityTokensByProducer.get(producer.name());
         return identityTokens != null && identityTokens.accepts(token);
     }
 

@@ -8,7 +8,7 @@ import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.Candidate;
-import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.rejection.Rejection;
 import java.util.ArrayList;
@@ -27,9 +27,9 @@ public class ValidationService {
     private static final int MIN_EVENT_BYTES = 50;
 
     private final CloudEventReader reader;
-    private final Producers producers;
+    private final ProducerRegistry producers;
 
-    ValidationService(CloudEventReader reader, Producers producers) {
+    ValidationService(CloudEventReader reader, ProducerRegistry producers) {
         this.reader = reader;
         this.producers = producers;
     }

@@ -3,8 +3,8 @@ package dev.eventreceipts.inbound.delivery;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.eventreceipts.core.cloudevent.TraceContext;
-import dev.eventreceipts.core.ledger.Outcome;
-import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.ledger.RecordingResult;
+import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.producer.Provider;
 import dev.eventreceipts.core.provider.EndpointVerification;
 import dev.eventreceipts.core.provider.IncomingWebhook;
@@ -64,20 +64,20 @@ class WebhookController {
         }
     }
 
-    private final Producers producers;
+    private final ProducerRegistry producers;
     private final ProducerAuthentication authentication;
     private final WebhookService webhooks;
     private final BodyReader bodies;
-    private final OversizedWebhooks oversized;
+    private final OversizedWebhookRecorder oversized;
     private final DeliveryMonitor monitor;
     private final Clock clock;
 
     WebhookController(
-            Producers producers,
+            ProducerRegistry producers,
             ProducerAuthentication authentication,
             WebhookService webhooks,
             BodyReader bodies,
-            OversizedWebhooks oversized,
+            OversizedWebhookRecorder oversized,
             DeliveryMonitor monitor,
             Clock clock) {
         this.producers = producers;
@@ -190,12 +190,12 @@ class WebhookController {
         bodies.checkNumberOfEvents(definition.splitter().countEvents(webhook));
 
         TraceContext trace = TraceContext.read(request::getHeader);
-        List<Outcome> outcomes = webhooks.receive(
+        List<RecordingResult> outcomes = webhooks.receive(
                 endpoint.provider(), endpoint.tenant(), endpoint.secrets(), webhook, readHeaders(request), trace);
 
         ProviderDefinition.Answer expected = definition.findAnswer(webhook);
         if (expected == null || Preferences.from(request).wantsFullResponse()) {
-            return DeliveryResponses.respondToWebhook(outcomes);
+            return DeliveryResponseFactory.respondToWebhook(outcomes);
         }
         return ResponseEntity.ok()
                 .contentType(MediaType.valueOf(expected.contentType()))

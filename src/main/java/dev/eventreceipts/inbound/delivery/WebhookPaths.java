@@ -1,6 +1,6 @@
 package dev.eventreceipts.inbound.delivery;
 
-import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.producer.Provider;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.HostProperties;
@@ -25,7 +25,7 @@ public class WebhookPaths {
     private final String receiverPath;
     private final Host host;
 
-    WebhookPaths(Producers producers, HostProperties properties, Host host) {
+    WebhookPaths(ProducerRegistry producers, HostProperties properties, Host host) {
         this.withOwnPath = producers.providers().stream()
                 .filter(provider -> provider.path() != null)
                 .toList();

@@ -52,10 +52,10 @@ final class ConsumerSettings {
     }
 
     /** Where a new consumer group starts. */
-    Offsets.Reset offsetReset() {
+    OffsetManager.Reset offsetReset() {
         String value = Objects.toString(common.get("auto.offset.reset"), "earliest");
         try {
-            return Offsets.Reset.valueOf(value.strip().toUpperCase(Locale.ROOT));
+            return OffsetManager.Reset.valueOf(value.strip().toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {
             throw new InvalidSetupException(
                     "With event-receipts.topics, spring.kafka.consumer.auto-offset-reset must be earliest, latest or none.");

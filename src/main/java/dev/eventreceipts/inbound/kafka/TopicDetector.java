@@ -3,8 +3,8 @@ package dev.eventreceipts.inbound.kafka;
 import dev.eventreceipts.core.detection.Finding;
 import dev.eventreceipts.core.detection.IncidentDetector;
 import dev.eventreceipts.core.detection.IncidentKind;
-import dev.eventreceipts.core.revision.Instances;
-import dev.eventreceipts.core.revision.Instances.UnreadableTopic;
+import dev.eventreceipts.core.revision.InstanceTable;
+import dev.eventreceipts.core.revision.InstanceTable.UnreadableTopic;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -17,9 +17,9 @@ import org.springframework.stereotype.Component;
 @Component
 class TopicDetector implements IncidentDetector {
 
-    private final Instances instances;
+    private final InstanceTable instances;
 
-    TopicDetector(Instances instances) {
+    TopicDetector(InstanceTable instances) {
         this.instances = instances;
     }
 

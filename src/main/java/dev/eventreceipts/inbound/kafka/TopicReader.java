@@ -2,7 +2,7 @@ package dev.eventreceipts.inbound.kafka;
 
 import dev.eventreceipts.core.producer.ProducerProperties.Topic;
 import dev.eventreceipts.core.producer.Shard;
-import dev.eventreceipts.core.revision.Instances.UnreadableTopic;
+import dev.eventreceipts.core.revision.InstanceTable.UnreadableTopic;
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
 import java.time.Duration;
 import java.time.Instant;
@@ -102,7 +102,7 @@ final class TopicReader {
 
     private final Topic topic;
     private final RecordListener listener;
-    private final Offsets offsets;
+    private final OffsetManager offsets;
     private final ShardGuard guard;
     private final ConcurrentMessageListenerContainer<byte[], byte[]> container;
 
@@ -118,7 +118,7 @@ final class TopicReader {
             Topic topic,
             ConsumerFactory<byte[], byte[]> consumers,
             RecordListener listener,
-            Offsets offsets,
+            OffsetManager offsets,
             ShardGuard guard) {
         this.topic = topic;
         this.listener = listener;
@@ -236,7 +236,8 @@ final class TopicReader {
      * @param description the brokers' coming answer about the topic
      * @return empty if the topic is read
      */
-    Optional<UnreadableTopic> check(Brokers brokers, CompletableFuture<TopicDescription> description, Instant now) {
+    Optional<UnreadableTopic> check(
+            BrokerInspector brokers, CompletableFuture<TopicDescription> description, Instant now) {
         boolean wasRunning = container.isRunning();
         Optional<Problem> problem = findProblem(brokers, description, now)
                 .or(() -> wasRunning ? Optional.empty() : Optional.of(Problem.JUST_STARTED));
@@ -257,7 +258,7 @@ final class TopicReader {
      * Asks everybody on whom the consumer depends: any broker, the group's coordinator, and the partitions' leaders.
      */
     private Optional<Problem> findProblem(
-            Brokers brokers, CompletableFuture<TopicDescription> description, Instant now) {
+            BrokerInspector brokers, CompletableFuture<TopicDescription> description, Instant now) {
         Shard shard = topic.parseShard();
         try {
             // Without a shard, the consumer starts before the brokers have answered, and itself waits for its topic.

@@ -5,12 +5,12 @@ import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.ledger.LedgerRetention;
 import dev.eventreceipts.core.ledger.ReceiptQueries;
-import dev.eventreceipts.core.ledger.Receipts;
+import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionQueries;
-import dev.eventreceipts.core.rejection.Rejections;
+import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.rejection.Resolution;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.traffic.ReceiptKind;
@@ -43,8 +43,8 @@ class CompatibilityCheck {
 
     private final ContractRegistry contracts;
     private final CloudEventReader reader;
-    private final Receipts receipts;
-    private final Rejections rejections;
+    private final ReceiptRepository receipts;
+    private final RejectionRepository rejections;
     private final RejectionQueries rejectionQueries;
     private final Traffic traffic;
     private final ReceiptQueries receiptQueries;
@@ -53,8 +53,8 @@ class CompatibilityCheck {
     CompatibilityCheck(
             ContractRegistry contracts,
             CloudEventReader reader,
-            Receipts receipts,
-            Rejections rejections,
+            ReceiptRepository receipts,
+            RejectionRepository rejections,
             RejectionQueries rejectionQueries,
             Traffic traffic,
             ReceiptQueries receiptQueries,

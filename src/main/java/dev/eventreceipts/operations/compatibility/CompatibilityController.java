@@ -5,7 +5,7 @@ import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.InvalidContractException;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.Revision;
-import dev.eventreceipts.support.web.OperatorTexts;
+import dev.eventreceipts.support.web.OperatorTextValidator;
 import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
@@ -67,7 +67,7 @@ class CompatibilityController {
     private ConsumerContract parse(String yaml) {
         try {
             ConsumerContract contract = contracts.parse(yaml);
-            OperatorTexts.checkAllTexts("The contract", contract);
+            OperatorTextValidator.checkAllTexts("The contract", contract);
             return contract;
         } catch (InvalidContractException e) {
             throw new ProblemException(ProblemType.INVALID_CONTRACT, String.valueOf(e.getMessage()));

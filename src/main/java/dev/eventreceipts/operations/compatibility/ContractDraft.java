@@ -12,7 +12,7 @@ import dev.eventreceipts.core.contract.Field;
 import dev.eventreceipts.core.contract.JsonSchema;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.ReceiptQueries;
-import dev.eventreceipts.core.ledger.Receipts;
+import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.support.web.Position;
@@ -56,11 +56,11 @@ public class ContractDraft {
     private static final Pattern DATE_BEFORE_NAME = Pattern.compile("^\\d{4}-\\d\\d-\\d\\d(?=\\.[a-z]+$)");
 
     private final CloudEventReader reader;
-    private final Receipts receipts;
+    private final ReceiptRepository receipts;
     private final Traffic traffic;
     private final ReceiptQueries queries;
 
-    ContractDraft(CloudEventReader reader, Receipts receipts, Traffic traffic, ReceiptQueries queries) {
+    ContractDraft(CloudEventReader reader, ReceiptRepository receipts, Traffic traffic, ReceiptQueries queries) {
         this.reader = reader;
         this.receipts = receipts;
         this.traffic = traffic;

@@ -1,6 +1,6 @@
 package dev.eventreceipts.operations.incident;
 
-import dev.eventreceipts.support.security.Operators;
+import dev.eventreceipts.support.security.CurrentOperator;
 import dev.eventreceipts.support.web.OffsetPaging;
 import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.ProblemType;
@@ -17,17 +17,17 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 class IncidentController {
 
-    private final Incidents incidents;
-    private final RejectionGroups rejections;
+    private final IncidentService incidents;
+    private final RejectionGroupService rejections;
 
-    IncidentController(Incidents incidents, RejectionGroups rejections) {
+    IncidentController(IncidentService incidents, RejectionGroupService rejections) {
         this.incidents = incidents;
         this.rejections = rejections;
     }
 
     /** Open incidents with their totals, the most urgent first. */
     @GetMapping("/incidents")
-    Incidents.OpenIncidents listIncidents(OffsetPaging paging) {
+    IncidentService.OpenIncidents listIncidents(OffsetPaging paging) {
         return incidents.findOpen(paging);
     }
 
@@ -39,7 +39,7 @@ class IncidentController {
 
     /** One incident, open or closed. */
     @GetMapping("/incidents/{id}")
-    Incidents.Item getIncident(@PathVariable UUID id) {
+    IncidentService.Item getIncident(@PathVariable UUID id) {
         return incidents.get(id);
     }
 
@@ -55,9 +55,9 @@ class IncidentController {
 
     /** Closes an incident about a wrong secret or about deliveries that were not stored; requires a reason. */
     @PostMapping("/incidents/{id}/dismiss")
-    Incidents.Item dismissIncident(@PathVariable UUID id, @RequestBody IncidentDismissal request) {
+    IncidentService.Item dismissIncident(@PathVariable UUID id, @RequestBody IncidentDismissal request) {
         boolean isDismissed =
-                incidents.dismiss(id, request.count(), Operators.actingAs(request.operator()), request.reason());
+                incidents.dismiss(id, request.count(), CurrentOperator.actingAs(request.operator()), request.reason());
         ProblemType.INVALID_PARAMETER.throwIf(
                 !isDismissed, "The incident has closed, or its count has changed. Read it again.");
         return incidents.get(id);
@@ -65,7 +65,7 @@ class IncidentController {
 
     /** The stored events of a provider's unhandled types, by type and schema version. They are not incidents. */
     @GetMapping("/unhandled-types")
-    Page<RejectionGroups.Group> listUnhandledTypes(@RequestParam String producer, OffsetPaging paging) {
+    Page<RejectionGroupService.Group> listUnhandledTypes(@RequestParam String producer, OffsetPaging paging) {
         return rejections.read(rejections.findUnhandled(producer), paging);
     }
 }

@@ -7,10 +7,10 @@ import dev.eventreceipts.core.contract.InvalidContractException;
 import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionQueries;
+import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.rejection.RejectionStored;
-import dev.eventreceipts.core.rejection.Rejections;
-import dev.eventreceipts.core.rejection.UnhandledTypes;
-import dev.eventreceipts.operations.compatibility.Proposals;
+import dev.eventreceipts.core.rejection.UnhandledTypePolicy;
+import dev.eventreceipts.operations.compatibility.ProposalService;
 import dev.eventreceipts.support.host.Buckets;
 import io.github.bucket4j.Bucket;
 import java.util.HashSet;
@@ -36,7 +36,7 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Logs one warning when an incident opens or becomes critical, and one line when it closes. The warning about
  * rejections also names an event, what is wrong with it, and the proposed fix. The first event of an
- * {@linkplain UnhandledTypes unhandled type} is not an incident, but is described in the same way at level INFO.
+ * {@linkplain UnhandledTypePolicy unhandled type} is not an incident, but is described in the same way at level INFO.
  *
  * <p>Senders choose types and versions, so they can cause any number of incidents. The log is therefore rate-limited,
  * for each subject separately, so that a flood of other incidents does not hide a consumer's own.
@@ -52,12 +52,12 @@ class IncidentLog {
 
     private static final Logger log = LoggerFactory.getLogger(IncidentLog.class);
 
-    private final Rejections rejections;
+    private final RejectionRepository rejections;
     private final RejectionQueries queries;
     private final CloudEventReader reader;
-    private final Proposals proposals;
-    private final RejectionGroups groups;
-    private final UnhandledTypes unhandled;
+    private final ProposalService proposals;
+    private final RejectionGroupService groups;
+    private final UnhandledTypePolicy unhandled;
 
     private final Map<List<Object>, Bucket> limits = new ConcurrentHashMap<>();
 
@@ -67,12 +67,12 @@ class IncidentLog {
     private final Set<Long> loggedTypes = new HashSet<>();
 
     IncidentLog(
-            Rejections rejections,
+            RejectionRepository rejections,
             RejectionQueries queries,
             CloudEventReader reader,
-            Proposals proposals,
-            RejectionGroups groups,
-            UnhandledTypes unhandled) {
+            ProposalService proposals,
+            RejectionGroupService groups,
+            UnhandledTypePolicy unhandled) {
         this.rejections = rejections;
         this.queries = queries;
         this.reader = reader;

@@ -87,7 +87,7 @@ class Notifier {
         // A notification about rejected notifications would be rejected too.
         return incident.notified() != incident.news()
                 && !incident.isInGracePeriod(now)
-                && !RejectionGroups.isAboutOwnEvents(incident);
+                && !RejectionGroupService.isAboutOwnEvents(incident);
     }
 
     private Incident addNotification(Incident incident, boolean isLast, Instant now) {

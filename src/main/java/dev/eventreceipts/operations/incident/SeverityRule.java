@@ -9,7 +9,7 @@ import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.traffic.ProducerActivity;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.core.traffic.Traffic.LastReceipt;
-import dev.eventreceipts.outbound.outbox.ConsumerResults;
+import dev.eventreceipts.outbound.outbox.ConsumerResultQueries;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -51,8 +51,8 @@ class SeverityRule {
     private static final int MAX_REJECTIONS_PER_CAUSE = 100;
 
     private final ContractRegistry contracts;
-    private final ConsumerResults messages;
-    private final RejectionGroups groups;
+    private final ConsumerResultQueries messages;
+    private final RejectionGroupService groups;
     private final RejectionQueries rejections;
     private final Traffic traffic;
     private final ProducerActivity activity;
@@ -61,8 +61,8 @@ class SeverityRule {
 
     SeverityRule(
             ContractRegistry contracts,
-            ConsumerResults messages,
-            RejectionGroups groups,
+            ConsumerResultQueries messages,
+            RejectionGroupService groups,
             RejectionQueries rejections,
             Traffic traffic,
             ProducerActivity activity) {

@@ -3,7 +3,7 @@
  *
  * <p>An {@code Incident} is a row. {@code IncidentWatcher} asks each
  * {@link dev.eventreceipts.core.detection.IncidentDetector} which incidents should be open, and opens and closes the
- * rows. Everything else reads those rows: {@code Incidents} for the console and the API, {@code IncidentLog}, the
+ * rows. Everything else reads those rows: {@code IncidentService} for the console and the API, {@code IncidentLog}, the
  * metric, and {@code Notifier}. A notification is a CloudEvent that the receiver delivers to itself, so any consumer
  * can subscribe to it. This package owns the tables {@code incident} and {@code watcher}.
  */

@@ -67,7 +67,7 @@ final class Bookmark {
     }
 
     private static <T> Page<T> read(Search<T> search, @Nullable String start) {
-        return search.oldestFirst().read(new Paging(DryRuns.INPUTS_AT_ONCE, start));
+        return search.oldestFirst().read(new Paging(DryRunService.INPUTS_AT_ONCE, start));
     }
 
     private void movePast(Page<?> page, Instant now) {

@@ -6,7 +6,7 @@ import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.ledger.Candidate;
 import dev.eventreceipts.core.ledger.Ledger.Recording;
-import dev.eventreceipts.core.ledger.Outcome;
+import dev.eventreceipts.core.ledger.RecordingResult;
 import dev.eventreceipts.core.rejection.NewRejection;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionDetails;
@@ -40,7 +40,7 @@ public final class DryRun {
 
     private final StoredInput input;
     private final Rejection rejection;
-    private final List<Outcome> ledgerOutcomes;
+    private final List<RecordingResult> ledgerOutcomes;
     private final Map<UUID, List<Recording>> recordings;
 
     /** The ids of those {@link #rejectedByOthers} that are already stored, as open or dismissed rejections. */
@@ -52,7 +52,7 @@ public final class DryRun {
     private final List<UUID> corrections = new ArrayList<>();
 
     /** One for each valid event, without the rejections that were corrected. */
-    private final List<Outcome> outcomes = new ArrayList<>();
+    private final List<RecordingResult> outcomes = new ArrayList<>();
 
     /**
      * @param ledgerOutcomes the ledger's outcome for each valid event
@@ -61,7 +61,7 @@ public final class DryRun {
      */
     DryRun(
             StoredInput input,
-            List<Outcome> ledgerOutcomes,
+            List<RecordingResult> ledgerOutcomes,
             Map<UUID, List<Recording>> recordings,
             Function<List<NewRejection>, Set<UUID>> findStored) {
         this.input = input;
@@ -90,7 +90,7 @@ public final class DryRun {
     /** Whether closing the rejection loses nothing. */
     public boolean isResolvable() {
         return areInvalidEventsCorrected
-                && outcomes.stream().noneMatch(Outcome::hasEffect)
+                && outcomes.stream().noneMatch(RecordingResult::hasEffect)
                 && rejections().noneMatch(this::isOwn)
                 && rejectedByOthers().stream().allMatch(other -> otherRejections.contains(other.id()));
     }
@@ -110,17 +110,17 @@ public final class DryRun {
      */
     public Result result() {
         if (input.read() instanceof ReadResult.Invalid invalid) {
-            return new Result(List.of(new Outcome(invalid)), false);
+            return new Result(List.of(new RecordingResult(invalid)), false);
         }
-        List<Outcome> responses = new ArrayList<>();
+        List<RecordingResult> responses = new ArrayList<>();
         for (int i = 0; i < ledgerOutcomes.size(); i++) {
-            Outcome outcome = ledgerOutcomes.get(i);
+            RecordingResult outcome = ledgerOutcomes.get(i);
             List<RejectionDetails> rejections = new ArrayList<>();
             for (RejectionDetails rejected : outcome.rejections()) {
                 NewRejection other = toNewRejection(i, rejected);
                 rejections.add(!isOwn(rejected) && otherRejections.contains(other.id()) ? other.asStored() : rejected);
             }
-            responses.add(new Outcome(outcome.event(), outcome.receipts(), rejections));
+            responses.add(new RecordingResult(outcome.event(), outcome.receipts(), rejections));
         }
         return new Result(responses, ((ReadResult.Valid) input.read()).batch());
     }
@@ -132,7 +132,7 @@ public final class DryRun {
 
     /** Whether a replay would record an event. */
     boolean hasEffect() {
-        return input.isValid() && outcomes.stream().anyMatch(Outcome::hasEffect);
+        return input.isValid() && outcomes.stream().anyMatch(RecordingResult::hasEffect);
     }
 
     StoredInput input() {
@@ -185,7 +185,7 @@ public final class DryRun {
     }
 
     /** An identity conflict is never corrected: only a person can tell which of the two events is right. */
-    private Outcome withoutCorrectedRejections(Outcome outcome) {
+    private RecordingResult withoutCorrectedRejections(RecordingResult outcome) {
         List<RejectionDetails> rejections = new ArrayList<>();
         for (RejectionDetails rejected : outcome.rejections()) {
             boolean isConflict = rejected.violations().get(0).kind() == Reason.IDENTITY_CONFLICT;
@@ -193,7 +193,7 @@ public final class DryRun {
                 rejections.add(rejected);
             }
         }
-        return new Outcome(outcome.event(), outcome.receipts(), rejections);
+        return new RecordingResult(outcome.event(), outcome.receipts(), rejections);
     }
 
     /**

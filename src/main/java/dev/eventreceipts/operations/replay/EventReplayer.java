@@ -12,16 +12,16 @@ import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.Candidate;
 import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.ledger.Ledger;
-import dev.eventreceipts.core.ledger.Outcome;
 import dev.eventreceipts.core.ledger.ReceiptView;
 import dev.eventreceipts.core.ledger.RecordedEvent;
-import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.ledger.RecordingResult;
+import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.rejection.NewRejection;
 import dev.eventreceipts.core.rejection.Rejection;
+import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.rejection.RejectionStore;
-import dev.eventreceipts.core.rejection.Rejections;
 import dev.eventreceipts.core.rejection.Resolution;
-import dev.eventreceipts.operations.replay.StoredEvents.MergedPage;
+import dev.eventreceipts.operations.replay.StoredEventReader.MergedPage;
 import dev.eventreceipts.support.web.Conditions;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -39,7 +39,7 @@ import java.util.stream.Stream;
 import org.springframework.stereotype.Service;
 
 /**
- * Replays {@link StoredEvents} for one consumer, and for no other. It leaves out the events that the consumer has
+ * Replays {@link StoredEventReader} for one consumer, and for no other. It leaves out the events that the consumer has
  * processed, and those whose rejection by this consumer a person has dismissed. For {@code forward-to}, it also leaves
  * out events without a stored request, because their receipts would make the provider's redelivery a duplicate.
  *
@@ -52,18 +52,18 @@ class EventReplayer {
     static final String FILTERED = "filtered";
 
     private final Ledger ledger;
-    private final Rejections rejections;
+    private final RejectionRepository rejections;
     private final RejectionStore rejectionStore;
-    private final Producers producers;
-    private final DryRuns dryRuns;
+    private final ProducerRegistry producers;
+    private final DryRunService dryRuns;
     private final RejectionResolver resolver;
 
     EventReplayer(
             Ledger ledger,
-            Rejections rejections,
+            RejectionRepository rejections,
             RejectionStore rejectionStore,
-            Producers producers,
-            DryRuns dryRuns,
+            ProducerRegistry producers,
+            DryRunService dryRuns,
             RejectionResolver resolver) {
         this.ledger = ledger;
         this.rejections = rejections;
@@ -80,7 +80,7 @@ class EventReplayer {
      * @param hasOwnRejection whether the event comes from an open rejection of this consumer
      * @param outcome what the ledger has decided, or would decide
      */
-    record Item(Candidate.Valid event, boolean hasOwnRejection, Outcome outcome) {
+    record Item(Candidate.Valid event, boolean hasOwnRejection, RecordingResult outcome) {
 
         UUID receiptId() {
             return event.receiptIds().get(0);
@@ -116,7 +116,7 @@ class EventReplayer {
         }
 
         private Stream<ReceiptView> receipts() {
-            return outcome.receipts().stream().map(Outcome.Entry::receipt);
+            return outcome.receipts().stream().map(RecordingResult.Entry::receipt);
         }
     }
 
@@ -128,7 +128,7 @@ class EventReplayer {
         List<Item> predicted = findUnprocessed(page, consumer, snapshot);
         // The receipt of a corrected event resolves only a rejection that was stored before it.
         storeRejections(predicted);
-        Iterator<Outcome> outcomes =
+        Iterator<RecordingResult> outcomes =
                 ledger.replay(predicted.stream().map(Item::event).toList()).iterator();
         List<Item> replayed = predicted.stream()
                 .map(item -> new Item(item.event, item.hasOwnRejection, outcomes.next()))
@@ -239,7 +239,7 @@ class EventReplayer {
                 .forEach(event -> byContent.putIfAbsent(event.contentId(), event));
         List<Candidate.Valid> events = List.copyOf(byContent.values());
 
-        Iterator<Outcome> outcomes = ledger.dryRun(events).iterator();
+        Iterator<RecordingResult> outcomes = ledger.dryRun(events).iterator();
         return events.stream()
                 .map(event -> new Item(event, withOwnRejection.contains(event.contentId()), outcomes.next()))
                 .toList();
@@ -257,10 +257,10 @@ class EventReplayer {
         if (originals.stream().map(Candidate.Valid::contentId).toList().equals(ids)) {
             return events;
         }
-        List<Outcome> outcomes = ledger.dryRun(originals);
+        List<RecordingResult> outcomes = ledger.dryRun(originals);
         List<Candidate.Valid> result = new ArrayList<>();
         for (int i = 0; i < events.size(); i++) {
-            Outcome outcome = outcomes.get(i);
+            RecordingResult outcome = outcomes.get(i);
             boolean isKnown = !outcome.receipts().isEmpty()
                     && (!outcome.hasEffect() || ids.contains(originals.get(i).contentId()));
             result.add((isKnown ? originals : events).get(i));

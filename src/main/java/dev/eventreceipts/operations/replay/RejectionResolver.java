@@ -4,12 +4,12 @@ import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.ledger.Ledger;
 import dev.eventreceipts.core.ledger.Ledger.Recording;
-import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.provider.ProviderDefinition;
-import dev.eventreceipts.core.rejection.OpenRejections;
-import dev.eventreceipts.core.rejection.OpenRejections.LastRejection;
+import dev.eventreceipts.core.rejection.OpenRejectionTable;
+import dev.eventreceipts.core.rejection.OpenRejectionTable.LastRejection;
 import dev.eventreceipts.core.rejection.Rejection;
-import dev.eventreceipts.core.rejection.Rejections;
+import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
 import java.time.Duration;
@@ -40,23 +40,23 @@ public class RejectionResolver {
 
     private static final UUID START = new UUID(0, 0);
 
-    private final OpenRejections openRejections;
-    private final Rejections rejections;
+    private final OpenRejectionTable openRejections;
+    private final RejectionRepository rejections;
     private final Ledger ledger;
-    private final DryRuns dryRuns;
+    private final DryRunService dryRuns;
     private final Database database;
-    private final Producers producers;
+    private final ProducerRegistry producers;
     private final DatabaseClock clock;
 
     private UUID lastChecked = START;
 
     RejectionResolver(
-            OpenRejections openRejections,
-            Rejections rejections,
+            OpenRejectionTable openRejections,
+            RejectionRepository rejections,
             Ledger ledger,
-            DryRuns dryRuns,
+            DryRunService dryRuns,
             Database database,
-            Producers producers,
+            ProducerRegistry producers,
             DatabaseClock clock) {
         this.openRejections = openRejections;
         this.rejections = rejections;
@@ -87,8 +87,8 @@ public class RejectionResolver {
     /** Returns whether the page had a candidate. */
     private boolean check(List<UUID> page) {
         List<UUID> candidates = page.isEmpty() ? page : findWithLaterReceipt(page);
-        for (int i = 0; i < candidates.size(); i += DryRuns.INPUTS_AT_ONCE) {
-            List<UUID> some = candidates.subList(i, Math.min(i + DryRuns.INPUTS_AT_ONCE, candidates.size()));
+        for (int i = 0; i < candidates.size(); i += DryRunService.INPUTS_AT_ONCE) {
+            List<UUID> some = candidates.subList(i, Math.min(i + DryRunService.INPUTS_AT_ONCE, candidates.size()));
             rejections.searchWithInputs(some).pages().forEach(this::resolveWherePossible);
         }
         return !candidates.isEmpty();

@@ -1,12 +1,12 @@
 package dev.eventreceipts.operations.replay;
 
 import dev.eventreceipts.core.rejection.RejectionView;
-import dev.eventreceipts.inbound.delivery.DeliveryResponses;
+import dev.eventreceipts.inbound.delivery.DeliveryResponseFactory;
 import dev.eventreceipts.operations.replay.Selection.EventFilter;
 import dev.eventreceipts.operations.search.RejectionFilter;
 import dev.eventreceipts.support.job.Job;
 import dev.eventreceipts.support.job.Job.State;
-import dev.eventreceipts.support.security.Operators;
+import dev.eventreceipts.support.security.CurrentOperator;
 import dev.eventreceipts.support.web.Links;
 import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.ProblemException;
@@ -27,10 +27,10 @@ import org.springframework.web.bind.annotation.RestController;
 class ReplayController {
 
     private final Replayer replayer;
-    private final Dismissals dismissals;
-    private final ReplayJobs replays;
+    private final DismissalService dismissals;
+    private final ReplayService replays;
 
-    ReplayController(Replayer replayer, Dismissals dismissals, ReplayJobs replays) {
+    ReplayController(Replayer replayer, DismissalService dismissals, ReplayService replays) {
         this.replayer = replayer;
         this.dismissals = dismissals;
         this.replays = replays;
@@ -48,7 +48,7 @@ class ReplayController {
     @PostMapping("/rejections/{id}/replay")
     ResponseEntity<Object> replayRejection(
             @PathVariable UUID id, @RequestBody(required = false) @Nullable ActionRequest request) {
-        ResponseEntity<Object> response = DeliveryResponses.respond(
+        ResponseEntity<Object> response = DeliveryResponseFactory.respond(
                         replayer.replay(id, operator(request), reason(request)))
                 .toEntity();
         if (response.getBody() instanceof ProblemDetail problem && !namesRejection(problem)) {
@@ -71,7 +71,7 @@ class ReplayController {
     @Operation(summary = "Records a provider's webhook that is an identity conflict under a new id; requires a reason")
     @PostMapping("/rejections/{id}/record-as-new")
     ResponseEntity<Object> recordAsNew(@PathVariable UUID id, @RequestBody ActionRequest request) {
-        return DeliveryResponses.respond(replayer.recordAsNew(id, operator(request), requireReason(request)))
+        return DeliveryResponseFactory.respond(replayer.recordAsNew(id, operator(request), requireReason(request)))
                 .toEntity();
     }
 
@@ -101,12 +101,12 @@ class ReplayController {
     @PostMapping("/replays")
     ResponseEntity<Object> startReplay(@RequestBody ReplayRequest request) {
         Selection selection = new Selection(request.rejections, request.events);
-        int rate = request.rate == null ? ReplayJobs.DEFAULT_RATE : request.rate;
+        int rate = request.rate == null ? ReplayService.DEFAULT_RATE : request.rate;
         ProblemType.INVALID_PARAMETER.throwIf(rate < 1 || rate > Job.MAX_RATE, "rate must be from 1 to 10,000.");
         if (Boolean.TRUE.equals(request.preview)) {
             return ResponseEntity.ok(replays.preview(selection));
         }
-        ReplayJob started = replays.start(selection, rate, Operators.actingAs(request.operator), request.reason);
+        ReplayJob started = replays.start(selection, rate, CurrentOperator.actingAs(request.operator), request.reason);
         return ResponseEntity.accepted().location(URI.create(started.href())).body(started);
     }
 
@@ -141,7 +141,7 @@ class ReplayController {
     }
 
     private static String operator(@Nullable ActionRequest request) {
-        return Operators.actingAs(request == null ? null : request.operator);
+        return CurrentOperator.actingAs(request == null ? null : request.operator);
     }
 
     private static @Nullable String reason(@Nullable ActionRequest request) {

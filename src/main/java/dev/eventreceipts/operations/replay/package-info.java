@@ -2,10 +2,11 @@
  * Replays and dismisses rejections, and replays the stored events of a period for a consumer.
  *
  * <p>{@code Replayer} replays rejections, and {@code DryRun} decides whether a rejection may be closed.
- * {@code StoredEvents} reads a period, and {@code EventReplayer} replays it. An operator's replay of many inputs is a
- * job ({@code ReplayJobs}, {@code ReplaySteps}). Two periodic tasks need no operator: {@code DeploymentReplay} replays
- * what a listener has rejected and accepts after a deployment ({@code ListenerRejections}, {@code UnfitMessages}), and
- * {@code RejectionResolver} closes the rejections whose events the producer has sent again.
+ * {@code StoredEventReader} reads a period, and {@code EventReplayer} replays it. An operator's replay of many inputs
+ * is a job ({@code ReplayService}, {@code ReplayJobKind}). Two periodic tasks need no operator:
+ * {@code DeploymentReplay} replays what a listener has rejected and accepts after a deployment
+ * ({@code ListenerRejectionReplayer}, {@code UnfitMessageRetrier}), and {@code RejectionResolver} closes the rejections
+ * whose events the producer has sent again.
  */
 @NullMarked
 package dev.eventreceipts.operations.replay;

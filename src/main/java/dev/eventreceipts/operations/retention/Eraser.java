@@ -12,10 +12,10 @@ import dev.eventreceipts.core.ledger.LedgerErasure;
 import dev.eventreceipts.core.ledger.LedgerErasure.StoredEvent;
 import dev.eventreceipts.core.ledger.LedgerRetention;
 import dev.eventreceipts.core.ledger.LedgerRetention.OldReceipt;
-import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.rejection.Rejection;
+import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.rejection.RejectionRetention;
-import dev.eventreceipts.core.rejection.Rejections;
 import dev.eventreceipts.core.rejection.Resolution;
 import dev.eventreceipts.outbound.outbox.MessageRetention;
 import dev.eventreceipts.support.audit.AuditRetention;
@@ -101,13 +101,13 @@ class Eraser {
     private final Ledger ledger;
     private final LedgerErasure tables;
     private final LedgerRetention data;
-    private final Rejections rejections;
+    private final RejectionRepository rejections;
     private final RejectionRetention rejectionRetention;
     private final MessageRetention messages;
     private final AuditRetention audit;
     private final JobRetention jobs;
     private final CloudEventReader reader;
-    private final Producers producers;
+    private final ProducerRegistry producers;
     private final DatabaseClock clock;
     private final EntityManager entities;
 
@@ -115,13 +115,13 @@ class Eraser {
             Ledger ledger,
             LedgerErasure tables,
             LedgerRetention data,
-            Rejections rejections,
+            RejectionRepository rejections,
             RejectionRetention rejectionRetention,
             MessageRetention messages,
             AuditRetention audit,
             JobRetention jobs,
             CloudEventReader reader,
-            Producers producers,
+            ProducerRegistry producers,
             DatabaseClock clock,
             EntityManager entities) {
         this.ledger = ledger;

@@ -2,7 +2,7 @@ package dev.eventreceipts.operations.retention;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.eventreceipts.Erasure;
-import dev.eventreceipts.support.security.Operators;
+import dev.eventreceipts.support.security.CurrentOperator;
 import dev.eventreceipts.support.web.Links;
 import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.ProblemException;
@@ -21,9 +21,9 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 class ErasureController {
 
-    private final Erasures erasures;
+    private final ErasureService erasures;
 
-    ErasureController(Erasures erasures) {
+    ErasureController(ErasureService erasures) {
         this.erasures = erasures;
     }
 
@@ -53,21 +53,22 @@ class ErasureController {
     record ErasureView(@JsonUnwrapped Erasure erasure, String href) {
 
         ErasureView(Erasure erasure) {
-            this(erasure, Links.to(Erasures.path(erasure.id())));
+            this(erasure, Links.to(ErasureService.path(erasure.id())));
         }
     }
 
     @Operation(summary = "Erases personal data in the background, or counts it; requires a reason")
     @PostMapping("/erasures")
     ResponseEntity<Object> startErasure(@RequestBody ErasureRequest request) {
-        Erasure.Scope scope = Erasures.toScope(request.subject, request.source, request.id, request.text);
+        Erasure.Scope scope = ErasureService.toScope(request.subject, request.source, request.id, request.text);
         if (Boolean.TRUE.equals(request.preview)) {
             return ResponseEntity.ok(erasures.preview(scope));
         }
         if (request.reason == null || request.reason.isBlank()) {
             throw new ProblemException(ProblemType.INVALID_PARAMETER, "reason is required.");
         }
-        ErasureView started = getErasure(erasures.start(scope, Operators.actingAs(request.operator), request.reason));
+        ErasureView started =
+                getErasure(erasures.start(scope, CurrentOperator.actingAs(request.operator), request.reason));
         return ResponseEntity.accepted().location(URI.create(started.href)).body(started);
     }
 
@@ -86,6 +87,6 @@ class ErasureController {
     @Operation(summary = "Cancels an erasure after its current step")
     @PostMapping("/erasures/{id}/cancel")
     ErasureView cancelErasure(@PathVariable UUID id) {
-        return new ErasureView(erasures.cancel(id, Operators.actingAs(null)));
+        return new ErasureView(erasures.cancel(id, CurrentOperator.actingAs(null)));
     }
 }

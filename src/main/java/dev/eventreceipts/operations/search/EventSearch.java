@@ -33,7 +33,7 @@ public class EventSearch {
     }
 
     /** The filters that only rejections can match. See {@link RejectionFilter}. */
-    public record RejectionDetails(
+    public record RejectionCriteria(
             @Nullable String reason, @Nullable String resolution) {
 
         boolean isEmpty() {
@@ -42,7 +42,7 @@ public class EventSearch {
     }
 
     /** Newest first. Even a short or empty page may have a next page. */
-    public Page<EventRow> find(ReceiptFilter filter, RejectionDetails details, Paging paging) {
+    public Page<EventRow> find(ReceiptFilter filter, RejectionCriteria details, Paging paging) {
         EventOutcome outcome = filter.findOutcome().orElse(null);
         boolean wantsReceipts = details.isEmpty() && (outcome == null || !outcome.isOfRejections());
         boolean wantsRejections =
@@ -63,7 +63,7 @@ public class EventSearch {
      * The rows from a cursor on whose id or subject is the search term. Indexes find them at once, however old they
      * are, while the search for values is still far from them.
      */
-    public List<EventRow> findByIdOrSubject(ReceiptFilter filter, RejectionDetails details, Paging paging) {
+    public List<EventRow> findByIdOrSubject(ReceiptFilter filter, RejectionCriteria details, Paging paging) {
         if (filter.q() == null || filter.id() != null || filter.subject() != null) {
             return List.of();
         }
@@ -80,7 +80,7 @@ public class EventSearch {
                 position, rejection.event(), rejection.producer(), rejection.consumer(), outcome, null, rejection);
     }
 
-    private Page<EventRow> findRejections(ReceiptFilter filter, RejectionDetails details, Paging paging) {
+    private Page<EventRow> findRejections(ReceiptFilter filter, RejectionCriteria details, Paging paging) {
         EventOutcome outcome = filter.findOutcome().orElse(null);
         // A resolved rejection is listed only on request, because its receipt says what became of the event.
         boolean wantsResolved = outcome != null || !details.isEmpty();

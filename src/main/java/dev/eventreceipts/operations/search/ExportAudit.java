@@ -2,7 +2,7 @@ package dev.eventreceipts.operations.search;
 
 import dev.eventreceipts.support.audit.AuditLog;
 import dev.eventreceipts.support.database.Database;
-import dev.eventreceipts.support.security.Operators;
+import dev.eventreceipts.support.security.CurrentOperator;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.stream.Collectors;
 import org.springframework.stereotype.Component;
@@ -33,6 +33,6 @@ public class ExportAudit {
                 .replace("\0", "");
         // The filter is stored as the outcome, because the entry's target is indexed and so cannot be long.
         String outcome = filter.isEmpty() ? "everything" : filter;
-        database.runInWriteTransaction(() -> audit.add(Operators.actingAs(null), "export", list, null, outcome));
+        database.runInWriteTransaction(() -> audit.add(CurrentOperator.actingAs(null), "export", list, null, outcome));
     }
 }

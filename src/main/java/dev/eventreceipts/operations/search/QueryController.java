@@ -7,13 +7,13 @@ import dev.eventreceipts.core.cloudevent.CloudEventWriter;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.ledger.EventView;
+import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.ledger.ReceiptView;
-import dev.eventreceipts.core.ledger.Receipts;
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.rejection.Rejection;
+import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.rejection.RejectionView;
-import dev.eventreceipts.core.rejection.Rejections;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.Paging;
@@ -37,25 +37,25 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 class QueryController {
 
-    private final EventHistories histories;
-    private final Receipts receipts;
+    private final EventHistoryService histories;
+    private final ReceiptRepository receipts;
     private final ReceiptSearch search;
-    private final Rejections rejections;
+    private final RejectionRepository rejections;
     private final RejectionSearch rejectionSearch;
     private final ContractRegistry contracts;
-    private final Usages usages;
-    private final EventTypes types;
+    private final UsageService usages;
+    private final EventTypeService types;
     private final ExportAudit exports;
 
     QueryController(
-            EventHistories histories,
-            Receipts receipts,
+            EventHistoryService histories,
+            ReceiptRepository receipts,
             ReceiptSearch search,
-            Rejections rejections,
+            RejectionRepository rejections,
             RejectionSearch rejectionSearch,
             ContractRegistry contracts,
-            Usages usages,
-            EventTypes types,
+            UsageService usages,
+            EventTypeService types,
             ExportAudit exports) {
         this.histories = histories;
         this.receipts = receipts;
@@ -90,7 +90,7 @@ class QueryController {
      */
     @GetMapping("/events")
     EventHistory getEvent(@RequestParam String source, @RequestParam String id) {
-        EventHistories.History history = histories.find(source, id);
+        EventHistoryService.History history = histories.find(source, id);
         return new EventHistory(
                 history.event(),
                 history.events().stream().map(RecordedEvent::view).toList(),
@@ -173,7 +173,7 @@ class QueryController {
      * @param type lists only this type, and also the senders whose events were rejected
      */
     @GetMapping("/types")
-    Page<EventTypes.EventType> listTypes(@RequestParam(required = false) @Nullable String type) {
+    Page<EventTypeService.EventType> listTypes(@RequestParam(required = false) @Nullable String type) {
         return new Page<>(types.find(type), null);
     }
 
@@ -196,7 +196,8 @@ class QueryController {
 
     /** Who sends what to a consumer, by source and schema version. */
     @GetMapping("/consumers/{id}/usage")
-    Page<Usages.Usage> listUsage(@PathVariable String id, @RequestParam(required = false) @Nullable String source) {
+    Page<UsageService.Usage> listUsage(
+            @PathVariable String id, @RequestParam(required = false) @Nullable String source) {
         return new Page<>(usages.find(findContract(id), source), null);
     }
 

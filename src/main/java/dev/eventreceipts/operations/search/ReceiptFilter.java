@@ -161,7 +161,7 @@ public record ReceiptFilter(
     }
 
     /** The same filter for rejections, as far as a {@link RejectionFilter} can express it. */
-    RejectionFilter toRejectionFilter(EventSearch.RejectionDetails details) {
+    RejectionFilter toRejectionFilter(EventSearch.RejectionCriteria details) {
         String version = Objects.toString(schemaVersion, schemaVersionName);
         return new RejectionFilter(
                 null,

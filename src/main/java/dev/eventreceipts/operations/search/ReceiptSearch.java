@@ -3,13 +3,13 @@ package dev.eventreceipts.operations.search;
 import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.ledger.Ledger;
 import dev.eventreceipts.core.ledger.ReceiptQueries;
-import dev.eventreceipts.core.ledger.Receipts;
+import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.traffic.ReceiptKind;
 import dev.eventreceipts.core.traffic.Traffic;
+import dev.eventreceipts.outbound.outbox.MessageRepository;
 import dev.eventreceipts.outbound.outbox.MessageState;
-import dev.eventreceipts.outbound.outbox.OutboxMessages;
 import dev.eventreceipts.support.web.Conditions;
 import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.Paging;
@@ -33,13 +33,18 @@ public class ReceiptSearch {
 
     private static final int FEW_RECEIPTS = 2_000;
 
-    private final Receipts receipts;
+    private final ReceiptRepository receipts;
     private final ReceiptQueries queries;
     private final Traffic traffic;
     private final Ledger ledger;
-    private final OutboxMessages messages;
+    private final MessageRepository messages;
 
-    ReceiptSearch(Receipts receipts, ReceiptQueries queries, Traffic traffic, Ledger ledger, OutboxMessages messages) {
+    ReceiptSearch(
+            ReceiptRepository receipts,
+            ReceiptQueries queries,
+            Traffic traffic,
+            Ledger ledger,
+            MessageRepository messages) {
         this.receipts = receipts;
         this.queries = queries;
         this.traffic = traffic;

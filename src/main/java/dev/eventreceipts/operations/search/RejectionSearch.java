@@ -3,7 +3,7 @@ package dev.eventreceipts.operations.search;
 import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionQueries;
-import dev.eventreceipts.core.rejection.Rejections;
+import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.Paging;
 import dev.eventreceipts.support.web.Position;
@@ -21,10 +21,10 @@ import org.springframework.stereotype.Service;
 @Service
 public class RejectionSearch {
 
-    private final Rejections rejections;
+    private final RejectionRepository rejections;
     private final RejectionQueries queries;
 
-    RejectionSearch(Rejections rejections, RejectionQueries queries) {
+    RejectionSearch(RejectionRepository rejections, RejectionQueries queries) {
         this.rejections = rejections;
         this.queries = queries;
     }

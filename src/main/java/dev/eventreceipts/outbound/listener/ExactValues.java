@@ -2,7 +2,7 @@ package dev.eventreceipts.outbound.listener;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import dev.eventreceipts.core.provider.PayloadStyle;
-import dev.eventreceipts.core.provider.ProviderTimes;
+import dev.eventreceipts.core.provider.ProviderTimeParser;
 import java.math.BigDecimal;
 import java.sql.Timestamp;
 import java.time.Instant;
@@ -144,7 +144,7 @@ final class ExactValues extends ValueDeserializerModifier {
             if (hasApplicationFormat) {
                 return super.deserialize(parser, context);
             }
-            return delegate(StringNode.valueOf(ProviderTimes.toRfc3339(parser.getString())), context);
+            return delegate(StringNode.valueOf(ProviderTimeParser.toRfc3339(parser.getString())), context);
         }
 
         /** As in a contract file, 12.0 is an integer. A string is a number only if {@code @JsonFormat} says so. */

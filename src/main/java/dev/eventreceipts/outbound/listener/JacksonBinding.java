@@ -52,7 +52,7 @@ final class JacksonBinding implements Binding {
         JsonMapper mapper = PayloadMapper.create(host, style.names(), new ExactValues(style.times()), validation);
         JavaType type = mapper.constructType(parameter);
         validation.findConstraints(type.getRawClass());
-        var shapes = new Shapes(mapper);
+        var shapes = new ShapeFactory(mapper);
         this.shape = shapes.forParameter(type);
         this.reader = mapper.readerFor(type);
         this.ownProperties = shapes.propertiesOf(type.getRawClass()).toList();
@@ -111,7 +111,7 @@ final class JacksonBinding implements Binding {
             }
         } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
             // The event must be stored, whatever the application's code throws.
-            report(e, new Position(shape, json, location));
+            report(e, new BoundValue(shape, json, location));
         }
         return new Result(null, MissingNode.getInstance(), location.violations());
     }
@@ -138,21 +138,21 @@ final class JacksonBinding implements Binding {
     }
 
     /** A value on the path to a failure. */
-    private record Position(Shape shape, JsonNode json, Location location) {
+    private record BoundValue(Shape shape, JsonNode json, Location location) {
 
-        Position enter(Property property) {
+        BoundValue enter(Property property) {
             Found found = location.find(property, json);
-            return new Position(property.shape(), found.value(), location.component(property.name(), found.place()));
+            return new BoundValue(property.shape(), found.value(), location.component(property.name(), found.place()));
         }
     }
 
-    private Position follow(Position from, JacksonException.Reference step) {
+    private BoundValue follow(BoundValue from, JacksonException.Reference step) {
         Shape items = Objects.requireNonNullElse(from.shape().items(), Shape.WHOLE);
         Location location = from.location();
         String member = step.getPropertyName();
         if (member == null) {
             int index = step.getIndex();
-            return from.json().has(index) ? new Position(items, from.json().get(index), location.item(index)) : from;
+            return from.json().has(index) ? new BoundValue(items, from.json().get(index), location.item(index)) : from;
         }
         String name = from.shape().items() == null ? javaNamesByJsonName.get(member) : null;
         Location next = name == null
@@ -161,12 +161,12 @@ final class JacksonBinding implements Binding {
         return from.shape()
                 .findProperty(each -> each.jsonName().equals(member))
                 .map(from::enter)
-                .orElseGet(() -> new Position(items, from.json().path(member), next));
+                .orElseGet(() -> new BoundValue(items, from.json().path(member), next));
     }
 
     /** Jackson's messages quote the payload, so only the path and the expected type are used. */
-    private void report(Throwable failure, Position root) {
-        Position at = root;
+    private void report(Throwable failure, BoundValue root) {
+        BoundValue at = root;
         if (failure instanceof JacksonException jackson) {
             for (JacksonException.Reference step : jackson.getPath()) {
                 at = follow(at, step);
@@ -193,9 +193,9 @@ final class JacksonBinding implements Binding {
         }
     }
 
-    private static void reportConstraints(Validation.InvalidObjectException invalid, Position at) {
+    private static void reportConstraints(Validation.InvalidObjectException invalid, BoundValue at) {
         for (Validation.Failure failure : invalid.failures) {
-            Optional<Position> property = at.shape()
+            Optional<BoundValue> property = at.shape()
                     .findProperty(each -> each.name().equals(failure.property()))
                     .map(at::enter);
             String subject = property.isPresent() ? "" : failure.property() + " ";

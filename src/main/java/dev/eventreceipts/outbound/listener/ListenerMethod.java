@@ -10,9 +10,9 @@ import dev.eventreceipts.core.contract.InvalidContractException;
 import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.ImmutableReceipt;
-import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.outbound.sender.Handler;
-import dev.eventreceipts.outbound.sender.HandlerAnnotations;
+import dev.eventreceipts.outbound.sender.HandlerAnnotationCheck;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import io.cloudevents.CloudEvent;
@@ -76,22 +76,22 @@ final class ListenerMethod {
      * @param bean with its proxies, so that {@code @Transactional} and other advice apply
      * @throws InvalidSetupException if the listener is misconfigured
      */
-    ListenerMethod(Object bean, Method method, WebhookListener written, Producers producers, Host host) {
+    ListenerMethod(Object bean, Method method, WebhookListener written, ProducerRegistry producers, Host host) {
         this.bean = bean;
         this.method = method;
         try {
             this.invocable = findInvocable();
             checkParameterAnnotations();
-            HandlerAnnotations.check(beanMethod(), host.context());
+            HandlerAnnotationCheck.check(beanMethod(), host.context());
             var beans = (ConfigurableBeanFactory) host.context().getAutowireCapableBeanFactory();
-            WebhookListener annotation = new Placeholders(beans).resolve(written);
-            this.limits = ListenerLimits.read(annotation);
+            WebhookListener annotation = new PlaceholderResolver(beans).resolve(written);
+            this.limits = ListenerLimitsReader.read(annotation);
             Assert.isTrue(
                     takesLists() || written.batchSize().isEmpty(),
                     "its batchSize resolves to nothing. Set the property, or give the placeholder a default such as 1");
             this.parameters = findParameters();
             ConsumerContract contract =
-                    ListenerContracts.declare(annotation, findPayloadType(), findStripeTypes(), producers, host);
+                    ListenerContractFactory.declare(annotation, findPayloadType(), findStripeTypes(), producers, host);
             this.declared = readsBody() ? contract.withReadsBody() : contract;
         } catch (IllegalArgumentException | InvalidContractException e) {
             throw new InvalidSetupException("The listener %s is misconfigured: %s.".formatted(this, e.getMessage()));

@@ -27,7 +27,7 @@ import tools.jackson.databind.deser.std.DelegatingDeserializer;
 final class Validation extends ValueDeserializerModifier {
 
     private final Host host;
-    private final Map<Class<?>, Optional<Constraints>> byClass = new ConcurrentHashMap<>();
+    private final Map<Class<?>, Optional<ConstraintChecker>> byClass = new ConcurrentHashMap<>();
 
     /** @param property its name in Java; empty for a constraint of the whole object */
     record Failure(String property, String constraint, String message) {}
@@ -63,9 +63,9 @@ final class Validation extends ValueDeserializerModifier {
     }
 
     /** @throws IllegalArgumentException if the class has constraints that cannot be checked */
-    Optional<Constraints> findConstraints(Class<?> type) {
+    Optional<ConstraintChecker> findConstraints(Class<?> type) {
         return byClass.computeIfAbsent(
-                type, key -> hasConstraints(type) ? Optional.of(new Constraints(host, type)) : Optional.empty());
+                type, key -> hasConstraints(type) ? Optional.of(new ConstraintChecker(host, type)) : Optional.empty());
     }
 
     /** Decides by the name, because Bean Validation may be absent. */

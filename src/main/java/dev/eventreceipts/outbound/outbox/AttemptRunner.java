@@ -30,7 +30,7 @@ final class AttemptRunner {
     private final Target target;
     private final Sender sender;
     private final ObservationRegistry observations;
-    private final BiConsumer<Batch, List<FinishedAttempt>> whenEnded;
+    private final BiConsumer<MessageBatch, List<FinishedAttempt>> whenEnded;
 
     private volatile Instant nextStackTraceAt = Instant.MIN;
 
@@ -39,7 +39,7 @@ final class AttemptRunner {
             Target target,
             Sender sender,
             ObservationRegistry observations,
-            BiConsumer<Batch, List<FinishedAttempt>> whenEnded) {
+            BiConsumer<MessageBatch, List<FinishedAttempt>> whenEnded) {
         this.target = target;
         this.sender = sender;
         this.observations = observations;
@@ -48,8 +48,8 @@ final class AttemptRunner {
 
     /** Sends leased messages as one batch, on the caller's thread. */
     void run(List<OutboxMessage> messages) {
-        Batch batch = new Batch(messages.stream()
-                .map(message -> new Batch.Item(message, startSpan(message)))
+        MessageBatch batch = new MessageBatch(messages.stream()
+                .map(message -> new MessageBatch.Item(message, startSpan(message)))
                 .toList());
         batch.run(() -> send(batch));
     }
@@ -61,7 +61,7 @@ final class AttemptRunner {
                 .with("attempt", String.valueOf(message.attempts()));
     }
 
-    private void send(Batch batch) {
+    private void send(MessageBatch batch) {
         Instant start = Instant.now();
         Attempt attempt = sender.resultOfException();
         Throwable failure = null;
@@ -79,16 +79,16 @@ final class AttemptRunner {
     }
 
     /** The data is gone if somebody has retried an old, dismissed message. */
-    private static boolean lacksData(Batch batch) {
+    private static boolean lacksData(MessageBatch batch) {
         return batch.items().stream().anyMatch(item -> item.message().receipt().lacksData());
     }
 
-    private static void endSpans(Batch batch, Attempt attempt) {
-        String result = batch.isRolledBackBy(attempt) ? Batch.ROLLED_BACK : attempt.result();
+    private static void endSpans(MessageBatch batch, Attempt attempt) {
+        String result = batch.isRolledBackBy(attempt) ? MessageBatch.ROLLED_BACK : attempt.result();
         batch.items().forEach(item -> item.span().end(result, attempt.isConfirmed()));
     }
 
-    private void logResult(Batch batch, Attempt attempt, @Nullable Throwable failure) {
+    private void logResult(MessageBatch batch, Attempt attempt, @Nullable Throwable failure) {
         LoggingEventBuilder line = log.atLevel(attempt.isConfirmed() ? Level.DEBUG : Level.INFO);
         if (batch.isRolledBackBy(attempt)) {
             line.log(

@@ -10,8 +10,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The messages of one target that this instance has in memory. {@link Leases} adds them, {@link Slots} takes them and
- * hands their results back. This class is all that their threads share, apart from the {@link CircuitBreaker}.
+ * The messages of one target that this instance has in memory. {@link LeaseManager} adds them, {@link SenderPool} takes
+ * them and hands their results back. This class is all that their threads share, apart from the {@link CircuitBreaker}.
  */
 final class LeasedMessages {
 

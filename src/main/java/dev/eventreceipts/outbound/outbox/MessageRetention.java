@@ -20,9 +20,9 @@ public class MessageRetention implements FreeTexts {
 
     private final SqlWriter writer;
     private final JdbcTemplate jdbc;
-    private final MessageUpdates updates;
+    private final MessageUpdater updates;
 
-    MessageRetention(Database database, JdbcTemplate jdbc, MessageUpdates updates) {
+    MessageRetention(Database database, JdbcTemplate jdbc, MessageUpdater updates) {
         this.writer = database.shared();
         this.jdbc = jdbc;
         this.updates = updates;

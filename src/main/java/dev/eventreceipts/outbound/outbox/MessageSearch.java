@@ -22,12 +22,12 @@ import org.springframework.stereotype.Component;
 @Component
 public class MessageSearch {
 
-    private final OutboxMessages messages;
-    private final MessageRoutes routes;
+    private final MessageRepository messages;
+    private final MessageRouter routes;
     private final Ledger ledger;
     private final Traffic traffic;
 
-    MessageSearch(OutboxMessages messages, MessageRoutes routes, Ledger ledger, Traffic traffic) {
+    MessageSearch(MessageRepository messages, MessageRouter routes, Ledger ledger, Traffic traffic) {
         this.messages = messages;
         this.routes = routes;
         this.ledger = ledger;

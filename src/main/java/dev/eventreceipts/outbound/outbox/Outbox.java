@@ -6,7 +6,7 @@ import dev.eventreceipts.core.ledger.Ledger;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.Schedulers;
-import dev.eventreceipts.support.host.VitalThreads;
+import dev.eventreceipts.support.host.VitalThreadMonitor;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.List;
 import java.util.Map;
@@ -34,10 +34,10 @@ public class Outbox implements SmartLifecycle, HealthIndicator {
     private final Poller poller;
     private final Sequencer sequencer;
     private final ContractRegistry contracts;
-    private final VitalThreads vitalThreads;
+    private final VitalThreadMonitor vitalThreads;
     private final ApplicationEventPublisher publisher;
     private final ObservationRegistry observations;
-    private final AttemptTimers timers;
+    private final AttemptMetrics timers;
 
     /** By the name of their target. There are none before the application is ready, and while it is paused. */
     private final Map<String, TargetWorker> workers = new ConcurrentHashMap<>();
@@ -51,9 +51,9 @@ public class Outbox implements SmartLifecycle, HealthIndicator {
             Poller poller,
             Sequencer sequencer,
             ContractRegistry contracts,
-            VitalThreads vitalThreads,
+            VitalThreadMonitor vitalThreads,
             ApplicationEventPublisher publisher,
-            AttemptTimers timers,
+            AttemptMetrics timers,
             Host host) {
         this.senders = senders;
         this.store = store;
@@ -150,7 +150,8 @@ public class Outbox implements SmartLifecycle, HealthIndicator {
                     .withDetail("reason", "The outbox has been unable to use the database for 10 s")
                     .build();
         }
-        boolean isPollStuck = !workers.isEmpty() && System.nanoTime() - lastPollAt > Rounds.STUCK_AFTER.toNanos();
+        boolean isPollStuck =
+                !workers.isEmpty() && System.nanoTime() - lastPollAt > RoundScheduler.STUCK_AFTER.toNanos();
         if (isPollStuck || workers.values().stream().anyMatch(TargetWorker::isStuck)) {
             return Health.unknown()
                     .withDetail("reason", "The outbox has been waiting for a connection or for the database for 10 s")

@@ -3,10 +3,10 @@ package dev.eventreceipts.outbound.outbox;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import dev.eventreceipts.core.ledger.EventOutcome;
-import dev.eventreceipts.outbound.outbox.MessageDecisions.Command;
-import dev.eventreceipts.outbound.outbox.MessageDecisions.Decision;
+import dev.eventreceipts.outbound.outbox.DecisionService.Command;
+import dev.eventreceipts.outbound.outbox.DecisionService.Decision;
 import dev.eventreceipts.support.job.Job;
-import dev.eventreceipts.support.security.Operators;
+import dev.eventreceipts.support.security.CurrentOperator;
 import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.Paging;
 import dev.eventreceipts.support.web.ProblemException;
@@ -31,18 +31,18 @@ class OutboxController {
 
     private static final String DECISION = "{decision:retry|resend|confirm|dismiss}";
 
-    private final OutboxMessages messages;
+    private final MessageRepository messages;
     private final MessageSearch search;
-    private final MessageDecisions decisions;
-    private final MessageRoutes routes;
-    private final TargetReports reports;
+    private final DecisionService decisions;
+    private final MessageRouter routes;
+    private final TargetStatusService reports;
 
     OutboxController(
-            OutboxMessages messages,
+            MessageRepository messages,
             MessageSearch search,
-            MessageDecisions decisions,
-            MessageRoutes routes,
-            TargetReports reports) {
+            DecisionService decisions,
+            MessageRouter routes,
+            TargetStatusService reports) {
         this.messages = messages;
         this.search = search;
         this.decisions = decisions;
@@ -133,14 +133,15 @@ class OutboxController {
                 "consumer or target is required.");
         Job job = decisions.decideAll(filter, toCommand(decision, filter.outcomesFor(decision), request));
         return ResponseEntity.status(job.hasEnded() ? HttpStatus.OK : HttpStatus.ACCEPTED)
-                .body(new Changed(job.count(MessageDecisions.CHANGED), job.count(MessageDecisions.WITHOUT_DATA)));
+                .body(new Changed(job.count(DecisionService.CHANGED), job.count(DecisionService.WITHOUT_DATA)));
     }
 
     private Command toCommand(Decision decision, List<EventOutcome> outcomes, @Nullable DecisionRequest body) {
         DecisionRequest request = Objects.requireNonNullElse(body, DecisionRequest.EMPTY);
         ProblemType.INVALID_PARAMETER.throwIf(
                 decision == Decision.RESEND && !Boolean.TRUE.equals(request.processAgain),
-                MessageDecisions.RESEND_WARNING + " If you want that, add \"processAgain\": true.");
-        return new Command(decision, outcomes, messages.now(), Operators.actingAs(request.operator), request.reason);
+                DecisionService.RESEND_WARNING + " If you want that, add \"processAgain\": true.");
+        return new Command(
+                decision, outcomes, messages.now(), CurrentOperator.actingAs(request.operator), request.reason);
     }
 }

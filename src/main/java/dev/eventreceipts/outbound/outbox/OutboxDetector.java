@@ -3,8 +3,8 @@ package dev.eventreceipts.outbound.outbox;
 import dev.eventreceipts.core.detection.Finding;
 import dev.eventreceipts.core.detection.IncidentDetector;
 import dev.eventreceipts.core.detection.IncidentKind;
-import dev.eventreceipts.outbound.outbox.MessageCounts.Failure;
-import dev.eventreceipts.outbound.outbox.MessageCounts.Overdue;
+import dev.eventreceipts.outbound.outbox.MessageQueries.Failure;
+import dev.eventreceipts.outbound.outbox.MessageQueries.Overdue;
 import dev.eventreceipts.support.database.DatabaseClock;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,8 +40,8 @@ class OutboxDetector implements IncidentDetector {
 
     private static final int MAX_RESULTS = 3;
 
-    private final MessageCounts counts;
-    private final MessageRoutes routes;
+    private final MessageQueries counts;
+    private final MessageRouter routes;
     private final DatabaseClock clock;
 
     /**
@@ -63,7 +63,7 @@ class OutboxDetector implements IncidentDetector {
         }
     }
 
-    OutboxDetector(MessageCounts counts, MessageRoutes routes, DatabaseClock clock) {
+    OutboxDetector(MessageQueries counts, MessageRouter routes, DatabaseClock clock) {
         this.counts = counts;
         this.routes = routes;
         this.clock = clock;

@@ -32,7 +32,7 @@ import org.slf4j.event.Level;
 import org.springframework.util.StringUtils;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A recorded event on its way to a target. This entity only reads; {@link MessageUpdates} changes its table. */
+/** A recorded event on its way to a target. This entity only reads; {@link MessageUpdater} changes its table. */
 @Entity
 @Immutable
 @Table(name = "event_receipts_outbox")

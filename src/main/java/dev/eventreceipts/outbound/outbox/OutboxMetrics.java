@@ -13,10 +13,10 @@ import org.springframework.stereotype.Component;
 @Component
 class OutboxMetrics {
 
-    private final TargetReports reports;
+    private final TargetStatusService reports;
     private final MultiGauge unfinished;
 
-    OutboxMetrics(TargetReports reports, MeterRegistry registry) {
+    OutboxMetrics(TargetStatusService reports, MeterRegistry registry) {
         this.reports = reports;
         this.unfinished = MultiGauge.builder("event_receipts.outbox.messages")
                 .description("Messages that are not finished")

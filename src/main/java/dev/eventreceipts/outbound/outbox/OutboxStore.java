@@ -1,7 +1,7 @@
 package dev.eventreceipts.outbound.outbox;
 
 import dev.eventreceipts.core.contract.ConsumerContract;
-import dev.eventreceipts.outbound.outbox.OutboxMessages.Measured;
+import dev.eventreceipts.outbound.outbox.MessageRepository.Measured;
 import dev.eventreceipts.outbound.outbox.Poller.Kind;
 import dev.eventreceipts.outbound.outbox.Poller.Range;
 import dev.eventreceipts.support.database.Database;
@@ -52,9 +52,9 @@ public class OutboxStore {
 
     private final Database database;
     private final JdbcTemplate jdbc;
-    private final OutboxMessages messages;
-    private final MessageUpdates updates;
-    private final MessageRoutes routes;
+    private final MessageRepository messages;
+    private final MessageUpdater updates;
+    private final MessageRouter routes;
     private final Sequencer sequencer;
     private final Poller poller;
     private final MeterRegistry registry;
@@ -81,9 +81,9 @@ public class OutboxStore {
     OutboxStore(
             Database database,
             JdbcTemplate jdbc,
-            OutboxMessages messages,
-            MessageUpdates updates,
-            MessageRoutes routes,
+            MessageRepository messages,
+            MessageUpdater updates,
+            MessageRouter routes,
             Sequencer sequencer,
             Poller poller,
             MeterRegistry registry) {
@@ -220,7 +220,7 @@ public class OutboxStore {
      *
      * @throws IllegalStateException if a message has been leased again, or an operator has decided about it
      */
-    public void confirm(Batch batch, Attempt success, Instant startedAt) {
+    public void confirm(MessageBatch batch, Attempt success, Instant startedAt) {
         database.joinAsWriter();
         if (!updates.confirm(batch.finish(success, startedAt, null))) {
             throw new IllegalStateException(

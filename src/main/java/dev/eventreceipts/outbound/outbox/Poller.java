@@ -50,11 +50,11 @@ class Poller {
                 end as first_due
             from unnest(cast(? as varchar array), cast(? as varchar array), cast(? as varchar array),
                 cast(? as timestamp with time zone array)) r (kind, target, consumer, bound)""".formatted(
-                    FIRST_PENDING.formatted(false, MessageUpdates.HAS_ITS_TURN),
-                    FIRST_PENDING.formatted(true, MessageUpdates.HAS_ITS_TURN));
+                    FIRST_PENDING.formatted(false, MessageUpdater.HAS_ITS_TURN),
+                    FIRST_PENDING.formatted(true, MessageUpdater.HAS_ITS_TURN));
 
     private final JdbcTemplate jdbc;
-    private final MessageRoutes routes;
+    private final MessageRouter routes;
     private final DatabaseClock clock;
 
     private final Pacer fullSearches = new Pacer(System::nanoTime);
@@ -79,7 +79,7 @@ class Poller {
         }
     }
 
-    Poller(JdbcTemplate jdbc, MessageRoutes routes, DatabaseClock clock) {
+    Poller(JdbcTemplate jdbc, MessageRouter routes, DatabaseClock clock) {
         this.jdbc = jdbc;
         this.routes = routes;
         this.clock = clock;

@@ -21,7 +21,7 @@ public interface Sender {
      * Makes one attempt, and returns shortly after the target's timeout at the latest. It may throw an exception only
      * if the target has not processed the messages.
      */
-    Attempt send(Batch batch) throws InterruptedException, ExecutionException;
+    Attempt send(MessageBatch batch) throws InterruptedException, ExecutionException;
 
     /** Where the messages go, for operators: a method, a URL or a topic. It must not reveal a secret. */
     String destination();

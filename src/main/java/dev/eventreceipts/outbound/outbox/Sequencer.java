@@ -79,7 +79,7 @@ class Sequencer {
 
     private final Database database;
     private final JdbcTemplate jdbc;
-    private final MessageUpdates updates;
+    private final MessageUpdater updates;
 
     private final Set<String> consumersWithOrderedMessages = ConcurrentHashMap.newKeySet();
 
@@ -109,7 +109,7 @@ class Sequencer {
      */
     private record Candidate(UUID key, List<UUID> waiting, List<UUID> confirmed) {}
 
-    Sequencer(Database database, JdbcTemplate jdbc, MessageUpdates updates) {
+    Sequencer(Database database, JdbcTemplate jdbc, MessageUpdater updates) {
         this.database = database;
         this.jdbc = jdbc;
         this.updates = updates;

@@ -1,7 +1,7 @@
 package dev.eventreceipts.outbound.outbox;
 
 import dev.eventreceipts.support.host.BackgroundThread;
-import dev.eventreceipts.support.host.VitalThreads;
+import dev.eventreceipts.support.host.VitalThreadMonitor;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -14,10 +14,10 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.transaction.TransactionException;
 
 /**
- * Sends the messages of one target. Its thread works in rounds: {@link Leases} stores the results of the attempts that
- * have ended, and leases as many messages as the {@link CircuitBreaker} allows; then the free {@link Slots} are
- * started. A round begins when a slot has become free, or when {@link Outbox} has learnt of due messages. A worker with
- * nothing to do makes no statements.
+ * Sends the messages of one target. Its thread works in rounds: {@link LeaseManager} stores the results of the attempts
+ * that have ended, and leases as many messages as the {@link CircuitBreaker} allows; then the free {@link SenderPool}
+ * are started. A round begins when a slot has become free, or when {@link Outbox} has learnt of due messages. A worker
+ * with nothing to do makes no statements.
  *
  * <p>A worker cannot be restarted. When a paused application resumes, {@link Outbox} creates a new one.
  */
@@ -33,9 +33,9 @@ final class TargetWorker {
     private final OutboxStore store;
     private final CircuitBreaker breaker;
     private final LeasedMessages messages = new LeasedMessages(STEADY_CLOCK);
-    private final Leases leases;
-    private final Slots slots;
-    private final Rounds rounds = new Rounds(STEADY_CLOCK);
+    private final LeaseManager leases;
+    private final SenderPool slots;
+    private final RoundScheduler rounds = new RoundScheduler(STEADY_CLOCK);
     private final Thread thread;
 
     // Other threads signal the worker through these fields.
@@ -52,18 +52,18 @@ final class TargetWorker {
             OutboxStore store,
             ApplicationEventPublisher publisher,
             ObservationRegistry observations,
-            AttemptTimers timers) {
+            AttemptMetrics timers) {
         this.target = target;
         this.sender = sender;
         this.store = store;
         this.breaker = new CircuitBreaker(target.name(), target.concurrency(), STEADY_CLOCK);
-        this.leases = new Leases(target, store, messages, breaker, publisher, STEADY_CLOCK);
-        this.slots = new Slots(target, sender, messages, breaker, publisher, observations, timers);
+        this.leases = new LeaseManager(target, store, messages, breaker, publisher, STEADY_CLOCK);
+        this.slots = new SenderPool(target, sender, messages, breaker, publisher, observations, timers);
         this.thread = new BackgroundThread(this::run, "outbox-" + target.name());
         thread.setDaemon(true);
     }
 
-    void start(VitalThreads vitalThreads) {
+    void start(VitalThreadMonitor vitalThreads) {
         vitalThreads.watch(thread);
         thread.start();
     }

@@ -6,7 +6,7 @@
  *
  * <ol>
  *   <li>The transaction that records a receipt also inserts a {@code pending} message, if the contract names a target.
- *       {@link MessagesOfReceipts} supplies that part of it.
+ *       {@link OutboxMessageTable} supplies that part of it.
  *   <li>{@link Outbox} runs a {@link TargetWorker} for each target, and wakes it up after that commit. Once a second,
  *       the {@link Poller} finds the targets with other work, such as retries and the messages of other instances.
  *   <li>The worker asks its {@link CircuitBreaker} how many messages the target may get. New messages go before
@@ -27,22 +27,22 @@
  *
  * <p>For a handler, which is a listener or an {@code EventHandler}, the last step differs: {@code HandlerSender}
  * confirms the message in the handler's own transaction, so that the handler's changes happen exactly once. Several
- * messages may share that transaction as a {@link Batch}. If an instance is killed between the lease and the result,
- * the lease expires, and any worker of that target stores that the attempt was lost.
+ * messages may share that transaction as a {@link MessageBatch}. If an instance is killed between the lease and the
+ * result, the lease expires, and any worker of that target stores that the attempt was lost.
  *
  * <h2>Around that</h2>
  *
  * <ul>
  *   <li>{@link Sequencer}: a message with an ordering key is inserted as {@code waiting}, and becomes pending when it
  *       is next.
- *   <li>{@link MessageDecisions}: an operator retries, resends, confirms or dismisses messages.
- *   <li>{@link MessageRoutes}: messages follow their consumer when its contract names another target.
+ *   <li>{@link DecisionService}: an operator retries, resends, confirms or dismisses messages.
+ *   <li>{@link MessageRouter}: messages follow their consumer when its contract names another target.
  *   <li>{@link MessageRetention}: unfinished messages keep their events from expiring.
- *   <li>{@link MessageSearch}, {@link TargetReports}, {@link OutboxDetector} and {@link OutboxMetrics} only read.
+ *   <li>{@link MessageSearch}, {@link TargetStatusService}, {@link OutboxDetector} and {@link OutboxMetrics} only read.
  * </ul>
  *
  * <p>This package owns the tables {@code event_receipts_outbox} and {@code event_receipts_sequencer}. Every update of a
- * message is in {@link MessageUpdates}.
+ * message is in {@link MessageUpdater}.
  */
 @NullMarked
 package dev.eventreceipts.outbound.outbox;

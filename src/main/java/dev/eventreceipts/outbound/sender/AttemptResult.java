@@ -6,9 +6,9 @@ import dev.eventreceipts.outbound.outbox.Attempt.Outcome;
 import java.time.Duration;
 
 /**
- * The ways in which the senders' attempts can end, apart from an HTTP response ({@link HttpResponses}). The description
- * is stored as the message's {@code result}, and operators see failed messages grouped by it. So it never has details
- * of one event: those belong in {@link Attempt#answer}.
+ * The ways in which the senders' attempts can end, apart from an HTTP response ({@link HttpResponseClassifier}). The
+ * description is stored as the message's {@code result}, and operators see failed messages grouped by it. So it never
+ * has details of one event: those belong in {@link Attempt#answer}.
  */
 enum AttemptResult {
     // for URLs and topics

@@ -2,7 +2,7 @@ package dev.eventreceipts.outbound.sender;
 
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.producer.Provider;
-import dev.eventreceipts.core.producer.ProviderSecrets;
+import dev.eventreceipts.core.producer.ProviderSecretResolver;
 import dev.eventreceipts.core.provider.OutgoingWebhook;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.provider.StoredRequest;
@@ -23,10 +23,10 @@ final class Forwarder {
                     + " or in a batch that was split. A retry cannot help. Process the event by hand, and dismiss the message.";
 
     private final Provider provider;
-    private final ProviderSecrets providerSecrets;
+    private final ProviderSecretResolver providerSecrets;
     private final Clock clock;
 
-    Forwarder(Provider provider, ProviderSecrets providerSecrets, Clock clock) {
+    Forwarder(Provider provider, ProviderSecretResolver providerSecrets, Clock clock) {
         this.provider = provider;
         this.providerSecrets = providerSecrets;
         this.clock = clock;

@@ -12,7 +12,7 @@ import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.outbound.outbox.Attempt;
-import dev.eventreceipts.outbound.outbox.Batch;
+import dev.eventreceipts.outbound.outbox.MessageBatch;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.OutboxStore;
 import dev.eventreceipts.outbound.outbox.Sender;
@@ -75,7 +75,7 @@ final class HandlerSender implements Sender {
     private final TargetSettings target;
     private final Handler handler;
     private final ContractRegistry contracts;
-    private final HandlerTransactions transactions;
+    private final HandlerTransactionFactory transactions;
     private final TransactionDefinition definition;
     private final OutboxStore store;
     private final @Nullable EventInterceptor interceptor;
@@ -88,7 +88,7 @@ final class HandlerSender implements Sender {
             TargetSettings target,
             Handler handler,
             ContractRegistry contracts,
-            HandlerTransactions transactions,
+            HandlerTransactionFactory transactions,
             OutboxStore store,
             @Nullable EventInterceptor interceptor) {
         Handler.Limits limits = handler.limits();
@@ -131,7 +131,7 @@ final class HandlerSender implements Sender {
     }
 
     @Override
-    public Attempt send(Batch batch) throws InterruptedException, ExecutionException {
+    public Attempt send(MessageBatch batch) throws InterruptedException, ExecutionException {
         if (hanging.holdsBack(batch)) {
             return AttemptResult.HANDLER_TIMED_OUT
                     .toAttempt(target.timeout())
@@ -182,7 +182,7 @@ final class HandlerSender implements Sender {
 
     private Handler.Input toInput(OutboxMessage message, Contracts active) {
         // A listener adapts the fields itself, when it binds its record.
-        ValidEvent event = handler instanceof EventHandlers.Bean
+        ValidEvent event = handler instanceof EventHandlerRegistry.Bean
                 ? target.eventOf(message, active)
                 : message.receipt().event().toCloudEvent();
         return new Handler.Input(toReceipt(message), event);
@@ -192,7 +192,7 @@ final class HandlerSender implements Sender {
         return result.toAttempt(exceptions.summarize(failure)).withAnswer(exceptions.format(failure));
     }
 
-    private Attempt logPermanentFailure(Attempt attempt, Batch batch, Throwable cause) {
+    private Attempt logPermanentFailure(Attempt attempt, MessageBatch batch, Throwable cause) {
         if (!batch.isShared()) {
             log.error(
                     "{} cannot process {}. It has failed, and stays so until you retry or dismiss it: {}",
@@ -208,7 +208,7 @@ final class HandlerSender implements Sender {
     }
 
     /** @param first the event for the interceptor. If there is an interceptor, a batch has no other */
-    private Attempt runWithTimeout(Batch batch, Handler.Input first, Handler.Call call)
+    private Attempt runWithTimeout(MessageBatch batch, Handler.Input first, Handler.Call call)
             throws InterruptedException, ExecutionException {
         HandlerTransaction transaction = transactions.newTransaction(definition);
         Future<?> result = start(transaction, batch, first, call);
@@ -227,7 +227,8 @@ final class HandlerSender implements Sender {
     }
 
     /** Starts the handler's thread. From the outside in, it runs the span, the interceptor and the transaction. */
-    private Future<?> start(HandlerTransaction transaction, Batch batch, Handler.Input first, Handler.Call call) {
+    private Future<?> start(
+            HandlerTransaction transaction, MessageBatch batch, Handler.Input first, Handler.Call call) {
         Instant startedAt = Instant.now();
         Runnable handling = () -> {
             store.limitIdleTime(target.timeout());
@@ -239,7 +240,7 @@ final class HandlerSender implements Sender {
         return transaction.startThread(() -> batch.run(intercepted));
     }
 
-    private Attempt abort(HandlerTransaction transaction, Batch batch) {
+    private Attempt abort(HandlerTransaction transaction, MessageBatch batch) {
         Throwable location = new TimeoutException("The handler was here at its timeout");
         location.setStackTrace(transaction.stackTrace());
         transaction.abort();
@@ -257,7 +258,7 @@ final class HandlerSender implements Sender {
     }
 
     /** Only the transaction decides about the result, whatever the interceptor does with its exception. */
-    private void intercept(Batch batch, Handler.Input input, Runnable transaction) {
+    private void intercept(MessageBatch batch, Handler.Input input, Runnable transaction) {
         if (interceptor == null) {
             transaction.run();
             return;
@@ -318,7 +319,7 @@ final class HandlerSender implements Sender {
         return AttemptResult.HANDLER_LOST.toAttempt();
     }
 
-    private void logFailureAfterCommit(Batch batch, ExecutionException failure) {
+    private void logFailureAfterCommit(MessageBatch batch, ExecutionException failure) {
         log.error(
                 "The handler {} has committed {}, but its work after the commit has failed, and is not retried",
                 target,
@@ -326,17 +327,17 @@ final class HandlerSender implements Sender {
                 failure.getCause());
     }
 
-    private void logTimeoutAfterCommit(Batch batch, Throwable location) {
+    private void logTimeoutAfterCommit(MessageBatch batch, Throwable location) {
         log.error(
                 "The handler {} has committed {}, but its work after the commit has timed out, and is not"
                         + " retried. Move that work to a separate listener, or raise {}",
                 target,
                 batch.describe(),
-                HandlerTransactions.describeTimeout(handler),
+                HandlerTransactionFactory.describeTimeout(handler),
                 location);
     }
 
-    private void logTimeout(Batch batch, @Nullable OutboxMessage cause, Throwable location) {
+    private void logTimeout(MessageBatch batch, @Nullable OutboxMessage cause, Throwable location) {
         Level level = cause == null ? Level.WARN : cause.failureLevel();
         String events = cause == null ? batch.describe() : cause.describeEvent();
         log.atLevel(level)
@@ -345,7 +346,7 @@ final class HandlerSender implements Sender {
                                 + " handler's own calls a timeout, or raise {}",
                         target,
                         events,
-                        HandlerTransactions.describeTimeout(handler),
+                        HandlerTransactionFactory.describeTimeout(handler),
                         location);
     }
 

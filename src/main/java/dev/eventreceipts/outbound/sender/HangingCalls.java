@@ -1,6 +1,6 @@
 package dev.eventreceipts.outbound.sender;
 
-import dev.eventreceipts.outbound.outbox.Batch;
+import dev.eventreceipts.outbound.outbox.MessageBatch;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import java.util.Queue;
 import java.util.UUID;
@@ -18,7 +18,7 @@ final class HangingCalls {
     private record Call(
             HandlerTransaction transaction, @Nullable UUID message) {
 
-        boolean holdsBack(Batch batch) {
+        boolean holdsBack(MessageBatch batch) {
             return batch.items().stream().anyMatch(item -> item.message().id().equals(message));
         }
     }
@@ -33,7 +33,7 @@ final class HangingCalls {
     }
 
     /** Whether an earlier call hangs on one of the batch's messages. */
-    boolean holdsBack(Batch batch) {
+    boolean holdsBack(MessageBatch batch) {
         return calls.stream().anyMatch(call -> call.holdsBack(batch));
     }
 

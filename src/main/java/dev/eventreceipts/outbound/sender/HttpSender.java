@@ -11,7 +11,7 @@ import dev.eventreceipts.core.provider.StandardWebhooks;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.trace.EventSpan;
 import dev.eventreceipts.outbound.outbox.Attempt;
-import dev.eventreceipts.outbound.outbox.Batch;
+import dev.eventreceipts.outbound.outbox.MessageBatch;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.Sender;
 import dev.eventreceipts.outbound.sender.TargetProperties.Body;
@@ -84,7 +84,7 @@ final class HttpSender implements Sender {
 
     private final TargetSettings target;
     private final @Nullable Forwarder forwarder;
-    private final TenantBreakers tenants;
+    private final TenantCircuitBreakers tenants;
     private final ContractRegistry contracts;
     private final JsonMapper json;
     private final Clock clock;
@@ -115,7 +115,7 @@ final class HttpSender implements Sender {
             Clock clock) {
         this.target = target;
         this.forwarder = forwarder;
-        this.tenants = new TenantBreakers(target.timeout(), clock);
+        this.tenants = new TenantCircuitBreakers(target.timeout(), clock);
         this.contracts = contracts;
         this.json = json.rebuild()
                 .addMixIn(ReceiptView.class, WithoutChangingMembers.class)
@@ -171,7 +171,7 @@ final class HttpSender implements Sender {
     }
 
     @Override
-    public Attempt send(Batch batch) {
+    public Attempt send(MessageBatch batch) {
         OutboxMessage message = batch.single().message();
         EventSpan span = batch.single().span();
         if (forwarder == null) {
@@ -296,9 +296,9 @@ final class HttpSender implements Sender {
 
     private Attempt toAttempt(HttpResponse response) {
         var retryAfter = response.getFirstHeader(HttpHeaders.RETRY_AFTER);
-        Attempt attempt = HttpResponses.toAttempt(
+        Attempt attempt = HttpResponseClassifier.toAttempt(
                 response.getCode(), retryAfter == null ? null : retryAfter.getValue(), clock.instant());
-        return forwarder == null ? attempt : HttpResponses.retryRejectedSignature(attempt);
+        return forwarder == null ? attempt : HttpResponseClassifier.retryRejectedSignature(attempt);
     }
 
     private Delivery toDelivery(OutboxMessage message) {

@@ -7,7 +7,7 @@ import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.provider.StandardWebhooks;
-import dev.eventreceipts.core.revision.ForwardContracts;
+import dev.eventreceipts.core.revision.ForwardContractSource;
 import dev.eventreceipts.core.revision.TargetNames;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.Target;
@@ -74,7 +74,7 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
         Map<String, TargetSettings> all = new LinkedHashMap<>(targets);
         urls.forEach((producer, url) -> {
             String key = "event-receipts.producers." + producer + ".forward-to";
-            String name = ForwardContracts.idOf(producer);
+            String name = ForwardContractSource.idOf(producer);
             TargetSettings entry = targets.getOrDefault(name, TargetSettings.withDefaults(name, null));
             if (!entry.lacksDestination()) {
                 throw new InvalidSetupException(

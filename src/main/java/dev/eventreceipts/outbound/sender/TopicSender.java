@@ -6,7 +6,7 @@ import dev.eventreceipts.core.producer.ProducerProperties.Topic;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.trace.EventSpan;
 import dev.eventreceipts.outbound.outbox.Attempt;
-import dev.eventreceipts.outbound.outbox.Batch;
+import dev.eventreceipts.outbound.outbox.MessageBatch;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.Sender;
 import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;
@@ -66,7 +66,7 @@ final class TopicSender implements Sender {
     }
 
     @Override
-    public Attempt send(Batch batch) throws InterruptedException {
+    public Attempt send(MessageBatch batch) throws InterruptedException {
         OutboxMessage message = batch.single().message();
         EventSpan span = batch.single().span();
         ValidEvent event = target.eventOf(message, contracts.current());

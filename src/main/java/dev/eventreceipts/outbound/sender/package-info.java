@@ -1,6 +1,6 @@
 /**
- * The targets to which the outbox sends messages. {@link TargetProperties} describes them, and {@link Senders} creates
- * a {@link dev.eventreceipts.outbound.outbox.Sender} for each of them:
+ * The targets to which the outbox sends messages. {@link TargetProperties} describes them, and {@link SenderRegistry}
+ * creates a {@link dev.eventreceipts.outbound.outbox.Sender} for each of them:
  *
  * <ul>
  *   <li>{@link HttpSender} posts to a URL. For {@code forward-to}, a {@link Forwarder} re-signs the stored request.
@@ -9,8 +9,8 @@
  *       confirms the message in the {@link HandlerTransaction}, so that the handler's changes happen exactly once.
  * </ul>
  *
- * <p>A sender makes one attempt and reports how it ended: see {@link AttemptResult} and {@link HttpResponses}. The
- * outbox decides whether and when the message is retried.
+ * <p>A sender makes one attempt and reports how it ended: see {@link AttemptResult} and {@link HttpResponseClassifier}.
+ * The outbox decides whether and when the message is retried.
  */
 @NullMarked
 package dev.eventreceipts.outbound.sender;

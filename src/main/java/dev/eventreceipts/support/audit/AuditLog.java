@@ -30,7 +30,7 @@ public interface AuditLog extends Repository<AuditEntry, UUID>, JpaSpecification
 
     /**
      * Like {@link #add}, for the start of a job: the entry gets the job's id, so that the job's steps can add
-     * {@link AuditedItems} to it.
+     * {@link AuditItemTable} to it.
      */
     @Transactional
     @Modifying

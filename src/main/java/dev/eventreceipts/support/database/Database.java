@@ -61,7 +61,7 @@ public class Database implements AutoCloseable {
         Assert.state(
                 product.equals("PostgreSQL") || product.equals("H2"),
                 "Event Receipts needs PostgreSQL or H2, not " + product);
-        Migrations.run(
+        SchemaMigrator.run(
                 dataSource, product.toLowerCase(Locale.ROOT), host.context().getEnvironment());
 
         JdbcTemplate jdbc = new JdbcTemplate(dataSource);

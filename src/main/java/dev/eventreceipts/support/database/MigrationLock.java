@@ -29,7 +29,7 @@ final class MigrationLock {
     private MigrationLock() {}
 
     static long key(String schema) {
-        return FIRST_KEY + (Database.quote(schema) + "." + Database.quote(Migrations.HISTORY)).hashCode();
+        return FIRST_KEY + (Database.quote(schema) + "." + Database.quote(SchemaMigrator.HISTORY)).hashCode();
     }
 
     /**

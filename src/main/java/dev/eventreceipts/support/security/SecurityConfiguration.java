@@ -70,7 +70,7 @@ class SecurityConfiguration {
     /** The console has a login page, and a CSRF token in each form. A session begins only with a login. */
     @Bean
     @Order(1)
-    SecurityFilterChain pages(HttpSecurity http, Sessions sessions) {
+    SecurityFilterChain pages(HttpSecurity http, SessionFilter sessions) {
         CookieRequestCache pageBeforeLogin = new CookieRequestCache();
         pageBeforeLogin.setRequestMatcher(request -> request.getMethod().equals("GET"));
         SavedRequestAwareAuthenticationSuccessHandler backToPage = new SavedRequestAwareAuthenticationSuccessHandler();
@@ -133,9 +133,7 @@ class SecurityConfiguration {
                                 new AuthorizationDecision(AccessRules.allow(context.getRequest(), operator, open))));
     }
 
-    /**
-     * Answers the 429 of {@link OperatorPasswords}, which is thrown in a filter, where no controller advice applies.
-     */
+    /** Answers the 429 of {@link PasswordVerifier}, which is thrown in a filter, where no controller advice applies. */
     private static void answerProblems(ServletRequest request, ServletResponse out, FilterChain chain)
             throws IOException, ServletException {
         try {

@@ -91,7 +91,7 @@ final class SingleSignOn {
     private final LogLimit logLimit = new LogLimit();
     private final OidcProperties settings;
     private final String baseUrl;
-    private final IdentityTokens tokens;
+    private final JwtVerifier tokens;
     private final RestClient provider = createClient();
     private volatile @Nullable ClientRegistration registration;
 
@@ -100,7 +100,7 @@ final class SingleSignOn {
         this.baseUrl = requireNonNullElse(settings.baseUrl(), "{baseUrl}").replaceFirst("/$", "");
         // The API rejects ID tokens, which are the only tokens with a nonce: they are part of the logout URL, and
         // therefore end up in the browser's history.
-        this.tokens = new IdentityTokens(
+        this.tokens = new JwtVerifier(
                 settings.issuer(),
                 requireNonNullElse(settings.audience(), settings.clientId()),
                 claims -> claims.getClaim("nonce") == null);
@@ -123,7 +123,7 @@ final class SingleSignOn {
     void addToConsole(HttpSecurity http, AuthenticationSuccessHandler afterLogin) {
         ClientRegistrationRepository registrations = id -> id.equals(REGISTRATION) ? findRegistration() : null;
         var newLogins = new DefaultOAuth2AuthorizationRequestResolver(registrations, LOGIN);
-        var pending = new PendingLogins(request -> requireNonNull(newLogins.resolve(request, REGISTRATION)));
+        var pending = new PendingLoginRepository(request -> requireNonNull(newLogins.resolve(request, REGISTRATION)));
         var codeExchange = new RestClientAuthorizationCodeTokenResponseClient();
         codeExchange.setRestClient(provider);
         var afterLogout = new OidcClientInitiatedLogoutSuccessHandler(registrations);
@@ -204,7 +204,7 @@ final class SingleSignOn {
         if (registration == null) {
             try {
                 registration = register(requireNonNull(provider.get()
-                        .uri(IdentityTokens.configurationOf(settings.issuer()))
+                        .uri(JwtVerifier.configurationOf(settings.issuer()))
                         .retrieve()
                         .body(JSON)));
             } catch (RuntimeException e) {

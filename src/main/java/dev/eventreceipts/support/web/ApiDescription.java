@@ -77,7 +77,7 @@ class ApiDescription {
         };
     }
 
-    /** Gives every 4xx and 5xx response the problem schema that {@link ApiErrors} declares. */
+    /** Gives every 4xx and 5xx response the problem schema that {@link ApiErrorHandler} declares. */
     @Bean
     static GlobalOperationCustomizer describeProblems() {
         return (operation, method) -> {

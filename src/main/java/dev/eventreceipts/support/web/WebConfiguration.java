@@ -29,7 +29,7 @@ class WebConfiguration implements WebMvcConfigurer {
 
     @Override
     public void addInterceptors(InterceptorRegistry registry) {
-        registry.addInterceptor(new StrictParameters());
+        registry.addInterceptor(new StrictParameterInterceptor());
         // only operators' requests are limited: GET /events is one, POST /events is a delivery
         var limit = new ConcurrencyLimit(Runtime.getRuntime().maxMemory(), Duration.ofSeconds(10));
         // An administrator who has not logged in yet must not wait behind viewers.

@@ -24,7 +24,7 @@ final class Candidates {
 
     private Candidates() {}
 
-    static List<String> reasons(Outcome outcome) {
+    static List<String> reasons(RecordingResult outcome) {
         return outcome.rejections().stream()
                 .map(rejection -> rejection.violations().get(0).reason())
                 .toList();

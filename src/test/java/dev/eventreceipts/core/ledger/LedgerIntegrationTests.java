@@ -29,10 +29,10 @@ import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionDetails;
+import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.rejection.RejectionStore;
-import dev.eventreceipts.core.rejection.Rejections;
 import dev.eventreceipts.core.traffic.TrafficCounter;
-import dev.eventreceipts.operations.search.EventHistories;
+import dev.eventreceipts.operations.search.EventHistoryService;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
@@ -94,12 +94,12 @@ class LedgerIntegrationTests {
             var group =
                     IntStream.range(0, 1_900).mapToObj(n -> with(paid(id + n))).toList();
 
-            List<Outcome> outcomes =
+            List<RecordingResult> outcomes =
                     recorder(counting(dataSource), clock.instant()).recordReplay(group);
 
             assertThat(outcomes)
                     .hasSize(1_900)
-                    .extracting(Outcome::state)
+                    .extracting(RecordingResult::state)
                     .containsOnly(DeliveryState.CONTRACT_UPDATE_REQUIRED);
             assertThat(statements).hasValue(1);
         }
@@ -109,10 +109,10 @@ class LedgerIntegrationTests {
             record(paid(id));
             var group = IntStream.range(0, 50).mapToObj(n -> paid(id + n)).toList();
 
-            List<Outcome> outcomes =
+            List<RecordingResult> outcomes =
                     recorder(counting(dataSource), clock.instant()).recordDeliveries(group);
 
-            assertThat(outcomes).hasSize(50).allMatch(Outcome::hasEffect);
+            assertThat(outcomes).hasSize(50).allMatch(RecordingResult::hasEffect);
             assertThat(statements).hasValue(1);
         }
 
@@ -120,7 +120,7 @@ class LedgerIntegrationTests {
         void rejectionsKeepTheirOrderIfTheGroupIsWrittenOneByOne() {
             var group = List.of(paid(id + "\0"), rejected(id + 1, "a"), rejected(id + 2, "b"), rejected(id + 3, "c"));
 
-            List<Outcome> outcomes = ledger.record(group, Ledger.TIMEOUT);
+            List<RecordingResult> outcomes = ledger.record(group, Ledger.TIMEOUT);
 
             assertThat(outcomes.subList(1, 4).stream()
                             .map(outcome -> outcome.rejections().get(0).rejectionId())
@@ -135,13 +135,13 @@ class LedgerIntegrationTests {
         void twoWritersThatStoreAnEventInTheSameMicrosecondShareIt() {
             Instant now = clock.instant();
 
-            List<Outcome> outcomes = Stream.of("orders@1", "billing@1")
+            List<RecordingResult> outcomes = Stream.of("orders@1", "billing@1")
                     .map(consumer -> recorder(database.deliveries(), now)
                             .recordDeliveries(List.of(with(paid(id), accepted(consumer, "paid"))))
                             .get(0))
                     .toList();
 
-            assertThat(outcomes).allMatch(Outcome::hasEffect);
+            assertThat(outcomes).allMatch(RecordingResult::hasEffect);
             assertThat(receipt(outcomes.get(1)).event().eventKey())
                     .isEqualTo(receipt(outcomes.get(0)).event().eventKey());
         }
@@ -172,7 +172,9 @@ class LedgerIntegrationTests {
                 List<KnownReceipt> found = new ArrayList<>();
                 table.forEach(database.shared(), ids, found::add);
                 table.countDuplicates(
-                        database.shared(), List.of(new Decisions.DuplicateCount(ids.get(0), 1, false)), Instant.now());
+                        database.shared(),
+                        List.of(new ResultResolver.DuplicateCount(ids.get(0), 1, false)),
+                        Instant.now());
 
                 assertThat(found).hasSize(100);
                 assertThat(jdbc.sql(rowsRead).query(Long.class).single() - before)
@@ -221,13 +223,13 @@ class LedgerIntegrationTests {
         Ledger ledger;
 
         @ReceiverBean
-        Receipts receipts;
+        ReceiptRepository receipts;
 
         @ReceiverBean
-        Rejections rejections;
+        RejectionRepository rejections;
 
         @ReceiverBean
-        Events events;
+        EventRepository events;
 
         @ReceiverBean
         TransactionTemplate transactions;
@@ -239,9 +241,9 @@ class LedgerIntegrationTests {
 
         @Test
         void firstDeliveryIsRecordedAndTheNextOnesAreDuplicates() {
-            Outcome first = record(paid(id));
-            Outcome second = record(paid(id));
-            Outcome third = record(paid(id));
+            RecordingResult first = record(paid(id));
+            RecordingResult second = record(paid(id));
+            RecordingResult third = record(paid(id));
 
             assertThat(first.state()).isEqualTo(DeliveryState.EFFECT_RECORDED);
             assertThat(second.state()).isEqualTo(DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED);
@@ -259,15 +261,15 @@ class LedgerIntegrationTests {
 
         @Test
         void manySimultaneousDeliveriesOfOneEventRecordItOnce() throws InterruptedException {
-            List<Outcome> outcomes = Together.times(64, n -> record(paid(id)));
+            List<RecordingResult> outcomes = Together.times(64, n -> record(paid(id)));
 
-            assertThat(outcomes).filteredOn(Outcome::hasEffect).hasSize(1);
+            assertThat(outcomes).filteredOn(RecordingResult::hasEffect).hasSize(1);
             assertThat(receipt(outcomes.get(0)).duplicates()).isEqualTo(63);
         }
 
         @Test
         void duplicatesInOneGroupAreCountedForTheirOwnReceipts() {
-            List<Outcome> first =
+            List<RecordingResult> first =
                     IntStream.range(0, 20).mapToObj(n -> record(paid(id + n))).toList();
             Stream<Candidate.Valid> again =
                     IntStream.range(0, 20).boxed().flatMap(n -> Collections.nCopies(n, paid(id + n)).stream());
@@ -286,9 +288,9 @@ class LedgerIntegrationTests {
 
         @Test
         void ofSimultaneousContentsOneIsRecordedAndTheOthersConflict() throws InterruptedException {
-            List<Outcome> outcomes = Together.times(40, n -> record(request(id, "status-" + n)));
+            List<RecordingResult> outcomes = Together.times(40, n -> record(request(id, "status-" + n)));
 
-            assertThat(outcomes).filteredOn(Outcome::hasEffect).hasSize(1);
+            assertThat(outcomes).filteredOn(RecordingResult::hasEffect).hasSize(1);
             assertThat(outcomes)
                     .filteredOn(outcome -> reasons(outcome).equals(List.of("identity-conflict")))
                     .hasSize(39);
@@ -297,7 +299,8 @@ class LedgerIntegrationTests {
         @Test
         void eachConsumerHasItsOwnReceiptAndRejection() {
             Candidate.Valid event = paid(id);
-            Outcome outcome = record(with(event, accepted("a@1", "paid"), accepted("b@1", "paid"), rejecting("c@1")));
+            RecordingResult outcome =
+                    record(with(event, accepted("a@1", "paid"), accepted("b@1", "paid"), rejecting("c@1")));
 
             assertThat(outcome.state()).isEqualTo(DeliveryState.CONTRACT_UPDATE_REQUIRED);
             assertThat(outcome.receipts())
@@ -308,19 +311,22 @@ class LedgerIntegrationTests {
                     .containsExactly("c@1");
             assertThat(count("event")).isEqualTo(1);
 
-            Outcome again = record(with(event, accepted("a@1", "lost"), accepted("c@1", "paid"), rejecting("b@1")));
-            assertThat(again.receipts()).extracting(Outcome.Entry::duplicate).containsExactly(true, false, true);
+            RecordingResult again =
+                    record(with(event, accepted("a@1", "lost"), accepted("c@1", "paid"), rejecting("b@1")));
+            assertThat(again.receipts())
+                    .extracting(RecordingResult.Entry::duplicate)
+                    .containsExactly(true, false, true);
         }
 
         @Test
         void laterConsumersShareTheStoredEvent() {
             record(with(paid(id), accepted("a@1", "paid"), rejecting("b@1")));
 
-            Outcome delivered = record(with(paid(id), accepted("a@1", "paid"), accepted("b@1", "paid")));
-            List<Outcome> replayed =
+            RecordingResult delivered = record(with(paid(id), accepted("a@1", "paid"), accepted("b@1", "paid")));
+            List<RecordingResult> replayed =
                     transactions.execute(status -> ledger.replay(List.of(with(paid(id), accepted("c@1", "paid")))));
 
-            assertThat(List.of(delivered, replayed.get(0))).allMatch(Outcome::hasEffect);
+            assertThat(List.of(delivered, replayed.get(0))).allMatch(RecordingResult::hasEffect);
             assertThat(count("event")).isOne();
         }
 
@@ -336,14 +342,16 @@ class LedgerIntegrationTests {
                     .params(old, first.id())
                     .update();
 
-            Outcome later = record(with(paid(id), accepted("a@1", "paid"), accepted("b@1", "paid")));
+            RecordingResult later = record(with(paid(id), accepted("a@1", "paid"), accepted("b@1", "paid")));
 
-            assertThat(later.receipts()).extracting(Outcome.Entry::duplicate).containsExactly(true, false);
+            assertThat(later.receipts())
+                    .extracting(RecordingResult.Entry::duplicate)
+                    .containsExactly(true, false);
             assertThat(count("event")).isEqualTo(2);
         }
 
         @Test
-        void secondCopyOfAnEventIsShownOnceAndMakesNoConflict(@ReceiverBean EventHistories histories) {
+        void secondCopyOfAnEventIsShownOnceAndMakesNoConflict(@ReceiverBean EventHistoryService histories) {
             record(with(paid(id), accepted("a@1", "paid")));
             record(with(paid(id), accepted("b@1", "paid")));
 
@@ -357,7 +365,7 @@ class LedgerIntegrationTests {
         void unreadDifferenceIsADuplicateWithInputDiffered() {
             record(paid(id));
 
-            Outcome outcome = record(paidWithUnreadMember(id));
+            RecordingResult outcome = record(paidWithUnreadMember(id));
 
             assertThat(outcome.state()).isEqualTo(DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED);
             assertThat(receipt(outcome).inputDiffered()).isTrue();
@@ -378,7 +386,7 @@ class LedgerIntegrationTests {
 
         @Test
         void rejectedInputIsStoredOnceAndCounted() throws InterruptedException {
-            List<Outcome> outcomes = Together.times(20, n -> record(rejected(id, "paid")));
+            List<RecordingResult> outcomes = Together.times(20, n -> record(rejected(id, "paid")));
 
             assertThat(outcomes)
                     .extracting(outcome -> rejection(outcome).id())
@@ -395,7 +403,7 @@ class LedgerIntegrationTests {
         void invalidInputIsStoredWhateverBytesItHas() {
             byte[] body = {0, (byte) 0xff, 1};
             EventSummary summary = new EventSummary("a\0b", "\ud800", "type\0", null);
-            Outcome outcome = recordInvalid(
+            RecordingResult outcome = recordInvalid(
                     new Delivery("shop", List.of(new Header("ce-id", "\0\udfff")), body),
                     new ReadResult.Invalid(
                             List.of(new Violation(Reason.INVALID_ATTRIBUTE, "id", "No control characters.")), summary));
@@ -424,7 +432,7 @@ class LedgerIntegrationTests {
             jdbc.sql("alter table event_receipts_receipt add constraint rejected check (consumer <> 'bad@1')")
                     .update();
             try {
-                List<Outcome> outcomes = Together.times(
+                List<RecordingResult> outcomes = Together.times(
                         20, n -> record(n % 5 == 0 ? with(paid(id + n), accepted("bad@1", "paid")) : paid(id + n)));
 
                 for (int n = 0; n < 20; n++) {
@@ -468,10 +476,11 @@ class LedgerIntegrationTests {
                     valid.fingerprints(),
                     null);
 
-            List<Outcome> outcomes = ledger.record(List.of(paid(id + "a"), broken, paid(id + "b")), Ledger.TIMEOUT);
+            List<RecordingResult> outcomes =
+                    ledger.record(List.of(paid(id + "a"), broken, paid(id + "b")), Ledger.TIMEOUT);
 
             assertThat(outcomes)
-                    .extracting(Outcome::state)
+                    .extracting(RecordingResult::state)
                     .containsExactly(
                             DeliveryState.EFFECT_RECORDED, DeliveryState.REJECTED, DeliveryState.EFFECT_RECORDED);
             assertThat(rejection(outcomes.get(1)).reason()).isEqualTo("malformed-event");
@@ -490,8 +499,8 @@ class LedgerIntegrationTests {
             String large = "{\"status\":\"" + "x".repeat(10_000) + "\"}";
             record(with(paid(id), reading(large)));
 
-            Outcome conflict = record(request(id, "lost"));
-            Outcome duplicate = record(with(paidWithUnreadMember(id), reading(large)));
+            RecordingResult conflict = record(request(id, "lost"));
+            RecordingResult duplicate = record(with(paidWithUnreadMember(id), reading(large)));
 
             assertThat(reasons(conflict)).containsExactly("identity-conflict");
             assertThat(duplicate.receipts().get(0).receipt().projection()).isEqualTo(large);
@@ -505,11 +514,11 @@ class LedgerIntegrationTests {
         void dryRunPredictsAReplayAndWritesNothing() {
             record(paid(id));
 
-            List<Outcome> outcomes =
+            List<RecordingResult> outcomes =
                     ledger.dryRun(List.of(paid(id), request(id, "lost"), paid(id + "b"), rejected(id + "c", "paid")));
 
             assertThat(outcomes)
-                    .extracting(Outcome::state)
+                    .extracting(RecordingResult::state)
                     .containsExactly(
                             DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED,
                             DeliveryState.REJECTED,
@@ -528,11 +537,11 @@ class LedgerIntegrationTests {
                     }))
                     .isInstanceOf(IllegalStateException.class);
 
-            List<Outcome> outcomes = transactions.execute(
+            List<RecordingResult> outcomes = transactions.execute(
                     status -> ledger.replay(List.of(paid(id), paid(id + "b"), rejected(id + "c", "paid"))));
 
             assertThat(outcomes)
-                    .extracting(Outcome::state)
+                    .extracting(RecordingResult::state)
                     .containsExactly(
                             DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED,
                             DeliveryState.EFFECT_RECORDED,
@@ -541,20 +550,20 @@ class LedgerIntegrationTests {
             assertThat(outcomes.get(2).rejections().get(0).rejectionId()).isNull();
         }
 
-        Outcome recordInvalid(Delivery delivery, ReadResult.Invalid invalid) {
+        RecordingResult recordInvalid(Delivery delivery, ReadResult.Invalid invalid) {
             return ledger.record(List.of(new Candidate.Invalid(delivery, invalid)), Ledger.TIMEOUT)
                     .get(0);
         }
 
-        Outcome record(Candidate.Valid request) {
+        RecordingResult record(Candidate.Valid request) {
             return ledger.record(List.of(request), Ledger.TIMEOUT).get(0);
         }
 
-        StoredReceipt receipt(Outcome outcome) {
+        StoredReceipt receipt(RecordingResult outcome) {
             return receipts.findById(outcome.receipts().get(0).receipt().id()).orElseThrow();
         }
 
-        Rejection rejection(Outcome outcome) {
+        Rejection rejection(RecordingResult outcome) {
             UUID id = Objects.requireNonNull(outcome.rejections().get(0).rejectionId());
             return rejections.findById(id).orElseThrow();
         }

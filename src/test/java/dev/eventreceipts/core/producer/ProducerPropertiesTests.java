@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.eventreceipts.autoconfigure.Settings;
+import dev.eventreceipts.autoconfigure.SettingsBinder;
 import dev.eventreceipts.core.producer.ProducerProperties.Entry;
 import dev.eventreceipts.core.producer.ProducerProperties.Topic;
 import java.util.List;
@@ -76,7 +76,7 @@ class ProducerPropertiesTests {
         ConfigurationPropertySources.attach(environment);
 
         Map<String, Entry> producers =
-                new Settings(environment).get(ProducerProperties.class).producers();
+                new SettingsBinder(environment).get(ProducerProperties.class).producers();
 
         assertThat(producers.get("meta").secrets()).containsExactly("k,8HqZ3vLm0w");
         assertThat(producers.get("meta").verifyToken()).isEqualTo("chosen");
@@ -114,7 +114,7 @@ class ProducerPropertiesTests {
     @ParameterizedTest
     @ValueSource(strings = {"*", "urn:shop:,*", "urn:"})
     void wildcardOrPrefixIncludesNoSourceOfAProviderOrOfTheReceiver(String sources) {
-        Producers producers = TestProducers.of(
+        ProducerRegistry producers = TestProducers.of(
                 "shop.tokens=" + TOKEN,
                 "shop.sources=" + sources,
                 "stripe.secrets=made-up-secret",
@@ -129,7 +129,7 @@ class ProducerPropertiesTests {
 
     @Test
     void wildcardIncludesNoSourceThatAnotherProducerLists() {
-        Producers producers = TestProducers.of(
+        ProducerRegistry producers = TestProducers.of(
                 "shop.tokens=" + TOKEN, "shop.sources=*", "till.tokens=" + "1".repeat(64), "till.sources=urn:till:");
 
         assertThat(producers.maySend("shop", "urn:till:1")).isFalse();

@@ -18,11 +18,11 @@ import dev.eventreceipts.core.contract.ContractYaml;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.Declaration;
-import dev.eventreceipts.core.revision.ForwardContracts;
+import dev.eventreceipts.core.revision.ForwardContractSource;
 import dev.eventreceipts.operations.retention.ManualRetention;
 import dev.eventreceipts.outbound.outbox.Sender;
 import dev.eventreceipts.outbound.outbox.Target;
-import dev.eventreceipts.outbound.outbox.TargetReports;
+import dev.eventreceipts.outbound.outbox.TargetStatusService;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -291,7 +291,9 @@ class ForwardIntegrationTests {
                 "select count(*) from event_receipts_outbox where target = 'forward-accounts' and failed_at is not null";
         await().until(() -> running.bean(JdbcTemplate.class).queryForObject(failures, Integer.class) >= 5);
 
-        assertThat(running.bean(TargetReports.class).find("forward-accounts").circuitBreakerOpen())
+        assertThat(running.bean(TargetStatusService.class)
+                        .find("forward-accounts")
+                        .circuitBreakerOpen())
                 .isFalse();
         await().until(() -> ada.get("/outbox?target=forward-accounts&outcome=retrying")
                 .text()
@@ -416,7 +418,7 @@ class ForwardIntegrationTests {
         String text = "{ reads: [], " + members + " }";
         var contract = new ContractYaml("crm.yaml", text).read(name -> fail("The contract has no schema."));
 
-        Throwable failure = catchThrowable(() -> running.bean(ForwardContracts.class)
+        Throwable failure = catchThrowable(() -> running.bean(ForwardContractSource.class)
                 .checkCompatible(new Declaration(contract, text, "crm.yaml", false)));
 
         if (fix == null) {

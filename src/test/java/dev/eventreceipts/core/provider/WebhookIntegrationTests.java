@@ -31,7 +31,7 @@ import dev.eventreceipts.core.cloudevent.CloudEventReader;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.ConsumerContract;
-import dev.eventreceipts.core.rejection.Rejections;
+import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.traffic.Traffic;
@@ -914,7 +914,7 @@ class WebhookIntegrationTests {
     }
 
     private List<ValidEvent> rejectedEvents() {
-        Delivery input = running.bean(Rejections.class)
+        Delivery input = running.bean(RejectionRepository.class)
                 .findById(UUID.fromString(ada.get("/rejections?id=" + id).at("/items/0/id")))
                 .orElseThrow()
                 .delivery();

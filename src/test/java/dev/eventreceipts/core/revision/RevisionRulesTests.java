@@ -3,8 +3,8 @@ package dev.eventreceipts.core.revision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.core.contract.ContractYaml;
-import dev.eventreceipts.core.revision.Instances.Instance;
-import dev.eventreceipts.core.revision.Instances.Metadata;
+import dev.eventreceipts.core.revision.InstanceTable.Instance;
+import dev.eventreceipts.core.revision.InstanceTable.Metadata;
 import dev.eventreceipts.core.revision.Revision.Source;
 import dev.eventreceipts.core.revision.RevisionRules.Activate;
 import dev.eventreceipts.core.revision.RevisionRules.CancelEnd;

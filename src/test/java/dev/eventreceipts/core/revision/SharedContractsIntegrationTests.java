@@ -77,7 +77,7 @@ class SharedContractsIntegrationTests {
 
         /** To the others, it now looks like a receiver that was killed or paused. */
         void fallSilent() {
-            running.cancelTasksOf("SharedRevisions");
+            running.cancelTasksOf("RevisionCoordinator");
         }
 
         @Override
@@ -105,7 +105,7 @@ class SharedContractsIntegrationTests {
 
     @Test
     void eachInstanceSeesBothWithWhatTheyDeclare() {
-        assertThat(two.running.bean(Instances.class).list())
+        assertThat(two.running.bean(InstanceTable.class).list())
                 .hasSize(2)
                 .allSatisfy(receiver ->
                         assertThat(receiver.metadata().declarations()).containsKey("both"));
@@ -332,7 +332,7 @@ class SharedContractsIntegrationTests {
                 Node next = new Node(database, contract("orders", 2))) {
             old.fallSilent();
             next.fallSilent();
-            Instances instances = old.running.bean(Instances.class);
+            InstanceTable instances = old.running.bean(InstanceTable.class);
             await().atMost(TIMEOUT).until(() -> instances.list().isEmpty());
 
             old.running.bean(ContractRegistry.class).reload();

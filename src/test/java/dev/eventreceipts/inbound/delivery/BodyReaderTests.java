@@ -2,7 +2,7 @@ package dev.eventreceipts.inbound.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.producer.Provider;
 import dev.eventreceipts.core.producer.TestProducers;
 import dev.eventreceipts.core.provider.ProviderDefinition;
@@ -116,7 +116,7 @@ class BodyReaderTests {
     @Test
     @SuppressWarnings("NullAway") // A ping does not reach the collaborators that are null.
     void unauthenticatedPingReservesNoMemoryForProcessing() throws IOException {
-        Producers producers = TestProducers.of("slack.secrets=made-up-secret");
+        ProducerRegistry producers = TestProducers.of("slack.secrets=made-up-secret");
         var authentication = new ProducerAuthentication(producers, null, null, null, clock, null, null) {
             @Override
             List<String> findSecrets(Provider provider, @Nullable String tenant) {

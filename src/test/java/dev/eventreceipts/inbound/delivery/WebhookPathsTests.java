@@ -3,9 +3,9 @@ package dev.eventreceipts.inbound.delivery;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.eventreceipts.autoconfigure.Settings;
+import dev.eventreceipts.autoconfigure.SettingsBinder;
 import dev.eventreceipts.core.producer.ProducerProperties;
-import dev.eventreceipts.core.producer.Producers;
+import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.HostProperties;
 import java.util.List;
@@ -67,7 +67,7 @@ class WebhookPathsTests {
                 .withProperty("event-receipts.producers.github.secrets", "made-up-secret")
                 .withProperty("event-receipts.producers.github.path", "/hooks/github");
         ConfigurationPropertySources.attach(environment);
-        Settings settings = new Settings(environment);
+        SettingsBinder settings = new SettingsBinder(environment);
         try (var application = new GenericApplicationContext()) {
             application.registerBean(Shop.class);
             application.registerBean(RequestMappingHandlerMapping.class);
@@ -76,7 +76,7 @@ class WebhookPathsTests {
                     () -> new SimpleUrlHandlerMapping(Map.of("/about", new ParameterizableViewController())));
             application.refresh();
             new WebhookPaths(
-                            new Producers(settings.get(ProducerProperties.class)),
+                            new ProducerRegistry(settings.get(ProducerProperties.class)),
                             settings.get(HostProperties.class),
                             new Host(application))
                     .requireNoClash(List.of("/inner/receipts"));

@@ -10,10 +10,10 @@ import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.cloudevent.CloudEventWriter;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.ledger.Ledger;
-import dev.eventreceipts.core.ledger.Receipts;
+import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.producer.ProducerProperties;
 import dev.eventreceipts.core.producer.ProducerProperties.Topic;
-import dev.eventreceipts.core.rejection.Rejections;
+import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.inbound.delivery.DeliveryService;
 import dev.eventreceipts.support.host.Host;
 import io.cloudevents.CloudEvent;
@@ -236,12 +236,12 @@ class TopicIntegrationTests {
 
         List<Delivery> inputs = running.bean(TransactionTemplate.class)
                 .execute(transaction -> List.of(
-                        running.bean(Rejections.class)
+                        running.bean(RejectionRepository.class)
                                 .findById(idOf(awaitOne("/rejections", rejected)))
                                 .orElseThrow()
                                 .delivery(),
                         CloudEventWriter.toReadableDelivery(
-                                running.bean(Receipts.class)
+                                running.bean(ReceiptRepository.class)
                                         .findById(idOf(awaitOne("/receipts", recorded)))
                                         .orElseThrow()
                                         .event()
@@ -567,7 +567,7 @@ class TopicIntegrationTests {
         try {
             send(event(id, SOURCE, 1));
             records.flush();
-            running.runTasksOf("TopicDeliveries");
+            running.runTasksOf("TopicReaderManager");
 
             await().during(Duration.ofSeconds(2))
                     .until(() -> find("/receipts", id).isEmpty());

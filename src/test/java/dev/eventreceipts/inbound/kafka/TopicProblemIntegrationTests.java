@@ -9,7 +9,7 @@ import dev.eventreceipts.OnH2;
 import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.core.revision.Instances;
+import dev.eventreceipts.core.revision.InstanceTable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -135,8 +135,8 @@ class TopicProblemIntegrationTests {
     private static void assertThatProblemIsAnIncidentAfterAMinute(String topic, String setting, String advice) {
         try (RunningReceiver receiver =
                 start(OnH2.Database.newDatabase(), "topics." + topic + ".group=absent", setting)) {
-            receiver.cancelTasksOf("TopicDeliveries");
-            TopicDeliveries topics = receiver.bean(TopicDeliveries.class);
+            receiver.cancelTasksOf("TopicReaderManager");
+            TopicReaderManager topics = receiver.bean(TopicReaderManager.class);
             topics.checkTopics(Instant.now());
             awaitHeartbeat(receiver);
             assertThat(incidents(receiver)).isEmpty();
@@ -175,8 +175,8 @@ class TopicProblemIntegrationTests {
                 OnH2.Database.newDatabase(),
                 "topics.whole.group=without-offset",
                 "spring.kafka.consumer.auto-offset-reset=none")) {
-            receiver.cancelTasksOf("TopicDeliveries");
-            TopicDeliveries topics = receiver.bean(TopicDeliveries.class);
+            receiver.cancelTasksOf("TopicReaderManager");
+            TopicReaderManager topics = receiver.bean(TopicReaderManager.class);
             AtomicLong seconds = new AtomicLong();
 
             await().atMost(PATIENCE).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
@@ -195,7 +195,7 @@ class TopicProblemIntegrationTests {
         var partition = new TopicPartition("expiring", 0);
         try (RunningReceiver receiver = start(PostgresServer.newDatabase(), "topics.expiring.group=expiring")) {
             await().atMost(PATIENCE).until(() -> committed("expiring").containsKey(partition));
-            TopicDeliveries topics = receiver.bean(TopicDeliveries.class);
+            TopicReaderManager topics = receiver.bean(TopicReaderManager.class);
             topics.stop();
             List<String> ids =
                     Stream.generate(() -> send("expiring", 0)).limit(5).toList();
@@ -326,7 +326,7 @@ class TopicProblemIntegrationTests {
         String database = PostgresServer.newDatabase();
         try (RunningReceiver receiver =
                 start(database, "topics.whole.group=first", "topics.grouped.group=first", "topics.grouped.shard=1/2")) {
-            receiver.runTasksOf("TopicDeliveries");
+            receiver.runTasksOf("TopicReaderManager");
             await().atMost(PATIENCE)
                     .until(() -> !committed("first-shard-1-of-2").isEmpty());
         }
@@ -408,14 +408,14 @@ class TopicProblemIntegrationTests {
     /** Checks the topics again and again, so that the test need not wait for the periodic check. */
     private static void awaitChecked(RunningReceiver receiver, Callable<Boolean> condition) {
         await().atMost(PATIENCE).pollInterval(Duration.ofSeconds(1)).until(() -> {
-            receiver.runTasksOf("TopicDeliveries");
+            receiver.runTasksOf("TopicReaderManager");
             return condition.call();
         });
     }
 
     /** The first heartbeat may have been on its way already, so this waits for the second. */
     private static void awaitHeartbeat(RunningReceiver receiver) {
-        Instances instances = receiver.bean(Instances.class);
+        InstanceTable instances = receiver.bean(InstanceTable.class);
         for (int i = 0; i < 2; i++) {
             Instant last = instances.list().get(0).heartbeatAt();
             await().until(() -> instances.list().get(0).heartbeatAt().isAfter(last));

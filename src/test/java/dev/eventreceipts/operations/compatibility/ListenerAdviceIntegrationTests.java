@@ -107,7 +107,7 @@ class ListenerAdviceIntegrationTests {
         var event = new ValidEvent(
                 "1", "urn:a", type, null, null, null, null, Map.of(), null, json, json.get("schemaVersion"), null);
 
-        assertThat(running.bean(Proposals.class)
+        assertThat(running.bean(ProposalService.class)
                         .describe(event, null, consumer)
                         .replace(getClass().getName() + "$", ""))
                 .isEqualTo(expected);

@@ -43,7 +43,7 @@ abstract class AbstractReplayIntegrationTests {
     JdbcTemplate jdbc;
 
     @ReceiverBean
-    Dismissals dismissals;
+    DismissalService dismissals;
 
     @ReceiverBean
     RejectionResolver resolver;

@@ -149,7 +149,7 @@ class EventReplayIntegrationTests {
         }
 
         @Test
-        void countThatHasStoppedIsALowerBound(@ReceiverBean ReplaySteps steps) {
+        void countThatHasStoppedIsALowerBound(@ReceiverBean ReplayJobKind steps) {
             String large = Receiver.data(1, "x".repeat(60_000));
             IntStream.range(0, 12).forEach(i -> deliver("e" + i, "order.late", large));
             declare("invoices", "types: [order.late]");

@@ -7,7 +7,7 @@ import dev.eventreceipts.OnH2;
 import dev.eventreceipts.OnPostgres;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.ReceiverBean;
-import dev.eventreceipts.core.rejection.Rejections;
+import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import java.util.List;
 import java.util.Map;
@@ -33,10 +33,10 @@ class RejectionResolverIntegrationTests {
     abstract static class Resolutions extends AbstractReplayIntegrationTests {
 
         @ReceiverBean
-        private DryRuns dryRuns;
+        private DryRunService dryRuns;
 
         @ReceiverBean
-        private Rejections rejections;
+        private RejectionRepository rejections;
 
         @Test
         void correctedEventResolvesItsRejectionsButNoLaterConflict() {

@@ -9,7 +9,7 @@ import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.rejection.RejectionCause;
-import dev.eventreceipts.core.rejection.UnhandledTypes;
+import dev.eventreceipts.core.rejection.UnhandledTypePolicy;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.search.RejectionFilter;
 import java.io.IOException;
@@ -112,7 +112,7 @@ class RollbackIntegrationTests {
             assertThat(incidents()).contains("No consumer subscribes to build.done");
 
             var incident = RejectionFilter.ALL.withCause("type-not-in-contract", "", "ci", "build.done", "1");
-            running.bean(Dismissals.class).dismissAll(incident, "ada", "removed on purpose");
+            running.bean(DismissalService.class).dismissAll(incident, "ada", "removed on purpose");
             running.close();
             start();
             await().atMost(PATIENCE)
@@ -142,15 +142,15 @@ class RollbackIntegrationTests {
             var second = new RejectionCause("type-not-in-contract", null, "ci", "2", "deployment.done");
 
             dismissIncident("deployment.done", "1");
-            assertThat(running.bean(UnhandledTypes.class).contains(second)).isFalse();
+            assertThat(running.bean(UnhandledTypePolicy.class).contains(second)).isFalse();
 
             dismissIncident("deployment.done", "2");
-            assertThat(running.bean(UnhandledTypes.class).contains(second)).isTrue();
+            assertThat(running.bean(UnhandledTypePolicy.class).contains(second)).isTrue();
         }
 
         private void dismissIncident(String type, String version) {
             var incident = RejectionFilter.ALL.withCause("type-not-in-contract", "", "ci", type, version);
-            assertThat(running.bean(Dismissals.class)
+            assertThat(running.bean(DismissalService.class)
                             .dismissAll(incident, "ada", "on purpose")
                             .done())
                     .isOne();

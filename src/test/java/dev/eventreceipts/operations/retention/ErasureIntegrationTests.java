@@ -60,7 +60,7 @@ class ErasureIntegrationTests {
                 "--event-receipts.producers.other.sources=urn:other",
                 "--event-receipts.producers.other.tokens=" + Fingerprint.sha256("other".getBytes(UTF_8)))) {
             running.client().as("Bearer other").post("/events", BATCH, batch);
-            Erasures erasures = running.bean(Erasures.class);
+            ErasureService erasures = running.bean(ErasureService.class);
             UUID job = erasures.start(Erasure.Scope.bySubject("eve"), "ada", "a request");
             await().until(() -> erasures.find(job).orElseThrow().counts().rejections() == 1);
 
@@ -353,7 +353,7 @@ class ErasureIntegrationTests {
                 send(Receiver.newId(), "filed", "new", stripe("somebody else"));
                 send(Receiver.newId(), "unknown", "rejected", stripe(name));
             }
-            Erasures erasures = running.bean(Erasures.class);
+            ErasureService erasures = running.bean(ErasureService.class);
             Object times = ReflectionTestUtils.getField(erasures, "searchInPreview");
             var noTime = Map.of(Eraser.Table.EVENTS, Duration.ZERO, Eraser.Table.REJECTIONS, Duration.ZERO);
             ReflectionTestUtils.setField(erasures, "searchInPreview", noTime);
@@ -368,7 +368,7 @@ class ErasureIntegrationTests {
                         .contains("at least 1 lose their data", "at least 30 are deleted");
             } finally {
                 ReflectionTestUtils.setField(erasures, "searchInPreview", times);
-                awaitEnd(Erasures.path(erasures.start(Erasure.Scope.byText(name), "ada", "clean up")));
+                awaitEnd(ErasureService.path(erasures.start(Erasure.Scope.byText(name), "ada", "clean up")));
             }
         }
 

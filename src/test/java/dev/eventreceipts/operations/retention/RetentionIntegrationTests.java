@@ -9,7 +9,7 @@ import dev.eventreceipts.Receiver;
 import dev.eventreceipts.ReceiverBean;
 import dev.eventreceipts.core.ledger.LedgerRetention;
 import dev.eventreceipts.core.rejection.RejectionRetention;
-import dev.eventreceipts.operations.replay.Dismissals;
+import dev.eventreceipts.operations.replay.DismissalService;
 import dev.eventreceipts.operations.retention.Retention.Result;
 import dev.eventreceipts.operations.search.RejectionFilter;
 import dev.eventreceipts.outbound.outbox.MessageRetention;
@@ -188,7 +188,7 @@ class RetentionIntegrationTests {
         }
 
         @Test
-        void itemsOfABulkDecisionExpireWithTheAuditLog(@ReceiverBean Dismissals dismissals) {
+        void itemsOfABulkDecisionExpireWithTheAuditLog(@ReceiverBean DismissalService dismissals) {
             String id = Receiver.newId();
             receiver.binary(id, Receiver.data(3, "paid"));
             dismissals.dismissAll(RejectionFilter.ALL.withId(id), "ada", "a test");
@@ -472,7 +472,7 @@ class RetentionIntegrationTests {
                 30 | update event_receipts_audit_item set at = %s
                 30 | update event_receipts_job set ended_at = %s
                 20 | insert into event_receipts_tombstone (id, erased_at) select id, %s from event_receipts_receipt""")
-        void lagCoversEverythingThatExpires(int days, String backdate, @ReceiverBean Dismissals dismissals) {
+        void lagCoversEverythingThatExpires(int days, String backdate, @ReceiverBean DismissalService dismissals) {
             String id = Receiver.newId();
             receiver.binary(id, Receiver.data(3, "paid"));
             dismissals.dismissAll(RejectionFilter.ALL.withId(id), "ada", "a test");

@@ -9,7 +9,7 @@ import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.revision.ContractRegistry;
-import dev.eventreceipts.operations.replay.Dismissals;
+import dev.eventreceipts.operations.replay.DismissalService;
 import dev.eventreceipts.operations.retention.ManualRetention;
 import dev.eventreceipts.operations.retention.RetentionLimits;
 import java.io.IOException;
@@ -203,7 +203,7 @@ class UnhandledTypesIntegrationTests {
             send("dismissed", "ended", 10);
             String undecided = send("undecided", "ended", 10).at("/rejection");
 
-            running.bean(Dismissals.class).dismissAll(ofType("ended").withId("dismissed"), "ada", "on purpose");
+            running.bean(DismissalService.class).dismissAll(ofType("ended").withId("dismissed"), "ada", "on purpose");
             send("undecided", "ended", 10);
             String later = send("ended", 10).at("/rejection");
             runRetentionInDays(8);
@@ -222,7 +222,7 @@ class UnhandledTypesIntegrationTests {
             assertThat(ada.post(single + "/dismiss", JSON, "{\"reason\":\"old\"}")
                             .status())
                     .isEqualTo(200);
-            running.bean(Dismissals.class).dismissAll(ofType("bulk"), "ada", "old");
+            running.bean(DismissalService.class).dismissAll(ofType("bulk"), "ada", "old");
             send("single", 10);
             send("bulk", 10);
 

@@ -323,7 +323,7 @@ class ListenerAnnotationsTests {
     private Listener find(Object bean) {
         application.getBeanFactory().registerSingleton("bean", bean);
         application.refresh();
-        return new Listeners(new Host(application), TestProducers.of("github.secrets=made-up-for-this-test"))
+        return new ListenerRegistry(new Host(application), TestProducers.of("github.secrets=made-up-for-this-test"))
                 .handlers()
                 .get(0);
     }

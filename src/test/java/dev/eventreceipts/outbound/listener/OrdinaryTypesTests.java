@@ -525,7 +525,7 @@ class OrdinaryTypesTests {
         application.getBeanFactory().registerSingleton("bean", bean);
         application.getBeanFactory().registerSingleton("mapper", mapper);
         application.refresh();
-        return new Listeners(new Host(application), TestProducers.of(producers))
+        return new ListenerRegistry(new Host(application), TestProducers.of(producers))
                 .handlers()
                 .get(0);
     }

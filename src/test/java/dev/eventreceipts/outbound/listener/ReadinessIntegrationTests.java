@@ -10,7 +10,7 @@ import static org.awaitility.Awaitility.await;
 import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.core.revision.ContractRegistry;
-import dev.eventreceipts.core.revision.Instances;
+import dev.eventreceipts.core.revision.InstanceTable;
 import dev.eventreceipts.outbound.listener.PayloadChangeIntegrationTests.After;
 import dev.eventreceipts.outbound.listener.PayloadChangeIntegrationTests.Before;
 import java.security.GeneralSecurityException;
@@ -54,7 +54,7 @@ class ReadinessIntegrationTests {
                         eventually(() -> !readEffects(old).isEmpty());
 
                         release.bean(ContractRegistry.class).reload();
-                        assertThat(old.bean(Instances.class).list()).hasSize(1);
+                        assertThat(old.bean(InstanceTable.class).list()).hasSize(1);
                         throw new IllegalStateException("The release has crashed");
                     }))
                     .hasMessage("The release has crashed");
@@ -96,7 +96,12 @@ class ReadinessIntegrationTests {
             // An instance that only sheds load must not roll the contracts back.
             AvailabilityChangeEvent.publish(restarted.application(), ReadinessState.REFUSING_TRAFFIC);
             restarted.bean(ContractRegistry.class).reload();
-            assertThat(restarted.bean(Instances.class).list().get(0).metadata().declarations())
+            assertThat(restarted
+                            .bean(InstanceTable.class)
+                            .list()
+                            .get(0)
+                            .metadata()
+                            .declarations())
                     .containsKey("renew");
             AvailabilityChangeEvent.publish(restarted.application(), ReadinessState.ACCEPTING_TRAFFIC);
             restarted.send(subscription(UPDATED, "sub_later", ACACIA));

@@ -323,6 +323,7 @@ class SeveralMethodsTests {
         var application = new GenericApplicationContext();
         application.getBeanFactory().registerSingleton("bean", bean);
         application.refresh();
-        return new Listeners(new Host(application), TestProducers.of("shop.tokens=" + "a".repeat(64))).handlers();
+        return new ListenerRegistry(new Host(application), TestProducers.of("shop.tokens=" + "a".repeat(64)))
+                .handlers();
     }
 }

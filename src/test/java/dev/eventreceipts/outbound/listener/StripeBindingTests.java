@@ -148,6 +148,6 @@ class StripeBindingTests {
         application.refresh();
         var producers =
                 TestProducers.of("stripe.secrets=whsec_made-up-for-this-test", "github.secrets=made-up-for-this-test");
-        return new Listeners(new Host(application), producers).handlers().get(0);
+        return new ListenerRegistry(new Host(application), producers).handlers().get(0);
     }
 }

@@ -67,7 +67,7 @@ abstract class AbstractOutboxIntegrationTests {
     JdbcTemplate jdbc;
 
     @ReceiverBean
-    TargetReports reports;
+    TargetStatusService reports;
 
     Receiver receiver;
 

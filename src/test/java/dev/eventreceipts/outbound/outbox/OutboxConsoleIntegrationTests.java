@@ -9,7 +9,7 @@ import dev.eventreceipts.OnPostgres;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.ReceiverBean;
-import dev.eventreceipts.operations.replay.Dismissals;
+import dev.eventreceipts.operations.replay.DismissalService;
 import dev.eventreceipts.operations.search.RejectionFilter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -282,7 +282,7 @@ class OutboxConsoleIntegrationTests {
 
         @Test
         void replayedEventKeepsItsFirstTimeAndShowsWhoDecidedAmongMany(
-                @ReceiverBean Dismissals dismissals, @Value("${event-receipts.contracts}") String contracts)
+                @ReceiverBean DismissalService dismissals, @Value("${event-receipts.contracts}") String contracts)
                 throws IOException {
             String replayed = Receiver.newId();
             String dismissed = Receiver.newId();

@@ -55,7 +55,7 @@ class SendingIntegrationTests {
                         analyze event_receipts_outbox""");
                 for (LeaseQuota.Queue queue : LeaseQuota.Queue.values()) {
                     List<String> plan = JdbcClient.create(jdbc)
-                            .sql("explain (analyze, buffers off) " + MessageUpdates.leaseSql(queue, 1))
+                            .sql("explain (analyze, buffers off) " + MessageUpdater.leaseSql(queue, 1))
                             .param("lease", UUID.randomUUID())
                             .param("duration", 1)
                             .param("target", "many")
@@ -76,7 +76,7 @@ class SendingIntegrationTests {
         @Tag("variant")
         @Tag("plan")
         void leaseDoesNotReadTheBacklogOfAnotherConsumer(
-                @ReceiverBean TransactionTemplate transactions, @ReceiverBean MessageUpdates updates) {
+                @ReceiverBean TransactionTemplate transactions, @ReceiverBean MessageUpdater updates) {
             transactions.executeWithoutResult(transaction -> {
                 transaction.setRollbackOnly();
                 jdbc.execute("""
@@ -110,9 +110,9 @@ class SendingIntegrationTests {
         void workerSkipsTheDeadIndexEntriesOfEarlierMessages(
                 @ReceiverBean TransactionTemplate transactions,
                 @ReceiverBean Database database,
-                @ReceiverBean OutboxMessages messages,
-                @ReceiverBean MessageUpdates updates,
-                @ReceiverBean MessageRoutes routes,
+                @ReceiverBean MessageRepository messages,
+                @ReceiverBean MessageUpdater updates,
+                @ReceiverBean MessageRouter routes,
                 @ReceiverBean DatabaseClock clock,
                 @ReceiverBean Sequencer sequencer,
                 @ReceiverBean Sender.Source senders) {
@@ -213,9 +213,9 @@ class SendingIntegrationTests {
         @Test
         void retryWhoseLeaseIsCancelledIsNotOverdue(
                 @ReceiverBean Database database,
-                @ReceiverBean OutboxMessages messages,
-                @ReceiverBean MessageUpdates updates,
-                @ReceiverBean MessageCounts counts) {
+                @ReceiverBean MessageRepository messages,
+                @ReceiverBean MessageUpdater updates,
+                @ReceiverBean MessageQueries counts) {
             String message = deliverUntil("failed", "billing", "422-200");
             database.runInWriteTransaction(() -> {
                 leaveBehind(message, """
@@ -239,7 +239,7 @@ class SendingIntegrationTests {
         void retryThatWaitsForItsKeyIsOverdueOnlyIfTheKeyIsStuck(
                 @ReceiverBean TransactionTemplate transactions,
                 @ReceiverBean Database database,
-                @ReceiverBean MessageCounts counts) {
+                @ReceiverBean MessageQueries counts) {
             transactions.executeWithoutResult(transaction -> {
                 transaction.setRollbackOnly();
                 database.joinAsWriter();

@@ -3,7 +3,7 @@ package dev.eventreceipts.outbound.sender;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
-import dev.eventreceipts.autoconfigure.Settings;
+import dev.eventreceipts.autoconfigure.SettingsBinder;
 import dev.eventreceipts.outbound.outbox.Attempt;
 import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;
 import java.time.Duration;
@@ -24,7 +24,7 @@ class TargetPropertiesTests {
             String[] parts = setting.split("=", 2);
             environment.setProperty("event-receipts.targets." + parts[0], parts[1]);
         }
-        return new Settings(environment)
+        return new SettingsBinder(environment)
                 .get(TargetProperties.class)
                 .withForwards(Map.of("plain", "http://shop/hook", "tls", "https://shop/hook"))
                 .withHandlers(Map.of("book", new StubListener("book", List.of())))

@@ -10,7 +10,7 @@ import dev.eventreceipts.Receipt;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebhookListener;
-import dev.eventreceipts.operations.retention.Erasures;
+import dev.eventreceipts.operations.retention.ErasureService;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -175,7 +175,8 @@ class LockIntegrationTests {
         UUID job;
         try (Connection other = holdLock("lock table event_receipts_audit_entry");
                 Statement statement = other.createStatement()) {
-            job = running.bean(Erasures.class).start(new Erasure.Scope("nobody", null, null, null), "ada", "asked");
+            job = running.bean(ErasureService.class)
+                    .start(new Erasure.Scope("nobody", null, null, null), "ada", "asked");
             awaitLockTimeoutOn("event_receipts_audit_entry");
             statement.execute("set deadlock_timeout = '1min'"); // The step must be the one that gives up.
             statement.execute("select from event_receipts_job for update");

@@ -57,11 +57,11 @@ class MigrationHistoryIntegrationTests {
     @ValueSource(strings = {"postgresql", "h2"})
     void databaseOfANewerVersionIsAcceptedAndNotChanged(String engine) {
         DataSource database = newDatabase(engine);
-        Migrations.run(database, engine, new MockEnvironment());
+        SchemaMigrator.run(database, engine, new MockEnvironment());
         addToHistory(database, 999, true);
         List<?> before = readTablesAndHistory(database);
 
-        assertThatNoException().isThrownBy(() -> Migrations.run(database, engine, new MockEnvironment()));
+        assertThatNoException().isThrownBy(() -> SchemaMigrator.run(database, engine, new MockEnvironment()));
 
         assertThat(readTablesAndHistory(database)).isEqualTo(before);
     }

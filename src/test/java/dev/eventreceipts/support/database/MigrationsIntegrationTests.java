@@ -174,7 +174,7 @@ class MigrationsIntegrationTests {
 
     private void migrateWithSearchPath(String schemas) {
         var source = new DriverManagerDataSource(url + "&currentSchema=" + schemas, "postgres", "postgres");
-        Migrations.run(source, "postgresql", new MockEnvironment());
+        SchemaMigrator.run(source, "postgresql", new MockEnvironment());
     }
 
     private List<String> relationsIn(String schema) {
@@ -183,7 +183,7 @@ class MigrationsIntegrationTests {
     }
 
     private void migrateToThisVersion() {
-        Migrations.run(database, "postgresql", new MockEnvironment());
+        SchemaMigrator.run(database, "postgresql", new MockEnvironment());
     }
 
     /** Migrates in a thread whose class path has one more migration. */
@@ -195,7 +195,7 @@ class MigrationsIntegrationTests {
                 Files.writeString(file, migration);
             }
             var classPath =
-                    new URLClassLoader(new URL[] {nextVersion.toUri().toURL()}, Migrations.class.getClassLoader());
+                    new URLClassLoader(new URL[] {nextVersion.toUri().toURL()}, SchemaMigrator.class.getClassLoader());
             return CompletableFuture.runAsync(this::migrateToThisVersion, work -> {
                 Thread thread = new Thread(work);
                 thread.setContextClassLoader(classPath);

@@ -288,7 +288,7 @@ class LoginIntegrationTests {
         browser.logIn(console, "ada");
         database.execute("update event_receipts_session set expiry_time = 0");
 
-        first.bean(Sessions.class).removeExpired();
+        first.bean(SessionFilter.class).removeExpired();
 
         assertThat(database.queryForList("select * from event_receipts_session_attributes"))
                 .isEmpty();

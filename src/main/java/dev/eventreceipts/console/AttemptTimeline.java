@@ -1,0 +1,87 @@
+package dev.eventreceipts.console;
+
+import dev.eventreceipts.console.EventHistoryPage.Step;
+import dev.eventreceipts.outbound.outbox.Attempt;
+import dev.eventreceipts.outbound.outbox.MessageState;
+import dev.eventreceipts.outbound.outbox.OutboxMessage;
+import dev.eventreceipts.outbound.outbox.OutboxMessage.PastAttempt;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/** Turns the attempts of a message into steps of its event's timeline. Equal failures in a row become one step. */
+final class AttemptTimeline {
+
+    private static final Pattern WORD = Pattern.compile("[\\w.:+-]++");
+
+    private AttemptTimeline() {}
+
+    /** Oldest first. No step is before the receipt, although the clocks of instances differ. */
+    static List<Step> of(OutboxMessage message, Instant recordedAt) {
+        List<Step> steps = new ArrayList<>();
+        boolean isRepaired = MessageState.FINISHED.contains(message.state());
+        List<PastAttempt> newestFirst = message.history();
+        for (List<PastAttempt> equal : fold(newestFirst)) {
+            PastAttempt newest = equal.get(0);
+            isRepaired |= newest.delivered();
+            Instant at = Collections.max(List.of(newest.at(), recordedAt));
+            String millis = newest.millis() == null ? "" : String.format(Locale.US, " (%,d ms)", newest.millis());
+            String text = "%s: %s%s".formatted(message.consumer(), newest.result(), millis);
+            String note = Attempt.toOneLine(newest.answer().lines().findFirst().orElse(""));
+            if (newest.delivered()) {
+                steps.add(0, new Step(at, "delivered", "Delivered", "to " + text, note.isEmpty() ? null : note));
+            } else {
+                boolean mayBeMore = equal.contains(newestFirst.get(newestFirst.size() - 1))
+                        && newestFirst.size() == OutboxMessage.MAX_HISTORY;
+                String count = (mayBeMore ? "At least " : "") + TextFormatter.quantity(equal.size(), "attempt");
+                steps.add(
+                        0,
+                        new Step(
+                                at,
+                                isRepaired ? "sent" : "rejected",
+                                count,
+                                "failed in " + text,
+                                note.isEmpty() ? null : note));
+            }
+        }
+        return steps;
+    }
+
+    private static List<List<PastAttempt>> fold(List<PastAttempt> attempts) {
+        List<List<PastAttempt>> runs = new ArrayList<>();
+        for (int i = 0; i < attempts.size(); i++) {
+            if (i == 0 || !areEqualFailures(attempts.get(i - 1), attempts.get(i))) {
+                runs.add(new ArrayList<>());
+            }
+            runs.get(runs.size() - 1).add(attempts.get(i));
+        }
+        return runs;
+    }
+
+    /** Only the beginning of an earlier answer is stored, so a cut answer equals every answer that begins like it. */
+    private static boolean areEqualFailures(PastAttempt newer, PastAttempt older) {
+        if (newer.delivered() || older.delivered() || !newer.result().equals(older.result())) {
+            return false;
+        }
+        String first = withoutNumbers(newer.answer());
+        String second = withoutNumbers(older.answer());
+        return older.answer().endsWith(Attempt.CUT_MARK)
+                ? first.startsWith(second) || second.startsWith(first)
+                : first.equals(second);
+    }
+
+    /**
+     * Removes the words with digits, such as times and request ids, which differ between responses that say the same.
+     * The word in which an answer is cut counts as one of them.
+     */
+    private static String withoutNumbers(String answer) {
+        String wholeWords = answer.endsWith(Attempt.CUT_MARK)
+                ? answer.substring(0, answer.length() - Attempt.CUT_MARK.length()) + "0"
+                : answer;
+        return WORD.matcher(wholeWords)
+                .replaceAll(word -> word.group().chars().anyMatch(Character::isDigit) ? "" : "$0");
+    }
+}

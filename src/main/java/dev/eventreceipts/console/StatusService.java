@@ -1,0 +1,252 @@
+package dev.eventreceipts.console;
+
+import dev.eventreceipts.console.Chart.Axis;
+import dev.eventreceipts.console.Chart.Layer;
+import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.detection.IncidentKind;
+import dev.eventreceipts.core.ledger.ReceiptQueries;
+import dev.eventreceipts.core.producer.ProducerProperties;
+import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.core.revision.RevisionPeriod;
+import dev.eventreceipts.core.traffic.Measure;
+import dev.eventreceipts.core.traffic.ProducerActivity;
+import dev.eventreceipts.core.traffic.Traffic;
+import dev.eventreceipts.core.traffic.Traffic.LastReceipt;
+import dev.eventreceipts.core.traffic.Traffic.Sum;
+import dev.eventreceipts.operations.incident.Incident;
+import dev.eventreceipts.operations.incident.IncidentService;
+import dev.eventreceipts.operations.incident.RejectionGroupService;
+import dev.eventreceipts.outbound.outbox.OutcomeCounts;
+import dev.eventreceipts.outbound.outbox.TargetStatus;
+import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.web.Position;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+
+/** Tells how producers and consumers are doing. It reads counters and incidents, and never events. */
+@Component
+class StatusService {
+
+    /** A revision that has filtered this many events, and passed none, probably has a wrong condition. */
+    private static final int MANY_FILTERED = 20;
+
+    private final ContractRegistry contracts;
+    private final ReceiptQueries receipts;
+    private final Traffic traffic;
+    private final ProducerActivity activity;
+    private final IncidentService incidents;
+    private final RejectionGroupService rejections;
+    private final ProducerProperties properties;
+    private final DatabaseClock clock;
+
+    StatusService(
+            ContractRegistry contracts,
+            ReceiptQueries receipts,
+            Traffic traffic,
+            ProducerActivity activity,
+            IncidentService incidents,
+            RejectionGroupService rejections,
+            ProducerProperties properties,
+            DatabaseClock clock) {
+        this.contracts = contracts;
+        this.receipts = receipts;
+        this.traffic = traffic;
+        this.activity = activity;
+        this.incidents = incidents;
+        this.rejections = rejections;
+        this.properties = properties;
+        this.clock = clock;
+    }
+
+    /**
+     * How a producer or a consumer is doing.
+     *
+     * @param name empty for all senders, while no producers are configured
+     * @param incidents the open ones, the most urgent first
+     * @param lastEventAt null if no event has come lately
+     * @param lastHour how many events came in the last hour, without duplicates
+     * @param unauthorized how many requests of the last hour had a wrong signature or token
+     * @param effect null for a producer
+     * @param unfinished how many events are not delivered yet; none for a producer
+     * @param target null for a producer, and for a consumer without a target
+     */
+    record Status(
+            String name,
+            List<Incident> incidents,
+            @Nullable Instant lastEventAt,
+            long lastHour,
+            long unauthorized,
+            @Nullable Effect effect,
+            OutcomeCounts unfinished,
+            Chart trend,
+            @Nullable TargetStatus target) {
+
+        public long countOpenRejections() {
+            return incidents.stream()
+                    .filter(each -> each.kind() == IncidentKind.EVENTS_REJECTED)
+                    .mapToLong(Incident::count)
+                    .sum();
+        }
+    }
+
+    /**
+     * What became of a consumer's events in the last hour.
+     *
+     * @param delivered for a consumer without a target, how many events it has recorded and not filtered
+     * @param filtersAll whether the active revision has filtered all of many events, at any time
+     */
+    record Effect(long delivered, long filtered, boolean filtersAll) {}
+
+    /** Reads what the statuses of all producers and consumers need, so that a page's cost does not grow with them. */
+    Snapshot read() {
+        return new Snapshot();
+    }
+
+    final class Snapshot {
+
+        private final Instant now = clock.instant();
+        private final Axis axis = Axis.endingAt(now, 2, 30);
+        private final Map<String, List<Sum>> sums =
+                traffic.sumUp(null, axis.start(), axis.minutes(), axis.size()).stream()
+                        .collect(Collectors.groupingBy(Sum::name));
+        private final List<Incident> open = incidents.findOpenOrClosedSince(now).stream()
+                .filter(Incident::isOpen)
+                .toList();
+        private final Map<String, Instant> lastOfProducer = new HashMap<>(activity.findLastEvents());
+        private final Map<String, Instant> lastOfConsumer = new HashMap<>();
+        private final Set<String> filtering = new HashSet<>();
+
+        private Snapshot() {
+            for (LastReceipt last : traffic.findLastReceipts(now)) {
+                lastOfProducer.merge(Objects.toString(last.producer(), ""), last.at(), StatusService::later);
+                lastOfConsumer.merge(last.consumer(), last.at(), StatusService::later);
+                if (last.filtered()) {
+                    filtering.add(last.consumer());
+                }
+            }
+        }
+
+        Status ofProducer(String name) {
+            List<Incident> own = selectOfProducer(open, name);
+            return new Status(
+                    name,
+                    own,
+                    lastOfProducer.get(name),
+                    total(name, Measure.ACCEPTED, Measure.UNHANDLED, Measure.REJECTED),
+                    total(name, Measure.UNAUTHORIZED),
+                    null,
+                    OutcomeCounts.NONE,
+                    Chart.of(axis, Layer.OF_PRODUCER, sums.getOrDefault(name, List.of())),
+                    null);
+        }
+
+        Status ofConsumer(ConsumerContract contract, @Nullable TargetStatus target, OutcomeCounts unfinished) {
+            String id = contract.id();
+            List<Incident> own = selectOfConsumer(open, contract);
+            return new Status(
+                    id,
+                    own,
+                    lastOfConsumer.get(id),
+                    total(id, Measure.ACCEPTED_BY_CONSUMER, Measure.REJECTED_BY_CONSUMER),
+                    0,
+                    findEffect(contract),
+                    unfinished,
+                    Chart.of(axis, layersOf(contract), sums.getOrDefault(id, List.of())),
+                    target);
+        }
+
+        private Effect findEffect(ConsumerContract contract) {
+            String id = contract.id();
+            long filtered = total(id, Measure.FILTERED);
+            long delivered = contract.deliverTo() == null
+                    ? Math.max(0, total(id, Measure.ACCEPTED_BY_CONSUMER) - filtered)
+                    : total(id, Measure.DELIVERED);
+            return new Effect(delivered, filtered, filtering.contains(id) && hasFilteredAll(id));
+        }
+
+        private boolean hasFilteredAll(String consumer) {
+            Instant activeSince = contracts.periods().stream()
+                    .filter(period -> period.consumer().equals(consumer))
+                    .map(RevisionPeriod::from)
+                    .reduce(Instant.EPOCH, StatusService::later);
+            List<Traffic.Row> kinds =
+                    traffic.find(new Traffic.Filter(consumer, null, null, null, null, activeSince, null)).stream()
+                            .filter(row -> row.last().isAfter(activeSince))
+                            .toList();
+            if (!kinds.stream().allMatch(row -> row.kind().filtered())) {
+                return false;
+            }
+            // The counter of a kind includes the events of earlier revisions.
+            int filtered = kinds.stream()
+                    .limit(MANY_FILTERED)
+                    .mapToInt(row -> receipts.findNewestOfKind(row.id(), activeSince, Position.END, MANY_FILTERED)
+                            .size())
+                    .sum();
+            return filtered >= MANY_FILTERED;
+        }
+
+        private long total(String name, Measure... measures) {
+            return sums.getOrDefault(name, List.of()).stream()
+                    .filter(sum -> List.of(measures).contains(sum.measure()))
+                    .mapToLong(Sum::total)
+                    .sum();
+        }
+    }
+
+    static List<Layer> layersOf(ConsumerContract contract) {
+        return contract.deliverTo() == null ? Layer.OF_CONSUMER : Layer.OF_CONSUMER_WITH_TARGET;
+    }
+
+    List<Incident> selectOfProducer(List<Incident> all, String producer) {
+        return all.stream()
+                .filter(incident -> concernsProducer(incident, producer))
+                .toList();
+    }
+
+    /** The subject of an incident about rejections is the consumer, if there is one. Its causes name the producer. */
+    private boolean concernsProducer(Incident incident, String producer) {
+        if (incident.kind() == IncidentKind.EVENTS_REJECTED && incident.isOpen()) {
+            return rejections.findCauses(incident).stream()
+                    .anyMatch(cause -> producer.equals(Objects.toString(cause.producer(), "")));
+        }
+        if (incident.kind() == IncidentKind.TOPIC_UNREADABLE) {
+            return findTopics(producer).anyMatch(incident.subject()::equals);
+        }
+        return (!incident.isAboutMessages() && incident.subject().equals(producer))
+                || findTopics(producer)
+                        .anyMatch(topic -> incident.subject().equals(ProducerActivity.TOPIC_PREFIX + topic));
+    }
+
+    private Stream<String> findTopics(String producer) {
+        return properties.topics().values().stream()
+                .filter(topic -> producer.equals(Objects.toString(topic.producer(), "")))
+                .map(ProducerProperties.Topic::name);
+    }
+
+    static List<Incident> selectOfConsumer(List<Incident> all, ConsumerContract contract) {
+        return all.stream()
+                .filter(incident -> concernsConsumer(incident, contract))
+                .toList();
+    }
+
+    private static boolean concernsConsumer(Incident incident, ConsumerContract contract) {
+        if (incident.isAboutTarget()) {
+            return incident.subject().equals(contract.deliverTo());
+        }
+        return (incident.kind() == IncidentKind.EVENTS_REJECTED || incident.kind() == IncidentKind.EVENTS_FAILING)
+                && incident.subject().equals(contract.id());
+    }
+
+    private static Instant later(Instant one, Instant other) {
+        return one.isAfter(other) ? one : other;
+    }
+}

@@ -1,0 +1,135 @@
+package dev.eventreceipts.console;
+
+import dev.eventreceipts.core.cloudevent.Violation;
+import dev.eventreceipts.core.rejection.Rejection;
+import dev.eventreceipts.core.rejection.RejectionRepository;
+import dev.eventreceipts.operations.replay.ReplayJob;
+import dev.eventreceipts.operations.replay.ReplayService;
+import dev.eventreceipts.outbound.outbox.MessageRepository;
+import dev.eventreceipts.support.audit.AuditEntry;
+import dev.eventreceipts.support.host.HostDatabase;
+import dev.eventreceipts.support.security.LocalAccess;
+import dev.eventreceipts.support.web.Links;
+import java.nio.charset.StandardCharsets;
+import java.text.NumberFormat;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+import org.springframework.web.util.UriUtils;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Formats stored values for display. Templates call it {@code @textFormatter}. */
+@Component
+class TextFormatter {
+
+    /** By default, Tomcat and nginx allow 8 KB for the URL and the headers. */
+    private static final int MAX_QUERY_LENGTH = 4_000;
+
+    private final JsonMapper json;
+    private final ReplayService replays;
+    private final MessageRepository messages;
+    private final RejectionRepository rejections;
+    private final HostDatabase database;
+    private final LocalAccess local;
+
+    TextFormatter(
+            JsonMapper json,
+            ReplayService replays,
+            MessageRepository messages,
+            RejectionRepository rejections,
+            HostDatabase database,
+            LocalAccess local) {
+        this.json = json;
+        this.replays = replays;
+        this.messages = messages;
+        this.rejections = rejections;
+        this.database = database;
+        this.local = local;
+    }
+
+    /** The warning about the database that every page shows; null if there is none. */
+    public @Nullable String databaseWarning() {
+        return database.isForTrials() && !local.isOpen() ? HostDatabase.TRIAL_WARNING : null;
+    }
+
+    /** Whether these values, which may be null, are short enough for the query of a link. */
+    public static boolean fitInLink(@Nullable String... values) {
+        String all = Stream.of(values).filter(Objects::nonNull).collect(Collectors.joining());
+        return UriUtils.encode(all, StandardCharsets.UTF_8).length() <= MAX_QUERY_LENGTH;
+    }
+
+    /** Shortens a URL to its host and its last segment. */
+    public String shorten(String source) {
+        return source.replaceFirst("^https?://([^/]+)(/.*)?(/[^/]+)$", "$1/…$3");
+    }
+
+    /** Why an event was rejected. */
+    public Violation firstViolation(Rejection rejection) {
+        return json.readValue(rejection.violations(), Violation[].class)[0];
+    }
+
+    /** The replay that an action was about; null if there is none, or retention has removed it. */
+    public @Nullable ReplayJob replay(AuditEntry action) {
+        String id = action.target().replaceFirst(".*/", "");
+        boolean isReplay = action.target().startsWith(Links.to("/replays/"));
+        return isReplay ? replays.find(UUID.fromString(id)).orElse(null) : null;
+    }
+
+    /**
+     * The consumer, event or target that an action was about; null if there is none, or it has been removed. Event ids
+     * are looked up here, so that the audit log stores no id that an erasure would have to find.
+     */
+    public @Nullable String subject(AuditEntry action) {
+        String[] path = action.target().substring(Links.to("").length() + 1).split("/|\\?target=", 2);
+        if (path.length < 2) {
+            return null;
+        }
+        return switch (path[0]) {
+            case "consumers" -> path[1];
+            case "rejections" ->
+                rejections
+                        .findById(UUID.fromString(path[1]))
+                        .map(rejection -> rejection.event().abbreviated().id())
+                        .orElse(null);
+            case "outbox" ->
+                action.target().contains("?target=")
+                        ? "for " + UriUtils.decode(path[1], StandardCharsets.UTF_8)
+                        : messages.findById(UUID.fromString(path[1]))
+                                .map(message -> message.event().abbreviated().id() + " for " + message.target())
+                                .orElse(null);
+            default -> null;
+        };
+    }
+
+    /** Such as "1 attempt" and "1,200 events". */
+    public static String quantity(long count, String noun) {
+        return NumberFormat.getInstance(Locale.US).format(count) + " " + noun + (count == 1 ? "" : "s");
+    }
+
+    /** The page about what an action changed. */
+    public String page(AuditEntry action) {
+        String path = action.target().substring(Links.to("").length());
+        String id = UriUtils.encode(path.replaceFirst("/[^/]*/", ""), StandardCharsets.UTF_8);
+        return Links.to("/console")
+                + path.replaceFirst("^/consumers/.*", "/consumer?id=" + id)
+                        .replaceFirst("^/outbox/.*", "/receipts/" + id)
+                        .replaceFirst("^/outbox\\?", "/consumer?")
+                        .replaceFirst("^/outbox$", "/events")
+                        .replaceFirst("^/console(/consumer$)?|(?<=^/events)\\.jsonl$", "")
+                        .replaceFirst("^/rejections$", "/events?resolution=dismissed")
+                        .replaceFirst("^/erasures/.*", "/erasures")
+                        .replaceFirst("^/replays/.*", "/replay/" + id);
+    }
+
+    /** Such as "120 ms", "3.2 s" and "14 min". */
+    public static String duration(long millis) {
+        if (millis < 1_000) {
+            return millis + " ms";
+        }
+        return millis < 120_000 ? String.format(Locale.US, "%.1f s", millis / 1000.0) : millis / 60_000 + " min";
+    }
+}

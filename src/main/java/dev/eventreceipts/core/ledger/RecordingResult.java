@@ -1,0 +1,113 @@
+package dev.eventreceipts.core.ledger;
+
+import dev.eventreceipts.core.cloudevent.DeliveryState;
+import dev.eventreceipts.core.cloudevent.EventSummary;
+import dev.eventreceipts.core.cloudevent.ReadResult;
+import dev.eventreceipts.core.rejection.RejectionCause;
+import dev.eventreceipts.core.rejection.RejectionDetails;
+import dev.eventreceipts.core.rejection.RejectionStored;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * The result of recording one event.
+ *
+ * @param event its attributes; of an invalid event, those that could be read
+ * @param receipts one for each consumer that has recorded the event, now or before
+ * @param rejections one for each consumer that rejects it, in order of priority for the response: a contract's
+ *     rejection comes before an identity conflict
+ * @param erased whether the event was erased before, so that nothing of this delivery is stored
+ */
+public record RecordingResult(
+        EventSummary event, List<Entry> receipts, List<RejectionDetails> rejections, boolean erased) {
+
+    /**
+     * A consumer that has recorded the event.
+     *
+     * @param duplicate false if this delivery was the first
+     */
+    public record Entry(ReceiptView receipt, boolean duplicate) {
+
+        static Entry ofFirstDelivery(ReceiptView receipt) {
+            return new Entry(receipt, false);
+        }
+
+        static Entry ofDuplicate(ReceiptView receipt) {
+            return new Entry(receipt, true);
+        }
+    }
+
+    public RecordingResult(EventSummary event, List<Entry> receipts, List<RejectionDetails> rejections) {
+        this(event, receipts, rejections, false);
+    }
+
+    /** The outcome of an invalid event whose input is not stored. */
+    public RecordingResult(ReadResult.Invalid invalid) {
+        this(
+                invalid.event(),
+                List.of(),
+                List.of(new RejectionDetails(DeliveryState.REJECTED, null, invalid.violations())));
+    }
+
+    /** The outcome of a valid event that was erased before: a duplicate of the receipts that remain. */
+    static RecordingResult ofErasedEvent(EventSummary event, List<Entry> receipts) {
+        return new RecordingResult(event, receipts, List.of(), true);
+    }
+
+    /** The state in the response. If any consumer rejects the event, the whole delivery counts as rejected. */
+    public DeliveryState state() {
+        if (!rejections.isEmpty()) {
+            return rejections.get(0).state();
+        }
+        return hasEffect() ? DeliveryState.EFFECT_RECORDED : DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED;
+    }
+
+    /** Whether a receipt was recorded by this delivery. */
+    public boolean hasEffect() {
+        return receipts.stream().anyMatch(entry -> !entry.duplicate());
+    }
+
+    /** Returns an application event for each stored rejection of this outcome, which must be the candidate's. */
+    public List<RejectionStored> storedRejections(Candidate candidate) {
+        List<RejectionStored> stored = new ArrayList<>();
+        for (RejectionDetails details : rejections) {
+            if (details.rejectionId() != null) {
+                String version =
+                        candidate instanceof Candidate.Valid valid ? valid.versionFor(details.consumer()) : null;
+                RejectionCause cause = new RejectionCause(
+                        details.reason(),
+                        details.consumer(),
+                        candidate.delivery().producer(),
+                        version,
+                        event.type());
+                stored.add(new RejectionStored(details.rejectionId(), details, cause));
+            }
+        }
+        return stored;
+    }
+
+    /** The consumers for which this delivery has inserted an outbox message. */
+    Stream<String> consumersWithNewMessage() {
+        return receipts.stream()
+                .filter(entry -> !entry.duplicate() && entry.receipt().outcome().hasMessage())
+                .map(entry -> entry.receipt().consumer());
+    }
+
+    boolean hasUnfilteredReceipt(UUID id) {
+        return receipts.stream()
+                .map(Entry::receipt)
+                .anyMatch(receipt -> receipt.id().equals(id) && receipt.filteredBy() == null);
+    }
+
+    /** This outcome, in which exactly these receipts are first deliveries and all others are duplicates. */
+    RecordingResult withNewReceipts(Set<UUID> ids) {
+        List<Entry> entries = receipts.stream()
+                .map(entry ->
+                        new Entry(entry.receipt(), !ids.contains(entry.receipt().id())))
+                .toList();
+        return new RecordingResult(event, entries, rejections);
+    }
+}

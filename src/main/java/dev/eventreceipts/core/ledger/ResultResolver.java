@@ -1,0 +1,155 @@
+package dev.eventreceipts.core.ledger;
+
+import dev.eventreceipts.core.cloudevent.DeliveryState;
+import dev.eventreceipts.core.cloudevent.Reason;
+import dev.eventreceipts.core.cloudevent.Violation;
+import dev.eventreceipts.core.contract.Verdict;
+import dev.eventreceipts.core.ledger.RecordingResult.Entry;
+import dev.eventreceipts.core.rejection.RejectionDetails;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides the outcome of each candidate of a group after the receipts are claimed: first delivery, duplicate, identity
+ * conflict or rejection. It needs no database. {@link KnownReceipts} has compared the contents.
+ *
+ * <p>Candidates are decided in order. If a group has several deliveries of one event, the first is recorded, and the
+ * others are its duplicates or conflict with it.
+ */
+final class ResultResolver {
+
+    private static final Violation CONFLICT = new Violation(
+            Reason.IDENTITY_CONFLICT,
+            "This source and id are recorded with other content. A new event needs a new id.");
+
+    private final KnownReceipts known;
+    private final Map<UUID, Candidate.Valid> winners;
+
+    /** Null in a replay, whose duplicates are not counted. */
+    private final @Nullable Instant deliveredAt;
+
+    private final Map<UUID, DuplicateCount> duplicates = new HashMap<>();
+
+    /**
+     * The duplicates of one receipt in this group.
+     *
+     * @param differed whether any of them differed from the recorded event in what the consumer does not read
+     */
+    record DuplicateCount(UUID receiptId, long times, boolean differed) {
+
+        DuplicateCount plus(DuplicateCount more) {
+            return new DuplicateCount(receiptId, times + more.times, differed || more.differed);
+        }
+    }
+
+    private ResultResolver(KnownReceipts known, Map<UUID, Candidate.Valid> winners, @Nullable Instant deliveredAt) {
+        this.known = known;
+        this.winners = winners;
+        this.deliveredAt = deliveredAt;
+    }
+
+    /** @param winners the candidate whose claim has won, by receipt id */
+    static ResultResolver forDeliveries(KnownReceipts known, Map<UUID, Candidate.Valid> winners, Instant now) {
+        return new ResultResolver(known, winners, now);
+    }
+
+    static ResultResolver forReplay(KnownReceipts known, Map<UUID, Candidate.Valid> winners) {
+        return new ResultResolver(known, winners, null);
+    }
+
+    RecordingResult decide(Candidate candidate) {
+        if (candidate instanceof Candidate.Invalid invalid) {
+            return new RecordingResult(
+                    invalid.result().event(),
+                    List.of(),
+                    new RecordingResult(invalid.result()).rejections(),
+                    known.isErased(invalid));
+        }
+        Candidate.Valid event = (Candidate.Valid) candidate;
+        if (known.isErased(event)) {
+            return RecordingResult.ofErasedEvent(event.event().summary(), duplicateForAllConsumers(event));
+        }
+        return event.verdicts().isEmpty() ? decideWithoutConsumers(event) : decideForEachConsumer(event);
+    }
+
+    /** The duplicates among the candidates that were decided so far. */
+    Collection<DuplicateCount> duplicates() {
+        return duplicates.values();
+    }
+
+    private RecordingResult decideForEachConsumer(Candidate.Valid event) {
+        List<Entry> entries = new ArrayList<>();
+        List<RejectionDetails> rejections = new ArrayList<>();
+        for (Verdict verdict : event.verdicts()) {
+            KnownReceipt receipt = known.find(event.receiptId(verdict));
+            if (receipt != null && hasWon(event, receipt)) {
+                entries.add(Entry.ofFirstDelivery(receipt.view()));
+            } else if (receipt != null && countsAsDuplicate(event, receipt, verdict)) {
+                entries.add(duplicate(event, receipt));
+            } else if (verdict instanceof Verdict.Rejected rejected) {
+                rejections.add(new RejectionDetails(
+                        DeliveryState.CONTRACT_UPDATE_REQUIRED, verdict.consumer(), rejected.violations()));
+            } else {
+                rejections.add(new RejectionDetails(DeliveryState.REJECTED, verdict.consumer(), List.of(CONFLICT)));
+            }
+        }
+        rejections.sort(Comparator.comparing(RejectionDetails::state));
+        return new RecordingResult(event.event().summary(), entries, rejections);
+    }
+
+    private boolean countsAsDuplicate(Candidate.Valid event, KnownReceipt receipt, Verdict verdict) {
+        return known.isDuplicate(event, receipt) && !isNowRejected(event, receipt, verdict);
+    }
+
+    /** If a replay finds that a contract rejects what it has filtered before, the event needs a rejection. */
+    private boolean isNowRejected(Candidate.Valid event, KnownReceipt receipt, Verdict verdict) {
+        boolean isReplay = deliveredAt == null;
+        return isReplay && receipt.hasFiltered(event) && verdict instanceof Verdict.Rejected;
+    }
+
+    /** A recorded event stays a duplicate, even if no consumer subscribes to its type any more. */
+    private RecordingResult decideWithoutConsumers(Candidate.Valid event) {
+        List<Entry> entries = duplicateForAllConsumers(event);
+        if (!entries.isEmpty()) {
+            return new RecordingResult(event.event().summary(), entries, List.of());
+        }
+        var rejection = new RejectionDetails(DeliveryState.CONTRACT_UPDATE_REQUIRED, null, List.of(noConsumer(event)));
+        return new RecordingResult(event.event().summary(), List.of(), List.of(rejection));
+    }
+
+    private static Violation noConsumer(Candidate.Valid event) {
+        String detail = event.contracts()
+                .findSubscriberOfOtherProducers(
+                        event.event().type(), event.delivery().producer())
+                .map(contract -> contract.id() + " subscribes to this event type, but not from this producer.")
+                .orElse("No consumer accepts this event type.");
+        return new Violation(Reason.TYPE_NOT_IN_CONTRACT, detail);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Two deliveries can be equal, but only one of them has won.
+    private boolean hasWon(Candidate.Valid event, KnownReceipt receipt) {
+        return winners.get(receipt.id()) == event;
+    }
+
+    private List<Entry> duplicateForAllConsumers(Candidate.Valid event) {
+        return known.duplicatedBy(event)
+                .map(receipt -> duplicate(event, receipt))
+                .toList();
+    }
+
+    private Entry duplicate(Candidate.Valid event, KnownReceipt receipt) {
+        if (deliveredAt == null) {
+            return Entry.ofDuplicate(receipt.view());
+        }
+        DuplicateCount one = new DuplicateCount(receipt.id(), 1, !receipt.hasContentOf(event));
+        DuplicateCount all = duplicates.merge(receipt.id(), one, DuplicateCount::plus);
+        return Entry.ofDuplicate(receipt.view().plusDuplicates(all.times(), all.differed(), deliveredAt));
+    }
+}

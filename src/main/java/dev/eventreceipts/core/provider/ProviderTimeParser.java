@@ -1,0 +1,27 @@
+package dev.eventreceipts.core.provider;
+
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads the times that providers write almost as RFC 3339 says, and that are still unambiguous. */
+public final class ProviderTimeParser {
+
+    private static final Pattern WITH_OFFSET = Pattern.compile(
+            "(\\d{4}-\\d\\d-\\d\\d)[T ](\\d\\d:\\d\\d:\\d\\d(?:\\.\\d++)?+) ?(?:Z|UTC|([+-]\\d\\d):?(\\d\\d)?)");
+
+    private ProviderTimeParser() {}
+
+    /**
+     * Rewrites times such as GitLab's {@code 2026-01-16 05:56:22 UTC} and Jira's {@code 2026-01-16T06:56:22.000+0100}.
+     * Returns any other text unchanged.
+     */
+    public static String toRfc3339(String text) {
+        Matcher time = WITH_OFFSET.matcher(text);
+        if (!time.matches()) {
+            return text;
+        }
+        String offset = time.group(3) == null ? "Z" : time.group(3) + ":" + Objects.toString(time.group(4), "00");
+        return time.group(1) + "T" + time.group(2) + offset;
+    }
+}

@@ -1,0 +1,128 @@
+package dev.eventreceipts.core.rejection;
+
+import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.database.SqlValues;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.stereotype.Component;
+
+/**
+ * Finds open rejections and closes them. Call the methods that lock or change them in
+ * {@link Database#inWriteTransaction}.
+ */
+@Component
+public class OpenRejectionTable {
+
+    private static final int PAGE_SIZE = 500;
+
+    private static final String RESOLVE = """
+            update event_receipts_rejection set resolution = 'resolved', closed_at = current_timestamp, receipts = ?
+            where id = ? and seen = ? and resolution = 'open'""";
+
+    private static final String DISMISS = """
+            update event_receipts_rejection set resolution = 'dismissed', closed_at = current_timestamp
+            where id = ? and resolution = 'open'""";
+
+    private static final String COUNT_TRY = """
+            update event_receipts_rejection set tries = tries + 1, last_tried_at = current_timestamp, last_try_reason = ?
+            where id = ?""";
+
+    private final JdbcTemplate jdbc;
+
+    /**
+     * When an input was last rejected.
+     *
+     * @param consumer null if the event is invalid or no consumer subscribes to its type
+     */
+    public record LastRejection(
+            UUID rejectionId,
+            @Nullable String consumer,
+            @Nullable String producer,
+            String reason,
+            Instant at) {}
+
+    OpenRejectionTable(Database database) {
+        this.jdbc = database.shared().jdbc();
+    }
+
+    /** Returns the ids of up to 500 open rejections after this id, in ascending order. Reads only an index. */
+    public List<UUID> findIdsAfter(UUID id) {
+        return jdbc.queryForList("""
+                select id from event_receipts_rejection where resolution = 'open' and id > ?
+                order by resolution, id limit ?""", UUID.class, id, PAGE_SIZE);
+    }
+
+    /** Returns the ids of the open rejections among the latest 500 that were first seen since this time. */
+    public List<UUID> findIdsSince(Instant time) {
+        return jdbc.queryForList("""
+                select id from (
+                    select id, resolution from event_receipts_rejection where first_seen_at > ?
+                    order by first_seen_at desc, id desc limit ?) latest
+                where resolution = 'open'""", UUID.class, SqlValues.timestamp(time), PAGE_SIZE);
+    }
+
+    public List<LastRejection> findLastRejections(List<UUID> ids) {
+        return jdbc.query(
+                "select id, consumer, producer, reason, last_seen_at from event_receipts_rejection where id = any(?)",
+                (row, number) -> new LastRejection(
+                        row.getObject("id", UUID.class),
+                        row.getString("consumer"),
+                        row.getString("producer"),
+                        row.getString("reason"),
+                        SqlValues.readInstant(row, "last_seen_at")),
+                SqlValues.ids(ids));
+    }
+
+    /** Locks those of the rejections that are still open, and returns them in the given order. */
+    public List<Rejection> lockOpen(List<Rejection> rejections) {
+        List<UUID> open = jdbc.queryForList(
+                "select id from event_receipts_rejection where id = any(?) and resolution = 'open' order by id for update",
+                UUID.class,
+                SqlValues.ids(rejections.stream().map(Rejection::id).toList()));
+        return rejections.stream().filter(each -> open.contains(each.id())).toList();
+    }
+
+    /**
+     * Closes rejections as resolved. A rejection stays open if its input was rejected again after it was read.
+     *
+     * @param receipts for each rejection, the receipts that resolve it
+     */
+    public void resolve(Map<Rejection, List<UUID>> receipts) {
+        List<Object[]> rows = receipts.entrySet().stream()
+                .sorted(Map.Entry.comparingByKey(Comparator.comparing(Rejection::id)))
+                .map(each -> new Object[] {
+                    SqlValues.ids(each.getValue()),
+                    each.getKey().id(),
+                    each.getKey().count()
+                })
+                .toList();
+        jdbc.batchUpdate(RESOLVE, rows);
+    }
+
+    /**
+     * Records that a replay of these locked rejections was rejected.
+     *
+     * @param reasons for each rejection, why its replay was rejected
+     */
+    public void countTries(Map<Rejection, String> reasons) {
+        List<Object[]> rows = reasons.entrySet().stream()
+                .map(each -> new Object[] {each.getValue(), each.getKey().id()})
+                .toList();
+        jdbc.batchUpdate(COUNT_TRY, rows);
+    }
+
+    /** Closes rejections as dismissed, and returns how many of them were open. */
+    public int dismiss(List<UUID> ids) {
+        List<Object[]> rows = ids.stream()
+                .sorted() // All writers lock rows in this order.
+                .map(id -> new Object[] {id})
+                .toList();
+        return IntStream.of(jdbc.batchUpdate(DISMISS, rows)).sum();
+    }
+}

@@ -1,0 +1,33 @@
+package dev.eventreceipts.core.rejection;
+
+import dev.eventreceipts.support.web.Conditions;
+import dev.eventreceipts.support.web.Position;
+import dev.eventreceipts.support.web.Search;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.UUID;
+import org.springframework.data.jpa.repository.EntityGraph;
+import org.springframework.data.jpa.repository.JpaSpecificationExecutor;
+import org.springframework.data.repository.Repository;
+
+/** Reads rejections. Their stored inputs are loaded only if a query asks for the attribute {@code input}. */
+public interface RejectionRepository extends Repository<Rejection, UUID>, JpaSpecificationExecutor<Rejection> {
+
+    /** A rejection with its input. */
+    @EntityGraph(attributePaths = "input")
+    Optional<Rejection> findById(UUID id);
+
+    /** The same, without beginning a transaction, which is impossible inside a transaction of the application. */
+    @EntityGraph(attributePaths = "input")
+    Optional<Rejection> findWithInputById(UUID id);
+
+    /** These rejections with their inputs, oldest first. */
+    default Search<Rejection> searchWithInputs(Collection<UUID> ids) {
+        return search().where(Conditions.idIn(ids)).oldestFirst().withPayloads("input");
+    }
+
+    /** All rejections, by the time at which they were first seen. */
+    default Search<Rejection> search() {
+        return new Search<>(this, "firstSeenAt", rejection -> new Position(rejection.firstSeenAt(), rejection.id()));
+    }
+}

@@ -1,0 +1,106 @@
+package dev.eventreceipts.core.rejection;
+
+import dev.eventreceipts.core.cloudevent.Reason;
+import dev.eventreceipts.core.producer.ProducerRegistry;
+import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.database.SqlValues;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.stereotype.Component;
+
+/**
+ * Recognises a provider's event types to which no consumer subscribes. Such events open no incident, and expire by age.
+ *
+ * <p>An event is classified when it is stored, and later contracts do not change that. A new subscriber therefore opens
+ * no incident about old events, and retention does not depend on what one instance knows about the contracts.
+ *
+ * <p>A release may remove a consumer or one of its types by mistake. So a type to which any revision has subscribed is
+ * unhandled only after a person has dismissed its incident.
+ */
+@Component
+public class UnhandledTypePolicy implements SmartInitializingSingleton {
+
+    private final ProducerRegistry producers;
+    private final ContractRegistry contracts;
+    private final Database database;
+    private final DatabaseClock clock;
+
+    /** A copy of the table, so that deliveries need no query. While it is outdated, events still open an incident. */
+    private volatile Map<ProviderType, Instant> dismissedAt = Map.of();
+
+    private record ProviderType(@Nullable String producer, String type) {}
+
+    UnhandledTypePolicy(
+            ProducerRegistry producers, ContractRegistry contracts, Database database, DatabaseClock clock) {
+        this.producers = producers;
+        this.contracts = contracts;
+        this.database = database;
+        this.clock = clock;
+    }
+
+    /** Whether an event that has just been rejected is unhandled. */
+    public boolean contains(RejectionDetails rejection, @Nullable String type, @Nullable String producer) {
+        return contains(new RejectionCause(rejection.reason(), rejection.consumer(), producer, null, type));
+    }
+
+    /**
+     * Whether an event that is rejected now with this cause is unhandled. For stored events, see
+     * {@link Rejection#isUnhandled}.
+     */
+    public boolean contains(RejectionCause cause) {
+        return hadNoSubscriber(cause) && !isSubscribedSinceDismissal(cause);
+    }
+
+    /** Notes that a person has dismissed an incident. If its type has lost its subscribers, it is unhandled now. */
+    public void noteDismissal(RejectionCause cause) {
+        if (hadNoSubscriber(cause) && !contains(cause)) {
+            @Nullable Object[] row = {cause.producer(), typeOf(cause), SqlValues.timestamp(clock.instant())};
+            database.runInWriteTransaction(() -> database.shared()
+                    .insertMissing(
+                            "insert into event_receipts_dismissed_type (producer, type, dismissed_at) values (?, ?, ?)",
+                            Collections.singletonList(row)));
+            loadDismissals();
+        }
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        loadDismissals();
+    }
+
+    @Scheduled(fixedDelay = 5, timeUnit = TimeUnit.SECONDS)
+    synchronized void loadDismissals() {
+        Map<ProviderType, Instant> latest = new HashMap<>();
+        database.reader().query("select * from event_receipts_dismissed_type order by dismissed_at", row -> {
+            var type = new ProviderType(row.getString("producer"), row.getString("type"));
+            latest.put(type, SqlValues.readInstant(row, "dismissed_at"));
+        });
+        dismissedAt = latest;
+    }
+
+    private boolean isSubscribedSinceDismissal(RejectionCause cause) {
+        String type = typeOf(cause);
+        Instant dismissal = dismissedAt.getOrDefault(new ProviderType(cause.producer(), type), Instant.MIN);
+        return contracts.periods().stream()
+                .anyMatch(period -> period.to().isAfter(dismissal) && period.subscribesTo(type, cause.producer()));
+    }
+
+    private boolean hadNoSubscriber(RejectionCause cause) {
+        return cause.consumer() == null
+                && cause.reason().equals(Reason.TYPE_NOT_IN_CONTRACT.code())
+                && producers.isProvider(cause.producer());
+    }
+
+    private static String typeOf(RejectionCause cause) {
+        return Objects.toString(cause.type(), "");
+    }
+}

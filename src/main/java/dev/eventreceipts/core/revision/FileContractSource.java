@@ -1,0 +1,115 @@
+package dev.eventreceipts.core.revision;
+
+import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.ContractYaml;
+import dev.eventreceipts.core.contract.InvalidContractException;
+import dev.eventreceipts.core.producer.ProducerRegistry;
+import dev.eventreceipts.support.host.Host;
+import dev.eventreceipts.support.host.InvalidSetupException;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemNotFoundException;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.core.io.DefaultResourceLoader;
+import org.springframework.core.io.Resource;
+import org.springframework.stereotype.Component;
+
+/** The contracts in the directory {@code event-receipts.contracts}: one YAML file for each consumer. */
+@Component
+class FileContractSource implements ContractSource {
+
+    private static final String SAMPLE_FILE = "orders-projection.yaml";
+
+    private final ProducerRegistry producers;
+    private final Path directory;
+
+    /**
+     * What is declared until the first file appears: the sample contract in the program, and nothing in an application
+     * or with {@code forward-to}. Null if files are required.
+     */
+    private volatile @Nullable List<Declaration> withoutFiles;
+
+    /** The result of the last scan. It may be incomplete, because an editor may still be writing. */
+    private DirectoryContent lastSeen;
+
+    /** The last result on which two consecutive scans agreed. The declarations come from this. */
+    private volatile DirectoryContent content;
+
+    FileContractSource(ContractProperties properties, ProducerRegistry producers, Host host) throws IOException {
+        String configured = properties.contracts();
+        String location = Objects.requireNonNullElse(configured, "contracts");
+        this.producers = producers;
+        this.directory = (location.startsWith("classpath:") ? findOnClassPath(location) : Path.of(location))
+                .toAbsolutePath()
+                .normalize();
+        this.lastSeen = DirectoryContent.read(directory);
+        this.content = lastSeen;
+        boolean isForwarding = !producers.forwardUrls().isEmpty();
+        if (isForwarding && content.texts().isEmpty() && (configured == null || Files.exists(directory))) {
+            this.withoutFiles = List.of();
+        } else if (configured == null && host.isStandalone() && !Files.exists(directory)) {
+            String sample = new ClassPathResource(SAMPLE_FILE, FileContractSource.class)
+                    .getContentAsString(StandardCharsets.UTF_8);
+            ConsumerContract contract = content.parse(new ContractYaml("", sample), producers);
+            this.withoutFiles = List.of(new Declaration(contract, sample, Declaration.SAMPLE));
+        } else if (configured == null && !host.isStandalone() && content.texts().isEmpty()) {
+            this.withoutFiles = List.of();
+        }
+    }
+
+    private static Path findOnClassPath(String location) throws IOException {
+        Resource packaged = new DefaultResourceLoader().getResource(location);
+        if (!packaged.exists()) {
+            throw new InvalidSetupException("event-receipts.contracts must be a directory on the class path");
+        }
+        URI uri = packaged.getURI();
+        try {
+            return Path.of(uri);
+        } catch (FileSystemNotFoundException e) { // the jar is not open yet
+            return FileSystems.newFileSystem(uri, Map.of()).provider().getPath(uri);
+        }
+    }
+
+    @Override
+    public List<Declaration> declarations() {
+        List<Declaration> initial = withoutFiles;
+        return initial != null ? initial : content.declarations(producers);
+    }
+
+    /**
+     * Accepts changed files once two scans agree, because editors write in several steps. A {@code WatchService} would
+     * miss changes on mounted volumes.
+     */
+    @Override
+    public synchronized boolean refresh() {
+        DirectoryContent before = lastSeen;
+        lastSeen = DirectoryContent.read(directory);
+        if (!lastSeen.equals(before) || lastSeen.equals(content)) {
+            return false;
+        }
+        content = lastSeen;
+        withoutFiles = null;
+        return true;
+    }
+
+    @Override
+    public String origin() {
+        List<Declaration> initial = withoutFiles;
+        return initial != null && !initial.isEmpty()
+                ? "the sample contract, because there is no directory " + directory
+                : directory.toString();
+    }
+
+    /** @throws InvalidContractException if the directory has no such schema */
+    String schema(String location) {
+        return content.schema(location);
+    }
+}

@@ -1,0 +1,93 @@
+package dev.eventreceipts.core.revision;
+
+import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.host.InvalidSetupException;
+import java.util.HashMap;
+import java.util.Map;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.stereotype.Component;
+
+/**
+ * Fails startup if the method of an active listener has got another id. Old and new instances would both call it for
+ * each event, and the new id has no receipts by which to recognize a retry.
+ *
+ * <p>Methods are compared by class and name, so a renamed record does not hide a changed id.
+ */
+@Component
+class ListenerIdCheck implements SmartInitializingSingleton {
+
+    private final LocalContractRegistry own;
+    private final RevisionTable revisions;
+    private final Database database;
+
+    ListenerIdCheck(LocalContractRegistry own, RevisionTable revisions, Database database) {
+        this.own = own;
+        this.revisions = revisions;
+        this.database = database;
+    }
+
+    /** Fails before the application's runners can change anything. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        check();
+    }
+
+    void check() {
+        Map<String, String> declared = new HashMap<>();
+        own.declarations().forEach((id, declaration) -> {
+            if (declaration.isListener()) {
+                declared.put(id, declaration.origin());
+            }
+        });
+        Map<String, String> active = new HashMap<>();
+        revisions
+                .readAll()
+                .forEach((id, history) -> history.active()
+                        .map(Revision::source)
+                        .filter(Revision.Source::isListener)
+                        .ifPresent(source -> active.put(id, source.origin())));
+        compare(declared, active);
+    }
+
+    /**
+     * Both maps have the origin of each listener id. Overloaded methods have the same name, and may have several ids.
+     */
+    static void compare(Map<String, String> declared, Map<String, String> active) {
+        declared.forEach(
+                (id, origin) -> Declaration.methodsIn(origin).forEach(method -> checkId(method, id, declared, active)));
+    }
+
+    private static boolean hasMethod(Map<String, String> origins, String id, String method) {
+        return Declaration.methodsIn(origins.getOrDefault(id, "")).contains(method);
+    }
+
+    private static void checkId(String method, String id, Map<String, String> declared, Map<String, String> active) {
+        for (String oldId : active.keySet()) {
+            if (hasMethod(active, oldId, method)
+                    && !hasMethod(active, id, method)
+                    && !hasMethod(declared, oldId, method)) {
+                throw new InvalidSetupException(
+                        ("The listener %s has the id %s, but this method belongs to the active consumer %s."
+                                        + " With another id, it would handle events twice.")
+                                .formatted(method, id, oldId),
+                        ("Change the id back to %1$s; you can rename the class and the method instead."
+                                        + " If the id must change, keep the listener %1$s, add %2$s as a second"
+                                        + " method, and let a cutover time decide which of them handles an event, as"
+                                        + " \"Change a listener's id\" in library-reference.md shows."
+                                        + " If %2$s does different work, give its method another name."
+                                        + " To merge the listeners for two versions, see \"Merge two listeners\" on the same page.")
+                                .formatted(oldId, id));
+            }
+        }
+    }
+
+    /** A renamed method makes no new revision, but later releases must be compared with its present name. */
+    void storeRenamedMethods(ActiveRevisions known) {
+        own.declarations()
+                .forEach((id, declaration) -> known.history(id)
+                        .findFirst(declaration.hash())
+                        .filter(first -> declaration.isListener()
+                                && !first.source().origin().equals(declaration.origin()))
+                        .ifPresent(first -> database.runInWriteTransaction(() -> revisions.updateOrigin(declaration))));
+    }
+}

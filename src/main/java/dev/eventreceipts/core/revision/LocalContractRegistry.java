@@ -1,0 +1,113 @@
+package dev.eventreceipts.core.revision;
+
+import dev.eventreceipts.core.contract.Contracts;
+import dev.eventreceipts.core.contract.InvalidContractException;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.stereotype.Component;
+
+/**
+ * What this instance declares, from all its {@link ContractSource}s. A change takes effect as a whole, or not at all if
+ * any contract is invalid.
+ */
+@Component
+class LocalContractRegistry implements MeterBinder {
+
+    private static final Logger log = LoggerFactory.getLogger(LocalContractRegistry.class);
+
+    private final List<ContractSource> sources;
+
+    private volatile Map<String, Declaration> declarations = Map.of();
+    private volatile String origin = "";
+    private volatile @Nullable String problem;
+
+    /** @throws InvalidContractException if a contract is invalid, so that startup fails */
+    LocalContractRegistry(List<ContractSource> sources) {
+        this.sources = sources;
+        read();
+    }
+
+    /** By the id of their consumer. */
+    Map<String, Declaration> declarations() {
+        return declarations;
+    }
+
+    /** The {@link Declaration#hash} of each consumer. */
+    Map<String, String> hashes() {
+        return declarations.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, each -> each.getValue().hash()));
+    }
+
+    Contracts current() {
+        return Declaration.toContracts(declarations.values());
+    }
+
+    /** The sources that declare at least one contract, for the log and the console. */
+    String origin() {
+        return origin;
+    }
+
+    /** Why the last change has not taken effect; empty if it has. */
+    Optional<String> problem() {
+        return Optional.ofNullable(problem);
+    }
+
+    void reloadIfChanged() {
+        boolean hasChanged = false;
+        for (ContractSource source : sources) {
+            hasChanged |= source.refresh();
+        }
+        if (!hasChanged) {
+            return;
+        }
+        try {
+            Contracts before = current();
+            read();
+            problem = null;
+            log.info("Contracts reloaded from {}: {}", origin, current().describeChangesSince(before));
+        } catch (InvalidContractException e) {
+            problem = e.getMessage();
+            log.warn("The previous contracts stay active, because the new ones are invalid: {}", problem);
+        }
+    }
+
+    private void read() {
+        Map<String, Declaration> byId = new LinkedHashMap<>();
+        StringJoiner origins = new StringJoiner(" and ").setEmptyValue("no listener and no file");
+        for (ContractSource source : sources) {
+            List<Declaration> declared = source.declarations();
+            if (!declared.isEmpty()) {
+                origins.add(source.origin());
+            }
+            for (Declaration declaration : declared) {
+                sources.forEach(each -> each.checkCompatible(declaration));
+                String id = declaration.contract().id();
+                Declaration other = byId.put(id, declaration);
+                if (other != null) {
+                    throw new InvalidContractException(
+                            declaration.origin(), "the id %s is already used in %s".formatted(id, other.origin()));
+                }
+            }
+        }
+        declarations = byId;
+        origin = origins.toString();
+    }
+
+    @Override
+    public void bindTo(MeterRegistry registry) {
+        Gauge.builder("event_receipts.contracts.invalid", () -> problem == null ? 0 : 1)
+                .description("1 if a changed contract is invalid, so that the previous contracts stay active")
+                .register(registry);
+    }
+}

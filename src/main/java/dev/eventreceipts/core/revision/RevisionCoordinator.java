@@ -1,0 +1,359 @@
+package dev.eventreceipts.core.revision;
+
+import dev.eventreceipts.core.revision.InstanceTable.Instance;
+import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.database.DatabaseUnavailableException;
+import dev.eventreceipts.support.host.Schedulers;
+import dev.eventreceipts.support.web.ProblemException;
+import dev.eventreceipts.support.web.ProblemType;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.dao.DataAccessException;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.stereotype.Component;
+import org.springframework.transaction.TransactionException;
+
+/**
+ * Activates each revision on all instances at the same moment: when it is committed.
+ *
+ * <p>Each instance caches the revisions, and announces that in its heartbeat. The announcement is a lease, which
+ * expires after the instance timeout. An instance that wants to add a revision asks the others to release their leases,
+ * and waits until none is left. An instance without a lease checks the table before it validates a delivery. Deliveries
+ * therefore need no query, except around a change, and an instance that was paused or disconnected never validates
+ * against an outdated revision.
+ *
+ * <p>An instance joins the others when its application is ready. Until then, it declares nothing and has no lease.
+ */
+@Component
+class RevisionCoordinator implements SmartLifecycle {
+
+    /** How long a delivery waits for this instance to join. GitHub gives up after ten seconds, and never retries. */
+    private static final Duration MAX_WAIT_FOR_JOIN = Duration.ofSeconds(5);
+
+    private static final Logger log = LoggerFactory.getLogger(RevisionCoordinator.class);
+
+    private final LocalContractRegistry own;
+    private final RevisionTable revisions;
+    private final RevisionWriter changes;
+    private final InstanceTable instances;
+    private final ListenerIdCheck listenerIds;
+    private final Database database;
+    private final long timeoutNanos;
+
+    /** Guards reading the table into the cache. Unlike this bean's monitor, it is never held during a wait. */
+    private final Lock loading = new ReentrantLock();
+
+    private volatile ActiveRevisions cache;
+    private Object cachedVersion = "";
+
+    // These times are those of System.nanoTime.
+    private volatile long leaseEnd = System.nanoTime();
+    private long loadedAt = leaseEnd;
+    private long lastHeartbeatAt;
+    private long othersAreBackAt = leaseEnd;
+
+    private final CountDownLatch joined = new CountDownLatch(1);
+    private final AtomicBoolean hasWarnedOfEarlyDelivery = new AtomicBoolean();
+
+    private volatile boolean isRunning;
+    private volatile boolean isDisconnected;
+    private boolean anyInstanceWantsChange;
+
+    RevisionCoordinator(
+            LocalContractRegistry own,
+            RevisionTable revisions,
+            RevisionWriter changes,
+            InstanceTable instances,
+            ListenerIdCheck listenerIds,
+            Database database,
+            ContractProperties properties) {
+        this.own = own;
+        this.revisions = revisions;
+        this.changes = changes;
+        this.instances = instances;
+        this.listenerIds = listenerIds;
+        this.database = database;
+        this.timeoutNanos =
+                Duration.ofSeconds(properties.instanceTimeout().toSeconds()).toNanos();
+        this.cache = new ActiveRevisions(Map.of(), own.declarations());
+    }
+
+    /**
+     * The web server starts before the application is ready. An early delivery may be meant for a declaration that does
+     * not count yet, so it is validated only if all of this instance's declarations are already active.
+     *
+     * @see ContractRegistry#confirmed
+     */
+    ActiveRevisions confirmed() {
+        if (!hasJoined()) {
+            ActiveRevisions active = readActive();
+            if (!hasInactiveDeclaration(active)) {
+                return active;
+            }
+            awaitJoin();
+        }
+        return readActive();
+    }
+
+    private boolean hasJoined() {
+        return joined.getCount() == 0;
+    }
+
+    private void awaitJoin() {
+        try {
+            if (joined.await(MAX_WAIT_FOR_JOIN.toMillis(), TimeUnit.MILLISECONDS)) {
+                return;
+            }
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+        if (!hasWarnedOfEarlyDelivery.getAndSet(true)) {
+            log.warn("Deliveries get 503 until the application is ready, because its contracts are not active before."
+                    + " Send traffic only to ready instances, and check that every ApplicationRunner returns");
+        }
+        throw new ProblemException(ProblemType.NOT_READY, "This instance is still starting. Send the request again.");
+    }
+
+    private ActiveRevisions readActive() {
+        long asked = System.nanoTime();
+        if (asked - leaseEnd >= 0) {
+            try {
+                loadSince(asked);
+            } catch (DataAccessException | TransactionException e) {
+                throw new DatabaseUnavailableException(false, e);
+            }
+        }
+        return cache;
+    }
+
+    /** The active revisions. Without the database, it returns the revisions that were active last. */
+    ActiveRevisions lastKnown() {
+        try {
+            return isDisconnected ? cache : readActive();
+        } catch (DatabaseUnavailableException e) {
+            return cache;
+        }
+    }
+
+    /** The revisions that were loaded last. */
+    ActiveRevisions cached() {
+        return cache;
+    }
+
+    /** Callers that wait at the same moment share one query. */
+    private void loadSince(long asked) {
+        try {
+            if (!loading.tryLock(2, TimeUnit.SECONDS)) {
+                throw new DatabaseUnavailableException(false, null);
+            }
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+        try {
+            long start = System.nanoTime();
+            if (asked - loadedAt >= 0) {
+                load();
+                loadedAt = start;
+            }
+        } finally {
+            loading.unlock();
+        }
+    }
+
+    private void load() {
+        Object version = List.of(revisions.readVersion(), own.declarations());
+        if (!version.equals(cachedVersion)) {
+            ActiveRevisions next = new ActiveRevisions(revisions.readAll(), own.declarations());
+            if (hasJoined() && !next.snapshot.equals(cache.snapshot)) {
+                log.info("Active on all instances: {}", next.snapshot.describeChangesSince(cache.snapshot));
+            }
+            cache = next;
+            cachedVersion = version;
+        }
+    }
+
+    /**
+     * Returns when this instance's declarations are active, or a new heartbeat shows that a newer instance is alive.
+     */
+    @Override
+    public synchronized void start() {
+        if (isRunning) {
+            return;
+        }
+        if (!hasJoined()) {
+            listenerIds.check(); // Another release may have become ready while this one was starting.
+        }
+        isRunning = true;
+        instances.removeDead();
+        lastHeartbeatAt = System.nanoTime();
+        List<Instance> running = synchronize();
+        Instant start = running.stream()
+                .map(Instance::heartbeatAt)
+                .max(Instant::compareTo)
+                .orElse(Instant.MIN);
+        while (hasInactiveDeclaration(cache)
+                && running.stream().anyMatch(each -> !each.heartbeatAt().isAfter(start))) {
+            pause();
+            running = synchronize();
+        }
+        listenerIds.storeRenamedMethods(cache);
+        joined.countDown();
+    }
+
+    private boolean hasInactiveDeclaration(ActiveRevisions known) {
+        return own.hashes().entrySet().stream()
+                .anyMatch(declared -> known.history(declared.getKey())
+                        .active()
+                        .filter(revision -> revision.source().declaration().equals(declared.getValue()))
+                        .isEmpty());
+    }
+
+    /** Does not wait for the next poll to confirm changed files, see {@link FileContractSource#refresh}. */
+    synchronized void reloadNow() {
+        own.reloadIfChanged(); // This scan finds the change, and the next one accepts it.
+        reloadIfChanged();
+    }
+
+    @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS, scheduler = Schedulers.HEARTBEAT)
+    synchronized void reloadIfChanged() {
+        own.reloadIfChanged();
+        try {
+            if (isRunning) {
+                synchronize();
+            }
+            isDisconnected = false;
+        } catch (DataAccessException | TransactionException e) {
+            if (!isDisconnected) {
+                log.warn(
+                        "Contracts cannot change until the database answers again: {}",
+                        e.getClass().getSimpleName());
+            }
+            log.debug("Sharing the contracts has failed; retrying in 1 s", e);
+            isDisconnected = true;
+        }
+    }
+
+    /** Sends a heartbeat, and makes the changes that the declarations of the running instances require. */
+    private List<Instance> synchronize() {
+        List<Instance> running = heartbeat(false);
+        if (!findDueChanges(cache.histories, running).isEmpty()) {
+            writeDueChanges();
+        }
+        return running;
+    }
+
+    private List<Runnable> findDueChanges(Map<String, History> histories, List<Instance> running) {
+        boolean seesAllInstances = System.nanoTime() - othersAreBackAt >= 0;
+        return changes.findDue(histories, own.declarations(), running, seesAllInstances);
+    }
+
+    /**
+     * Renews the lease, or releases it if any instance wants a change. Each instance writes its own row before it reads
+     * the others, so of two concurrent instances, at least one sees the other.
+     */
+    private List<Instance> heartbeat(boolean wantsChange) {
+        while (true) {
+            long start = System.nanoTime();
+            boolean usesCache = !wantsChange && !anyInstanceWantsChange;
+            if (!usesCache) {
+                leaseEnd = start;
+            }
+            instances.sendHeartbeat(own.hashes(), usesCache, wantsChange);
+            List<Instance> running = instances.list();
+            detectOutage();
+            anyInstanceWantsChange = running.stream().anyMatch(Instance::wantsChange);
+            boolean mayUseCache = !wantsChange && !anyInstanceWantsChange;
+            if (usesCache == mayUseCache) { // Otherwise the heartbeat is already out of date, and is sent again.
+                loadSince(System.nanoTime());
+                if (usesCache) {
+                    leaseEnd = start + timeoutNanos;
+                }
+                return running;
+            }
+        }
+    }
+
+    /**
+     * After a gap in this instance's heartbeats, the others may have been disconnected too, so they get time to return.
+     * Their last heartbeats may be up to a second older than this instance's.
+     */
+    private void detectOutage() {
+        if (System.nanoTime() - lastHeartbeatAt > timeoutNanos - TimeUnit.SECONDS.toNanos(1)) {
+            othersAreBackAt = System.nanoTime() + timeoutNanos;
+        }
+        lastHeartbeatAt = System.nanoTime();
+    }
+
+    /**
+     * Adds the revisions that are due, in a write transaction, once no instance has a lease. That takes a second at
+     * most, or the timeout of an instance that was just killed.
+     */
+    private void writeDueChanges() {
+        try {
+            while (hasLeases(heartbeat(true)) || !database.inWriteTransaction(this::tryChange)) {
+                pause();
+            }
+        } finally {
+            heartbeat(false);
+        }
+    }
+
+    private boolean tryChange() {
+        instances.lock();
+        boolean mayChange = !hasLeases(instances.list());
+        if (mayChange) {
+            findDueChanges(revisions.readAll(), instances.list()).forEach(Runnable::run);
+        }
+        return mayChange;
+    }
+
+    private static boolean hasLeases(List<Instance> running) {
+        return running.stream().anyMatch(Instance::usesCache);
+    }
+
+    private static void pause() {
+        try {
+            Thread.sleep(100);
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+    }
+
+    private static DatabaseUnavailableException interrupted(InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return new DatabaseUnavailableException(false, cause);
+    }
+
+    /** Deliveries continue during the web server's graceful shutdown, without a lease. */
+    @Override
+    public synchronized void stop() {
+        isRunning = false;
+        leaseEnd = System.nanoTime();
+        try {
+            instances.leave();
+        } catch (DataAccessException | TransactionException e) {
+            log.debug("Could not deregister this instance. It counts as stopped after the instance timeout", e);
+        }
+    }
+
+    @Override
+    public boolean isRunning() {
+        return isRunning;
+    }
+
+    /** Starts before everything that uses contracts, and stops after it. */
+    @Override
+    public int getPhase() {
+        return Integer.MIN_VALUE;
+    }
+}

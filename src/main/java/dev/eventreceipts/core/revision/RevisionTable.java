@@ -1,0 +1,111 @@
+package dev.eventreceipts.core.revision;
+
+import dev.eventreceipts.core.revision.Revision.Source;
+import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.database.SqlValues;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.TreeMap;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The table of revisions. Rows are added only when a contract changes, so it stays small. */
+@Component
+class RevisionTable {
+
+    private static final String SELECT = """
+            select consumer, number, created_at, contract, schemas, declaration, origin, is_listener, host, reason,
+                undeclared_since
+            from event_receipts_revision order by number""";
+
+    private static final String INSERT = """
+            insert into event_receipts_revision (consumer, number, created_at, contract, schemas,
+                declaration, origin, is_listener, host, reason)
+            values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)""";
+
+    private final Database database;
+    private final DatabaseClock clock;
+
+    RevisionTable(Database database, DatabaseClock clock) {
+        this.database = database;
+        this.clock = clock;
+    }
+
+    /** The history of each consumer, by its id. */
+    Map<String, History> readAll() {
+        Map<String, History> all = new TreeMap<>();
+        for (Revision revision : database.reader().query(SELECT, RevisionTable::read)) {
+            all.computeIfAbsent(revision.consumer(), id -> new History(id, new ArrayList<>()))
+                    .revisions()
+                    .add(revision);
+        }
+        return all;
+    }
+
+    private static Revision read(ResultSet row, int index) throws SQLException {
+        return new Revision(
+                row.getString("consumer"),
+                row.getLong("number"),
+                SqlValues.readInstant(row, "created_at"),
+                row.getString("contract"),
+                JsonMapper.shared().readValue(row.getString("schemas"), new TypeReference<>() {}),
+                new Source(
+                        row.getString("declaration"),
+                        row.getString("origin"),
+                        row.getBoolean("is_listener"),
+                        row.getString("host")),
+                row.getString("reason"),
+                row.getObject("undeclared_since") == null ? null : SqlValues.readInstant(row, "undeclared_since"));
+    }
+
+    /** A value that is cheap to read, and changes whenever the table changes. */
+    Object readVersion() {
+        return database.reader()
+                .queryForMap("select count(*) a, count(undeclared_since) b, max(undeclared_since) c"
+                        + " from event_receipts_revision");
+    }
+
+    /** Adds a consumer's next revision, in the caller's transaction. */
+    void add(History history, String text, Map<String, String> schemas, Source source, String reason) {
+        database.shared()
+                .jdbc()
+                .update(
+                        INSERT,
+                        history.consumer(),
+                        history.revisions().size() + 1L,
+                        SqlValues.timestamp(clock.instant()),
+                        text,
+                        JsonMapper.shared().writeValueAsString(schemas),
+                        source.declaration(),
+                        source.origin(),
+                        source.isListener(),
+                        source.host(),
+                        reason);
+    }
+
+    /** Sets the origin of the revisions that have this declaration, in the caller's transaction. */
+    void updateOrigin(Declaration declared) {
+        database.shared()
+                .jdbc()
+                .update(
+                        "update event_receipts_revision set origin = ? where consumer = ? and declaration = ?",
+                        declared.origin(),
+                        declared.contract().id(),
+                        declared.hash());
+    }
+
+    /** Notes that from now on no running instance declares a consumer, or that one does again. */
+    void setUndeclared(Revision active, boolean isUndeclared) {
+        database.shared()
+                .jdbc()
+                .update(
+                        "update event_receipts_revision set undeclared_since = ? where consumer = ? and number = ?",
+                        isUndeclared ? SqlValues.timestamp(clock.instant()) : null,
+                        active.consumer(),
+                        active.number());
+    }
+}

@@ -1,0 +1,109 @@
+package dev.eventreceipts.core.revision;
+
+import dev.eventreceipts.core.contract.ContractYaml;
+import dev.eventreceipts.core.revision.InstanceTable.Instance;
+import dev.eventreceipts.core.revision.Revision.Source;
+import dev.eventreceipts.core.revision.RevisionRules.Activate;
+import dev.eventreceipts.core.revision.RevisionRules.CancelEnd;
+import dev.eventreceipts.core.revision.RevisionRules.Change;
+import dev.eventreceipts.core.revision.RevisionRules.ScheduleEnd;
+import dev.eventreceipts.support.audit.AuditLog;
+import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.host.Host;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.stereotype.Component;
+
+/** Writes the changes that {@link RevisionRules} asks for, each with its audit entry. */
+@Component
+class RevisionWriter {
+
+    private static final Logger log = LoggerFactory.getLogger(RevisionWriter.class);
+
+    private final RevisionTable revisions;
+    private final AuditLog audit;
+    private final ApplicationEventPublisher publisher;
+    private final DatabaseClock clock;
+    private final Duration keepUndeclared;
+
+    RevisionWriter(
+            RevisionTable revisions,
+            AuditLog audit,
+            ApplicationEventPublisher publisher,
+            DatabaseClock clock,
+            ContractProperties properties,
+            Database database,
+            Host host) {
+        this.revisions = revisions;
+        this.audit = audit;
+        this.publisher = publisher;
+        this.clock = clock;
+        boolean isOnlyInstance = database.dialect().writersTakeTurns()
+                || Host.isTest(host.context().getEnvironment());
+        this.keepUndeclared = Objects.requireNonNullElse(
+                properties.keepUndeclaredConsumers(), isOnlyInstance ? Duration.ZERO : Duration.ofMinutes(10));
+    }
+
+    /** The changes that are due for all consumers. Run them in a write transaction. */
+    List<Runnable> findDue(
+            Map<String, History> histories,
+            Map<String, Declaration> own,
+            List<Instance> running,
+            boolean seesAllInstances) {
+        var rules = new RevisionRules(own, running, seesAllInstances, clock.instant(), keepUndeclared);
+        List<Runnable> due = new ArrayList<>();
+        for (History history : ActiveRevisions.listHistories(histories, own)) {
+            rules.findDueChange(history)
+                    .ifPresent(change -> due.add(() -> write(history, change, histories.isEmpty())));
+        }
+        return due;
+    }
+
+    private static boolean changesSubscription(History history, Activate next) {
+        return history.active()
+                .map(active -> !ContractYaml.selectSameEvents(active.text(), next.text()))
+                .orElse(true);
+    }
+
+    private void write(History history, Change change, boolean isFirstStartup) {
+        if (change instanceof Activate activation) {
+            activate(history, activation, isFirstStartup);
+            if (changesSubscription(history, activation)) {
+                publisher.publishEvent(new SubscriptionChanged(history.consumer()));
+            }
+        } else if (change instanceof ScheduleEnd end) {
+            revisions.setUndeclared(history.active().orElseThrow(), true);
+            log.info(
+                    "No running instance declares {}. It stays active until {}"
+                            + " (event-receipts.keep-undeclared-consumers)",
+                    history.consumer(),
+                    end.at());
+        } else if (change instanceof CancelEnd) {
+            revisions.setUndeclared(history.active().orElseThrow(), false);
+        } else {
+            String reason = "no running instance declares it";
+            revisions.add(history, "", Map.of(), Source.NONE, reason);
+            audit(history, "end-consumer", reason, "ended");
+        }
+    }
+
+    private void activate(History history, Activate next, boolean isFirstStartup) {
+        Source source = next.source();
+        revisions.add(history, next.text(), next.schemas(), source, next.reason());
+        if (!isFirstStartup) { // The first contracts on an empty database change nothing, so they are not audited.
+            String reason = "%s: %s on %s".formatted(next.reason(), source.origin(), source.host());
+            audit(history, "declare-contract", reason, "active");
+        }
+    }
+
+    private void audit(History history, String action, String reason, String outcome) {
+        audit.add(Revision.DEPLOYMENT, action, "/consumers/" + history.consumer(), reason, outcome);
+    }
+}

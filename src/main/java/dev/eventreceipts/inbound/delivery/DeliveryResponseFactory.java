@@ -1,0 +1,172 @@
+package dev.eventreceipts.inbound.delivery;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.eventreceipts.core.cloudevent.DeliveryState;
+import dev.eventreceipts.core.cloudevent.EventSummary;
+import dev.eventreceipts.core.cloudevent.Violation;
+import dev.eventreceipts.core.ledger.ReceiptView;
+import dev.eventreceipts.core.ledger.RecordingResult;
+import dev.eventreceipts.core.rejection.RejectionDetails;
+import dev.eventreceipts.support.web.Links;
+import dev.eventreceipts.support.web.ProblemType;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.MediaType;
+import org.springframework.http.ProblemDetail;
+import org.springframework.http.ResponseEntity;
+
+/**
+ * The responses to deliveries and replays. The content type is set explicitly, so that no {@code Accept} header changes
+ * it.
+ */
+public final class DeliveryResponseFactory {
+
+    private DeliveryResponseFactory() {}
+
+    /**
+     * The response to an event that every consumer has recorded, in this delivery or an earlier one.
+     *
+     * @param status the HTTP status, for an event of a batch only
+     * @param effect whether this delivery was the first for a consumer
+     * @param erased whether the event was erased, so that nothing of this delivery is stored
+     */
+    public record Recorded(
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Integer status,
+
+            DeliveryState state,
+            boolean effect,
+            EventSummary event,
+            List<ReceiptView> receipts,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean erased) {}
+
+    /**
+     * The response to a batch: each item is shaped like the response to a single event.
+     *
+     * @param items in the order of the events
+     */
+    public record BatchResponse(List<Object> items) {}
+
+    /** @param location the URL of the first new receipt, if any */
+    public record Response(int status, @Nullable String location, Object body) {
+
+        String contentType() {
+            return status < 400 ? MediaType.APPLICATION_JSON_VALUE : MediaType.APPLICATION_PROBLEM_JSON_VALUE;
+        }
+
+        public ResponseEntity<Object> toEntity() {
+            var entity = ResponseEntity.status(status).header(HttpHeaders.CONTENT_TYPE, contentType());
+            return (location == null ? entity : entity.header(HttpHeaders.LOCATION, location)).body(body);
+        }
+    }
+
+    /** The response to a delivery or a replay. */
+    public static Response respond(DeliveryService.Result result) {
+        List<RecordingResult> outcomes = result.outcomes();
+        return result.batch() ? batch(outcomes) : single(outcomes.get(0));
+    }
+
+    /**
+     * The status is always 200. Several events are listed as items, as in a batch, and {@code state} is the worst of
+     * their states.
+     */
+    static ResponseEntity<Object> respondToWebhook(List<RecordingResult> outcomes) {
+        if (outcomes.size() == 1) {
+            return acknowledge(outcomes.get(0)).toEntity();
+        }
+        List<Object> items =
+                outcomes.stream().map(outcome -> body(outcome, null)).toList();
+        DeliveryState state = outcomes.stream()
+                .map(RecordingResult::state)
+                .max(Comparator.naturalOrder())
+                .orElse(DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED);
+        return new Response(200, null, Map.of("state", state, "items", items)).toEntity();
+    }
+
+    /** Answers 200 to a delivery whose rejections are stored. The items of a batch keep their own status. */
+    static Response acknowledge(DeliveryService.Result result) {
+        List<RecordingResult> outcomes = result.outcomes();
+        return result.batch()
+                ? new Response(200, null, new BatchResponse(batchItems(outcomes)))
+                : acknowledge(outcomes.get(0));
+    }
+
+    private static Response acknowledge(RecordingResult outcome) {
+        Object body = body(outcome, null);
+        if (body instanceof ProblemDetail problem) {
+            problem.setStatus(200);
+        }
+        return new Response(200, null, body);
+    }
+
+    private static List<Object> batchItems(List<RecordingResult> outcomes) {
+        return outcomes.stream()
+                .map(outcome -> body(outcome, outcome.hasEffect() ? 201 : 200))
+                .toList();
+    }
+
+    private static Response single(RecordingResult outcome) {
+        Object body = body(outcome, null);
+        if (body instanceof ProblemDetail problem) {
+            return new Response(problem.getStatus(), null, problem);
+        }
+        for (RecordingResult.Entry entry : outcome.receipts()) {
+            if (!entry.duplicate()) {
+                return new Response(201, entry.receipt().href(), body);
+            }
+        }
+        return new Response(200, null, body);
+    }
+
+    /** 200 if every event is recorded, 207 if some are rejected, or their common status if all are. */
+    private static Response batch(List<RecordingResult> outcomes) {
+        List<Object> items = batchItems(outcomes);
+        Set<Integer> statuses = items.stream()
+                .map(item -> item instanceof ProblemDetail problem ? problem.getStatus() : 200)
+                .collect(Collectors.toSet());
+        if (statuses.size() == 1 && !statuses.contains(200)) {
+            RecordingResult first = outcomes.get(0);
+            ProblemDetail problem = problem(first.rejections().get(0).violations());
+            problem.setDetail("Every event of the batch is rejected; each item says why.");
+            problem.setProperty("state", first.state());
+            problem.setProperty("effect", outcomes.stream().anyMatch(RecordingResult::hasEffect));
+            problem.setProperty("items", items);
+            return new Response(problem.getStatus(), null, problem);
+        }
+        return new Response(statuses.size() > 1 ? 207 : 200, null, new BatchResponse(items));
+    }
+
+    /** A {@link Recorded} with this status, or the problem of the first rejection. */
+    private static Object body(RecordingResult outcome, @Nullable Integer status) {
+        List<ReceiptView> receipts = new ArrayList<>(1);
+        outcome.receipts().forEach(entry -> receipts.add(entry.receipt()));
+        if (outcome.rejections().isEmpty()) {
+            return new Recorded(
+                    status, outcome.state(), outcome.hasEffect(), outcome.event(), receipts, outcome.erased());
+        }
+        RejectionDetails rejection = outcome.rejections().get(0);
+        ProblemDetail problem = problem(rejection.violations());
+        problem.setProperty("state", rejection.state());
+        problem.setProperty("effect", outcome.hasEffect());
+        problem.setProperty("event", outcome.event());
+        problem.setProperty("violations", rejection.violations());
+        if (rejection.rejectionId() != null) {
+            problem.setProperty("rejection", Links.to("/rejections/" + rejection.rejectionId()));
+        }
+        if (!receipts.isEmpty()) {
+            problem.setProperty("receipts", receipts);
+        }
+        return problem;
+    }
+
+    private static ProblemDetail problem(List<Violation> violations) {
+        Violation first = violations.get(0);
+        return ProblemType.valueOf(first.kind().name()).problem(first.detail(), first.reason());
+    }
+}

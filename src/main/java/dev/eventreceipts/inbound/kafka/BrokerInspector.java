@@ -1,0 +1,86 @@
+package dev.eventreceipts.inbound.kafka;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the brokers about topics and groups, with the consumers' credentials. A consumer cannot tell, because it waits
+ * silently for a missing topic or an absent broker.
+ */
+final class BrokerInspector {
+
+    private static final int TIMEOUT_MILLIS = 5_000;
+
+    private final Map<String, Object> settings;
+    private @Nullable Admin admin;
+
+    BrokerInspector(Map<String, Object> settings) {
+        this.settings = settings;
+    }
+
+    /** Sends one request for all topics, and returns a function from a topic's name to its coming description. */
+    Function<String, CompletableFuture<TopicDescription>> describe(List<String> topics) {
+        try {
+            var results = connect()
+                    .describeTopics(topics, new DescribeTopicsOptions().timeoutMs(TIMEOUT_MILLIS))
+                    .topicNameValues();
+            return topic -> toFuture(Objects.requireNonNull(results.get(topic)));
+        } catch (KafkaException e) {
+            return topic -> CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** @throws CompletionException if the group's coordinator does not answer, or denies the request */
+    Map<TopicPartition, OffsetAndMetadata> findCommittedOffsets(String group) {
+        var options = new ListConsumerGroupOffsetsOptions().timeoutMs(TIMEOUT_MILLIS);
+        return toFuture(connect().listConsumerGroupOffsets(group, options).partitionsToOffsetAndMetadata())
+                .join();
+    }
+
+    /** @throws CompletionException unless the leader of each partition answers */
+    void requireLeaders(List<TopicPartition> partitions) {
+        Map<TopicPartition, OffsetSpec> latest =
+                partitions.stream().collect(Collectors.toMap(each -> each, each -> OffsetSpec.latest()));
+        toFuture(connect()
+                        .listOffsets(latest, new ListOffsetsOptions().timeoutMs(TIMEOUT_MILLIS))
+                        .all())
+                .join();
+    }
+
+    /** The client is created on demand, because that fails while no broker's name resolves. */
+    private synchronized Admin connect() {
+        if (admin == null) {
+            admin = Admin.create(settings);
+        }
+        return admin;
+    }
+
+    /** Closes the client, which fails the requests that wait. The next request creates a new one. */
+    synchronized void disconnect() {
+        if (admin != null) {
+            admin.close(Duration.ZERO);
+            admin = null;
+        }
+    }
+
+    private static <T> CompletableFuture<T> toFuture(KafkaFuture<T> result) {
+        return result.toCompletionStage().toCompletableFuture();
+    }
+}

@@ -1,0 +1,98 @@
+package dev.eventreceipts.inbound.kafka;
+
+import dev.eventreceipts.core.producer.ProducerProperties.Topic;
+import dev.eventreceipts.core.traffic.ProducerActivity;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.kafka.listener.ConsumerAwareRebalanceListener;
+
+/**
+ * Commits offsets, and decides where a consumer continues if its group has no valid one. That replaces Kafka's
+ * {@code auto.offset.reset}, which treats a new group and expired records alike, and so skips those records unnoticed.
+ */
+final class OffsetManager implements ConsumerAwareRebalanceListener {
+
+    /** The values of {@code auto.offset.reset}. Here they apply only to a new group. */
+    enum Reset {
+        EARLIEST,
+        LATEST,
+        /** The consumer stops until somebody sets the group's offsets. */
+        NONE
+    }
+
+    private static final Logger log = LoggerFactory.getLogger(OffsetManager.class);
+
+    private final Topic topic;
+    private final Reset reset;
+    private final ProducerActivity activity;
+    private final ShardGuard guard;
+
+    OffsetManager(Topic topic, Reset reset, ProducerActivity activity, ShardGuard guard) {
+        this.topic = topic;
+        this.reset = reset;
+        this.activity = activity;
+        this.guard = guard;
+    }
+
+    /**
+     * Commits the end of a poll whose records are stored. The end may lie behind the marker of a transaction, which
+     * would otherwise count as lag, and later as a removed record.
+     */
+    void commitEndOf(ConsumerRecords<?, ?> records, Consumer<?, ?> consumer) {
+        Map<TopicPartition, Long> next = new HashMap<>();
+        records.nextOffsets().forEach((partition, end) -> next.put(partition, end.offset()));
+        commit(consumer, next);
+    }
+
+    /** Commits a new group's first offsets at once, so that it notices expired records even before it has read any. */
+    @Override
+    public void onPartitionsAssigned(Consumer<?, ?> consumer, Collection<TopicPartition> partitions) {
+        var committed = consumer.committed(Set.copyOf(partitions));
+        List<TopicPartition> unread =
+                partitions.stream().filter(each -> committed.get(each) == null).toList();
+        if (!unread.isEmpty() && reset != Reset.NONE) {
+            moveTo(consumer, reset == Reset.LATEST ? consumer.endOffsets(unread) : consumer.beginningOffsets(unread));
+        }
+    }
+
+    /** Opens the incident "Events may be missing", and only then continues with the oldest remaining records. */
+    void skipRemovedRecords(Consumer<?, ?> consumer, OffsetOutOfRangeException failure) {
+        Map<TopicPartition, Long> wanted = failure.offsetOutOfRangePartitions();
+        Map<TopicPartition, Long> next = new HashMap<>(consumer.beginningOffsets(wanted.keySet()));
+        if (failure instanceof LogTruncationException truncation) {
+            // A new leader has replaced records that were already read. Its own records are still there.
+            truncation.divergentOffsets().forEach((partition, first) -> next.put(partition, first.offset()));
+        } else {
+            // The number is unknown if the offsets have gone back, because the topic was deleted and created again.
+            long removed = wanted.entrySet().stream()
+                    .mapToLong(each -> Math.max(1, Objects.requireNonNull(next.get(each.getKey())) - each.getValue()))
+                    .sum();
+            activity.storeRemovedRecords(topic.name(), removed);
+        }
+        log.warn("Kafka no longer has the records at the offsets {}, so reading continues at {}", wanted, next);
+        moveTo(consumer, next);
+    }
+
+    private void moveTo(Consumer<?, ?> consumer, Map<TopicPartition, Long> offsets) {
+        offsets.forEach(consumer::seek);
+        commit(consumer, offsets);
+    }
+
+    private void commit(Consumer<?, ?> consumer, Map<TopicPartition, Long> offsets) {
+        Map<TopicPartition, OffsetAndMetadata> commits = new HashMap<>();
+        offsets.forEach((partition, offset) -> commits.put(partition, new OffsetAndMetadata(offset, guard.owner())));
+        consumer.commitSync(commits);
+    }
+}

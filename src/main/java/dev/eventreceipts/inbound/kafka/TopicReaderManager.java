@@ -1,0 +1,127 @@
+package dev.eventreceipts.inbound.kafka;
+
+import dev.eventreceipts.core.ledger.Ledger;
+import dev.eventreceipts.core.producer.ProducerProperties;
+import dev.eventreceipts.core.producer.ProducerProperties.Topic;
+import dev.eventreceipts.core.producer.ProducerRegistry;
+import dev.eventreceipts.core.revision.InstanceTable;
+import dev.eventreceipts.core.revision.InstanceTable.UnreadableTopic;
+import dev.eventreceipts.core.traffic.ProducerActivity;
+import dev.eventreceipts.inbound.delivery.DeliveryService;
+import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.host.Host;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.stereotype.Component;
+
+/**
+ * Starts, checks and stops the readers of all topics.
+ *
+ * <p>A topic that cannot be read is an incident, and does not affect readiness. All instances would fail alike, which
+ * would take webhooks and the console out of service too.
+ */
+@Component
+@Conditional(TopicsAreConfigured.class)
+class TopicReaderManager implements SmartLifecycle {
+
+    private static final Logger log = LoggerFactory.getLogger(TopicReaderManager.class);
+
+    private final List<TopicReader> readers = new ArrayList<>();
+    private final BrokerInspector brokers;
+    private final InstanceTable instances;
+    private final DatabaseClock clock;
+    private final TaskScheduler scheduler;
+
+    private volatile boolean running;
+
+    TopicReaderManager(
+            ProducerProperties properties,
+            ProducerRegistry producers,
+            DeliveryService deliveries,
+            ProducerActivity activity,
+            InstanceTable instances,
+            Database database,
+            DatabaseClock clock,
+            @Qualifier("taskScheduler") TaskScheduler scheduler,
+            Host host) {
+        var settings = new ConsumerSettings(host);
+        this.brokers = new BrokerInspector(settings.common());
+        this.instances = instances;
+        this.clock = clock;
+        this.scheduler = scheduler;
+        for (Topic topic : properties.topics().values()) {
+            String group = settings.groupOf(topic);
+            var guard = new ShardGuard(topic, group, database);
+            guard.requireUnchangedSetting();
+            log.info("The topic {} is read in the consumer group {}", topic.name(), group);
+            readers.add(new TopicReader(
+                    topic,
+                    settings.createConsumerFactory(topic, group),
+                    new RecordListener(
+                            topic,
+                            producers.findDefinition(topic.producer()),
+                            chunk -> deliveries.storeAll(chunk, Ledger.TIMEOUT)),
+                    new OffsetManager(topic, settings.offsetReset(), activity, guard),
+                    guard));
+        }
+        reportAllAsUnchecked();
+    }
+
+    @Scheduled(initialDelay = 10, fixedDelay = 10, timeUnit = TimeUnit.SECONDS)
+    void checkTopics() {
+        checkTopics(clock.instant());
+    }
+
+    /** Starts the readers that have stopped, and reports the topics that cannot be read. */
+    synchronized void checkTopics(Instant now) {
+        if (!running) {
+            return;
+        }
+        var descriptions =
+                brokers.describe(readers.stream().map(TopicReader::topicName).toList());
+        List<UnreadableTopic> unreadable = new ArrayList<>();
+        for (TopicReader reader : readers) {
+            reader.check(brokers, descriptions.apply(reader.topicName()), now).ifPresent(unreadable::add);
+        }
+        instances.reportUnreadableTopics(unreadable);
+    }
+
+    private void reportAllAsUnchecked() {
+        instances.reportUnreadableTopics(readers.stream()
+                .map(reader -> new UnreadableTopic(reader.topicName(), null, Instant.EPOCH))
+                .toList());
+    }
+
+    /** The first check runs in the background, because it may have to wait for the brokers. */
+    @Override
+    public void start() {
+        running = true;
+        var unused = scheduler.schedule(this::checkTopics, Instant.now());
+    }
+
+    @Override
+    public void stop() {
+        running = false;
+        brokers.disconnect(); // A check that waits for the brokers ends now.
+        synchronized (this) {
+            readers.forEach(TopicReader::stop);
+            brokers.disconnect();
+            reportAllAsUnchecked();
+        }
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+}

@@ -1,0 +1,158 @@
+package dev.eventreceipts.operations.incident;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.eventreceipts.core.rejection.RejectionCause;
+import dev.eventreceipts.core.traffic.ProducerActivity;
+import dev.eventreceipts.operations.incident.RejectionGroupService.Group;
+import dev.eventreceipts.operations.incident.RejectionGroupService.Totals;
+import dev.eventreceipts.support.audit.AuditLog;
+import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.web.OffsetPaging;
+import dev.eventreceipts.support.web.Page;
+import dev.eventreceipts.support.web.ProblemException;
+import dev.eventreceipts.support.web.ProblemType;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Service;
+import org.springframework.util.StringUtils;
+
+/** Reads the incident table for the console and the API. */
+@Service
+public class IncidentService {
+
+    private static final int MAX_CLOSED = 1_000;
+
+    private static final Comparator<Incident> BY_URGENCY =
+            Comparator.comparing(Incident::isCritical).reversed().thenComparing(Incident::kind);
+
+    private final IncidentTable table;
+    private final IncidentWatcher watcher;
+    private final RejectionGroupService rejections;
+    private final ProducerActivity activity;
+    private final AuditLog audit;
+    private final Database database;
+
+    IncidentService(
+            IncidentTable table,
+            IncidentWatcher watcher,
+            RejectionGroupService rejections,
+            ProducerActivity activity,
+            AuditLog audit,
+            Database database) {
+        this.table = table;
+        this.watcher = watcher;
+        this.rejections = rejections;
+        this.activity = activity;
+        this.audit = audit;
+        this.database = database;
+    }
+
+    /**
+     * An incident with its open rejections.
+     *
+     * @param rejections up to ten groups, the largest first; empty if the incident is not about rejections
+     */
+    public record Item(@JsonUnwrapped Incident incident, List<Group> rejections) {}
+
+    /**
+     * One page of the open incidents, and the totals of all pages.
+     *
+     * @param total how many incidents there are
+     */
+    public record OpenIncidents(
+            @JsonUnwrapped Page<Item> page,
+            int total,
+            @JsonUnwrapped Totals rejected) {}
+
+    /** The most urgent first. Among rejections, those of consumers and the largest come first. */
+    public OpenIncidents findOpen(OffsetPaging paging) {
+        watcher.refresh();
+        List<Incident> open = table.findOpen().stream()
+                .sorted(BY_URGENCY
+                        .thenComparing(rejections.order())
+                        .thenComparing(Incident::startedAt)
+                        .thenComparing(Incident::id))
+                .toList();
+        Page<Incident> page = paging.cut(open);
+        return new OpenIncidents(
+                new Page<>(page.items().stream().map(this::toItem).toList(), page.next()),
+                open.size(),
+                rejections.sumUp());
+    }
+
+    /** The open incidents about messages, as the last check has stored them. */
+    public List<Incident> findOfMessages() {
+        return table.findOpen().stream().filter(Incident::isAboutMessages).toList();
+    }
+
+    /** Checks for incidents now, so that a page shows the effect of a repair at once. */
+    public void refresh() {
+        watcher.refresh();
+    }
+
+    /** The open incidents as the last check has stored them, the most urgent first, and then those closed since. */
+    public List<Incident> findOpenOrClosedSince(Instant time) {
+        return Stream.concat(table.findOpen().stream().sorted(BY_URGENCY), findClosedSince(time).stream())
+                .toList();
+    }
+
+    /** Up to 1,000 incidents that have closed since this time, the latest first. */
+    public List<Incident> findClosedSince(Instant time) {
+        return table.findClosedSince(time, MAX_CLOSED);
+    }
+
+    /** @throws ProblemException with 404 if there is no such incident */
+    public Item get(UUID id) {
+        watcher.refresh();
+        return toItem(table.find(id).orElseThrow(() -> ProblemException.notFound("incident")));
+    }
+
+    /** The open incident to which rejections with this cause belong. Unhandled events have none. */
+    public Optional<Incident> findOpen(RejectionCause cause) {
+        watcher.refresh();
+        return table.findOpen().stream()
+                .filter(each -> each.cause().equals(RejectionGroupService.incidentOf(cause)))
+                .findFirst();
+    }
+
+    private Item toItem(Incident incident) {
+        return new Item(incident, incident.isOpen() ? rejections.findOf(incident) : List.of());
+    }
+
+    /**
+     * Closes the incident about a producer's gap, because a person says that no events are missing any more.
+     *
+     * @param shownCount the incident's count when the person decided; null for any count
+     * @return false if the incident has grown or closed since
+     */
+    public boolean dismiss(UUID id, @Nullable Long shownCount, String operator, @Nullable String reason) {
+        Incident incident = get(id).incident();
+        ProblemType.INVALID_PARAMETER.throwIf(!StringUtils.hasText(reason), "Give a reason.");
+        ProblemType.INVALID_PARAMETER.throwIf(
+                !incident.isAboutGap(),
+                "This incident closes by itself. Repair its cause, or dismiss its rejections or messages.");
+        return incident.isOpen()
+                && database.inWriteTransaction(() -> {
+                    boolean isClosed = activity.findGaps(incident.subject()).stream()
+                            .filter(gap -> gap.kind() == incident.kind())
+                            .filter(gap -> shownCount == null || gap.deliveries() == shownCount)
+                            .findFirst()
+                            .map(activity::closeGap)
+                            .orElse(false);
+                    if (isClosed) {
+                        audit.add(
+                                operator,
+                                "dismiss-incident",
+                                "/incidents/" + incident.id(),
+                                reason,
+                                incident.subject());
+                    }
+                    return isClosed;
+                });
+    }
+}

@@ -1,0 +1,333 @@
+package dev.eventreceipts.operations.incident;
+
+import dev.eventreceipts.core.cloudevent.OwnEvents;
+import dev.eventreceipts.core.cloudevent.Reason;
+import dev.eventreceipts.core.contract.Contracts;
+import dev.eventreceipts.core.detection.Finding;
+import dev.eventreceipts.core.detection.IncidentDetector;
+import dev.eventreceipts.core.detection.IncidentKind;
+import dev.eventreceipts.core.producer.ProducerRegistry;
+import dev.eventreceipts.core.producer.Provider;
+import dev.eventreceipts.core.rejection.RejectionCause;
+import dev.eventreceipts.core.rejection.RejectionQueries;
+import dev.eventreceipts.core.rejection.Resolution;
+import dev.eventreceipts.core.rejection.UnhandledTypePolicy;
+import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.operations.replay.RejectionResolver;
+import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.web.OffsetPaging;
+import dev.eventreceipts.support.web.Page;
+import dev.eventreceipts.support.web.ProblemType;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Service;
+
+/**
+ * Groups the open rejections by their cause, and detects the incidents among them. Rejections of
+ * {@linkplain UnhandledTypePolicy unhandled types} are grouped in the same way, but are not incidents.
+ */
+@Service
+public class RejectionGroupService implements IncidentDetector {
+
+    /**
+     * Senders choose types and versions. A name that does not match is hidden unless a contract lists it, because it
+     * may be personal data, or chat markup.
+     */
+    private static final Pattern PLAIN_NAME = Pattern.compile("[\\w./-]{1,100}(:\\w{1,50})?");
+
+    private static final String OWN_EVENTS = "own/";
+    private static final int MAX_GROUPS_PER_INCIDENT = 10;
+
+    private final RejectionQueries rejections;
+    private final ProducerRegistry producers;
+    private final ContractRegistry contracts;
+    private final DatabaseClock clock;
+
+    /** What the last detection has counted, so that a page need not count again. */
+    private volatile Counts latest = new Counts(Map.of(), Map.of());
+
+    /** @param byIncident the causes that belong to each {@link Incident#cause}, in the order of {@code byCause} */
+    private record Counts(Map<RejectionCause, Long> byCause, Map<String, List<RejectionCause>> byIncident) {}
+
+    RejectionGroupService(
+            RejectionQueries rejections, ProducerRegistry producers, ContractRegistry contracts, DatabaseClock clock) {
+        this.rejections = rejections;
+        this.producers = producers;
+        this.contracts = contracts;
+        this.clock = clock;
+    }
+
+    /**
+     * Rejections with the same cause.
+     *
+     * @param title the cause in a few words, such as {@code payments@1 does not accept schema version 3 from payfast}
+     * @param fixedBy who can fix it: a {@code contract}, the {@code configuration} or the {@code producer}
+     * @param consumer the consumer that rejects the events; null if they are invalid, or if no consumer subscribes to
+     *     their type
+     * @param schemaVersion the schema version that the events name; null if they name none
+     * @param producer null if no producers are configured
+     * @param count the number of rejected inputs, not counting duplicates
+     */
+    public record Group(
+            String title,
+            String fixedBy,
+            @Nullable String consumer,
+            String reason,
+            @Nullable String type,
+            @Nullable String schemaVersion,
+            @Nullable String producer,
+            long count,
+            Instant firstSeenAt,
+            Instant lastSeenAt) {
+
+        private static String title(
+                @Nullable String consumer, String reason, @Nullable String type, @Nullable String schemaVersion) {
+            String name = Reason.nameIn(reason);
+            String events = type == null ? "events" : type;
+            return switch (Reason.fromCode(reason)) {
+                case SCHEMA_VERSION_NOT_ACCEPTED ->
+                    consumer + " does not accept schema version " + (schemaVersion == null ? "none" : schemaVersion);
+                case TYPE_NOT_IN_CONTRACT -> "No consumer subscribes to " + events;
+                case DATASCHEMA_MISMATCH -> consumer + " does not accept the dataschema of " + events;
+                case MISSING_DATA_FIELD, MISSING_KEY -> consumer + " finds no " + name + " in " + events;
+                case INVALID_DATA_FIELD -> consumer + " does not accept " + name + " in " + events;
+                case DATA_VIOLATES_SCHEMA -> consumer + " finds that its JSON Schema is violated by " + events;
+                case IDENTITY_CONFLICT -> consumer + " has recorded other events with the ids of " + events;
+                case MISSING_SCHEMA_VERSION -> "No schema version in " + events;
+                case MISSING_ATTRIBUTE -> "No " + name + " in " + events;
+                case INVALID_ATTRIBUTE -> "Invalid " + name + " in " + events;
+                case SOURCE_OUTSIDE_BOUNDARY -> "A source outside the boundary in " + events;
+                case EVENT_TOO_LARGE -> "Events may be missing: oversized webhooks";
+                default -> ProblemType.valueOf(Reason.fromCode(reason).name()).title();
+            };
+        }
+    }
+
+    /**
+     * The totals of the open rejections.
+     *
+     * @param events how many events are rejected; an event that several consumers reject counts once
+     * @param exact false if there are too many to count, so that the totals are lower bounds
+     * @param unhandled one entry for each provider that has sent unhandled event types; these are not incidents
+     */
+    public record Totals(long events, boolean exact, List<Unhandled> unhandled) {}
+
+    /** How many unhandled event types a provider has sent, and how many of their events are stored. */
+    public record Unhandled(String producer, long types, long events) {}
+
+    @Override
+    public List<Finding> detect() {
+        Map<RejectionCause, Long> counts = rejections.countOpenByCause();
+        Map<String, List<RejectionCause>> byIncident = counts.keySet().stream()
+                .collect(Collectors.groupingBy(
+                        RejectionGroupService::incidentOf, LinkedHashMap::new, Collectors.toList()));
+        latest = new Counts(counts, byIncident);
+        return byIncident.values().stream()
+                .filter(causes -> !causes.stream().allMatch(this::mayBeResolvedByCopy))
+                .map(causes ->
+                        describe(causes, causes.stream().mapToLong(counts::get).sum()))
+                .toList();
+    }
+
+    /**
+     * While two endpoints get each event in different versions, the copy that comes second may resolve the rejection of
+     * the first. Each endpoint has its own secret, so with only one secret there is no copy to wait for.
+     */
+    private boolean mayBeResolvedByCopy(RejectionCause cause) {
+        return cause.consumer() != null
+                && producers
+                        .findProvider(cause.producer())
+                        .filter(provider -> provider.definition().sameIdInAllVersions())
+                        .filter(provider -> provider.secrets().size() > 1 || provider.hasTenants())
+                        .isPresent()
+                && !rejections.hasOpenBefore(cause, clock.instant().minus(RejectionResolver.TIME_FOR_COPY));
+    }
+
+    /** The {@link Incident#cause} of the incident to which rejections with this cause belong. */
+    public static String incidentOf(RejectionCause cause) {
+        String type = cause.sharesIncidentWithOtherTypes() ? null : cause.type();
+        long hash = new RejectionCause(cause.reason(), cause.consumer(), cause.producer(), cause.schemaVersion(), type)
+                .hash();
+        return (OwnEvents.PRODUCER.equals(cause.producer()) ? OWN_EVENTS : "") + Long.toHexString(hash);
+    }
+
+    static boolean isAboutOwnEvents(Incident incident) {
+        return incident.cause().startsWith(OWN_EVENTS);
+    }
+
+    private Finding describe(List<RejectionCause> causes, long count) {
+        RejectionCause cause = causes.get(0);
+        var plain = new RejectionCause(
+                cause.reason(),
+                cause.consumer(),
+                cause.producer(),
+                plain(cause.schemaVersion(), cause.producer()),
+                plain(cause.type(), cause.producer()));
+        boolean isTooLarge = cause.reason().equals(Reason.EVENT_TOO_LARGE.code());
+        String types =
+                causes.size() == 1 ? "type " + Objects.toString(plain.type(), "(none)") : causes.size() + " types";
+        return new Finding(
+                isTooLarge ? IncidentKind.EVENTS_MISSING : IncidentKind.EVENTS_REJECTED,
+                Objects.toString(cause.consumer(), Objects.toString(cause.producer(), "")),
+                incidentOf(cause),
+                title(plain),
+                isTooLarge
+                        ? "Raise event-receipts.max-event-size, and let the provider send the webhooks again."
+                        : "Rejected events of %s so far: %s.".formatted(types, count),
+                count,
+                clock.instant());
+    }
+
+    private @Nullable String plain(@Nullable String name, @Nullable String producer) {
+        return name == null
+                        || isListedInContract(name)
+                        || (PLAIN_NAME.matcher(name).matches() && !mayBeLinkOfTenant(name, producer))
+                ? name
+                : "(not shown)";
+    }
+
+    /** Whether a contract has exactly this type or version, so that no sender has chosen the text. */
+    private boolean isListedInContract(String name) {
+        return contracts.current().all().stream()
+                .anyMatch(contract -> contract.types().contains(name)
+                        || contract.acceptedVersions().stream().anyMatch(version -> name.equals(version.name())));
+    }
+
+    /** Any customer can be a tenant, and chats turn a name with a dot into a link. */
+    private boolean mayBeLinkOfTenant(String name, @Nullable String producer) {
+        return name.contains(".")
+                && producers.findProvider(producer).filter(Provider::hasTenants).isPresent();
+    }
+
+    /** The causes of an incident, the largest first; empty if it is not about rejections. */
+    public List<RejectionCause> findCauses(Incident incident) {
+        return latest.byIncident.getOrDefault(incident.cause(), List.of());
+    }
+
+    List<Group> findOf(Incident incident) {
+        return read(findCauses(incident), OffsetPaging.first(MAX_GROUPS_PER_INCIDENT))
+                .items();
+    }
+
+    /** Sorts incidents as {@link RejectionQueries#countOpenByCause} sorts their causes. */
+    Comparator<Incident> order() {
+        Map<String, Integer> ranks = new HashMap<>();
+        latest.byIncident.keySet().forEach(cause -> ranks.put(cause, ranks.size()));
+        return Comparator.comparing(incident -> ranks.getOrDefault(incident.cause(), 0));
+    }
+
+    Totals sumUp() {
+        Map<RejectionCause, Long> all = latest.byCause;
+        Map<String, Long> byConsumer = all.keySet().stream()
+                .filter(cause -> cause.consumer() != null)
+                .collect(Collectors.groupingBy(RejectionCause::consumer, Collectors.summingLong(all::get)));
+        long ofLargestConsumer = byConsumer.values().stream().reduce(0L, Math::max);
+        OptionalLong ofConsumers =
+                byConsumer.size() < 2 ? OptionalLong.of(ofLargestConsumer) : rejections.countEventsOfConsumers();
+        long ofNoConsumer = all.keySet().stream()
+                .filter(cause -> cause.consumer() == null)
+                .mapToLong(all::get)
+                .sum();
+        return new Totals(
+                ofConsumers.orElse(ofLargestConsumer) + ofNoConsumer,
+                ofConsumers.isPresent() && all.size() < RejectionQueries.MAX_CAUSES,
+                sumUpUnhandled(rejections.countUnhandledByCause()));
+    }
+
+    /** The causes of a provider's unhandled event types, the largest first. */
+    public List<RejectionCause> findUnhandled(String producer) {
+        return rejections.countUnhandledByCause().keySet().stream()
+                .filter(cause -> producer.equals(cause.producer()))
+                .toList();
+    }
+
+    /** The rejections with this cause and one of these resolutions; empty if there are none. */
+    public Optional<Group> find(RejectionCause cause, Resolution... resolutions) {
+        return rejections
+                .countCause(cause, List.of(resolutions))
+                .map(found -> new Group(
+                        title(cause),
+                        fixedBy(cause.reason(), cause.producer()),
+                        cause.consumer(),
+                        cause.reason(),
+                        cause.type(),
+                        cause.schemaVersion(),
+                        cause.producer(),
+                        found.count(),
+                        found.firstSeenAt(),
+                        found.lastSeenAt()));
+    }
+
+    /** The cause in a few words. */
+    private String title(RejectionCause cause) {
+        String fromProducer = cause.producer() == null ? "" : " from " + cause.producer();
+        if (cause.consumer() == null
+                && cause.type() != null
+                && cause.reason().equals(Reason.TYPE_NOT_IN_CONTRACT.code())) {
+            Contracts active = contracts.current();
+            if (active.hasSubscriber(cause.type(), cause.producer())) {
+                return "A consumer now subscribes to the stored events of " + cause.type() + fromProducer;
+            }
+            var subscriber = active.findSubscriberOfOtherProducers(cause.type(), cause.producer());
+            if (subscriber.isPresent() && cause.producer() != null) {
+                return "%s subscribes to %s, but not from %s"
+                        .formatted(subscriber.get().id(), cause.type(), cause.producer());
+            }
+        }
+        return Group.title(cause.consumer(), cause.reason(), cause.type(), cause.schemaVersion()) + fromProducer;
+    }
+
+    /**
+     * Who can fix a rejection. The attributes of a webhook come from the provider definition, so mistakes in them are
+     * fixed in the configuration. A provider does not change its payloads on request, so the contract has to change.
+     */
+    public String fixedBy(String reason, @Nullable String producer) {
+        return switch (Reason.fromCode(reason)) {
+            case SCHEMA_VERSION_NOT_ACCEPTED, TYPE_NOT_IN_CONTRACT, DATASCHEMA_MISMATCH -> "contract";
+            case SOURCE_OUTSIDE_BOUNDARY, EVENT_TOO_LARGE -> "configuration";
+            case MISSING_ATTRIBUTE, INVALID_ATTRIBUTE, IDENTITY_CONFLICT ->
+                isProvider(producer) ? "configuration" : "producer";
+            case MISSING_DATA_FIELD, INVALID_DATA_FIELD, MISSING_KEY, DATA_VIOLATES_SCHEMA ->
+                isProvider(producer) ? "contract" : "producer";
+            default -> "producer";
+        };
+    }
+
+    /** Whether a producer sends a provider's webhooks instead of CloudEvents. */
+    public boolean isProvider(@Nullable String producer) {
+        return producers.isProvider(producer);
+    }
+
+    /** Reads the details of one page of causes. A cause whose rejections have closed in the meantime is left out. */
+    public Page<Group> read(List<RejectionCause> causes, OffsetPaging paging) {
+        Page<RejectionCause> page = paging.cut(causes);
+        return new Page<>(
+                page.items().stream()
+                        .flatMap(cause -> find(cause, Resolution.OPEN).stream())
+                        .toList(),
+                page.next());
+    }
+
+    private List<Unhandled> sumUpUnhandled(Map<RejectionCause, Long> counts) {
+        Map<String, List<RejectionCause>> byProducer = counts.keySet().stream()
+                .collect(Collectors.groupingBy(RejectionCause::producer, TreeMap::new, Collectors.toList()));
+        List<Unhandled> sums = new ArrayList<>();
+        byProducer.forEach((producer, causes) -> sums.add(new Unhandled(
+                producer,
+                causes.stream().map(RejectionCause::type).distinct().count(),
+                causes.stream().mapToLong(counts::get).sum())));
+        return sums;
+    }
+}

@@ -1,0 +1,157 @@
+package dev.eventreceipts.operations.replay;
+
+import dev.eventreceipts.core.rejection.OpenRejectionTable;
+import dev.eventreceipts.core.rejection.Rejection;
+import dev.eventreceipts.core.rejection.RejectionCause;
+import dev.eventreceipts.core.rejection.RejectionQueries;
+import dev.eventreceipts.core.rejection.RejectionRepository;
+import dev.eventreceipts.core.rejection.UnhandledTypePolicy;
+import dev.eventreceipts.operations.search.RejectionFilter;
+import dev.eventreceipts.support.audit.AuditItemTable;
+import dev.eventreceipts.support.audit.AuditLog;
+import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.job.Job;
+import dev.eventreceipts.support.job.JobKind;
+import dev.eventreceipts.support.job.JobRequest;
+import dev.eventreceipts.support.job.JobService;
+import dev.eventreceipts.support.job.Step;
+import dev.eventreceipts.support.web.Page;
+import dev.eventreceipts.support.web.Paging;
+import dev.eventreceipts.support.web.Position;
+import dev.eventreceipts.support.web.ProblemException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.springframework.stereotype.Service;
+
+/** Closes rejections at an operator's request, without recording their events. */
+@Service
+public class DismissalService implements JobKind<RejectionFilter> {
+
+    private final RejectionRepository rejections;
+    private final OpenRejectionTable openRejections;
+    private final RejectionQueries queries;
+    private final UnhandledTypePolicy unhandled;
+    private final Database database;
+    private final AuditLog audit;
+    private final AuditItemTable audited;
+    private final JobService jobs;
+
+    DismissalService(
+            RejectionRepository rejections,
+            OpenRejectionTable openRejections,
+            RejectionQueries queries,
+            UnhandledTypePolicy unhandled,
+            Database database,
+            AuditLog audit,
+            AuditItemTable audited,
+            JobService jobs) {
+        this.rejections = rejections;
+        this.openRejections = openRejections;
+        this.queries = queries;
+        this.unhandled = unhandled;
+        this.database = database;
+        this.audit = audit;
+        this.audited = audited;
+        this.jobs = jobs;
+    }
+
+    /**
+     * Dismisses one rejection, and returns it in its new state.
+     *
+     * @throws ProblemException with 404 if there is no such rejection, and with 409 if it is already closed
+     */
+    public Rejection dismiss(UUID id, String operator, String reason) {
+        boolean wasUnhandled =
+                rejections.findById(id).filter(Rejection::isUnhandled).isPresent();
+        boolean wasOpen = database.inWriteTransaction(() -> {
+            boolean isDismissed = openRejections.dismiss(List.of(id)) > 0;
+            if (isDismissed) {
+                audit.add(operator, "dismiss", Replayer.path(id), reason, "dismissed");
+            }
+            return isDismissed;
+        });
+        Rejection rejection = rejections.findById(id).orElseThrow(() -> ProblemException.notFound("rejection"));
+        if (!wasOpen) {
+            throw Replayer.rejectionIsClosed();
+        }
+        if (!wasUnhandled && !queries.hasOpenBefore(id, Position.END.time())) {
+            String type = rejection.event().type();
+            noteDismissal(new RejectionCause(
+                    rejection.reason(), rejection.consumer(), rejection.producer(), rejection.schemaVersion(), type));
+        }
+        return rejection;
+    }
+
+    /**
+     * Dismisses all open rejections that match now. The audit log gets one entry for each step of up to 200 rejections.
+     *
+     * @return the job, which has already ended unless more than about 1,000 rejections match
+     */
+    public Job dismissAll(RejectionFilter filter, String operator, String reason) {
+        var cause = new RejectionCause(
+                Objects.toString(filter.reason(), ""),
+                filter.consumer(),
+                filter.producer(),
+                filter.schemaVersion(),
+                filter.type());
+        // Dismissing only old unhandled events is no decision about a subscriber that their type has lost since.
+        boolean wasIncident = findIncidentsOfType(cause).findAny().isPresent();
+        Job job = jobs.startNow(new JobRequest<>(this, filter, operator, reason));
+        if (wasIncident && job.done() > 0) {
+            noteDismissal(cause);
+        }
+        return job;
+    }
+
+    /**
+     * Each schema version of a type has its own incident. The type is unhandled only after all of them are dismissed.
+     */
+    private void noteDismissal(RejectionCause dismissed) {
+        if (findIncidentsOfType(dismissed).allMatch(dismissed::equals)) {
+            unhandled.noteDismissal(dismissed);
+        }
+    }
+
+    /** The open causes that differ from this one at most in their schema version; none if it names a consumer. */
+    private Stream<RejectionCause> findIncidentsOfType(RejectionCause cause) {
+        if (cause.consumer() != null) {
+            return Stream.empty();
+        }
+        return queries.countOpenByCause().keySet().stream()
+                .filter(open -> cause.equals(new RejectionCause(
+                        open.reason(), open.consumer(), open.producer(), cause.schemaVersion(), open.type())));
+    }
+
+    @Override
+    public String name() {
+        return "dismissal";
+    }
+
+    @Override
+    public Class<RejectionFilter> selectionType() {
+        return RejectionFilter.class;
+    }
+
+    @Override
+    public Step findNextStep(Job job, RejectionFilter filter, Paging paging) {
+        Page<Rejection> page = rejections
+                .search()
+                .where(filter.openRejections())
+                .between(null, job.createdAt())
+                .read(paging);
+        return Step.fromPage(page, Rejection::id, found -> {
+            List<UUID> open =
+                    openRejections.lockOpen(found).stream().map(Rejection::id).toList();
+            int dismissed = openRejections.dismiss(open);
+            if (dismissed > 0) {
+                UUID entry =
+                        audit.add(job.operator(), "dismiss", "/rejections", job.reason(), dismissed + " dismissed");
+                audited.add(entry, Replayer.paths(open));
+            }
+            return Collections.nCopies(dismissed, "dismissed");
+        });
+    }
+}

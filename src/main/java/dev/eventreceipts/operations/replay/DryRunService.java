@@ -1,0 +1,187 @@
+package dev.eventreceipts.operations.replay;
+
+import dev.eventreceipts.core.cloudevent.CloudEventReader;
+import dev.eventreceipts.core.cloudevent.Delivery;
+import dev.eventreceipts.core.cloudevent.EventSummary;
+import dev.eventreceipts.core.cloudevent.Ids;
+import dev.eventreceipts.core.cloudevent.ReadResult;
+import dev.eventreceipts.core.cloudevent.Reason;
+import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.cloudevent.Violation;
+import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.Contracts;
+import dev.eventreceipts.core.contract.Verdict;
+import dev.eventreceipts.core.ledger.Candidate;
+import dev.eventreceipts.core.ledger.Ledger;
+import dev.eventreceipts.core.ledger.Ledger.Recording;
+import dev.eventreceipts.core.ledger.RecordingResult;
+import dev.eventreceipts.core.producer.ProducerRegistry;
+import dev.eventreceipts.core.provider.ProviderDefinition;
+import dev.eventreceipts.core.rejection.Rejection;
+import dev.eventreceipts.core.rejection.RejectionStore;
+import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.inbound.delivery.ValidationService;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.springframework.stereotype.Service;
+
+/** Tests the stored inputs of rejections against the active contracts and the existing receipts. Writes nothing. */
+@Service
+public class DryRunService {
+
+    /** How many inputs share the statements of a dry run, unless they reach the limit for payloads first. */
+    public static final int INPUTS_AT_ONCE = 10;
+
+    private final ValidationService validation;
+    private final CloudEventReader reader;
+    private final ContractRegistry contracts;
+    private final Ledger ledger;
+    private final RejectionStore rejectionStore;
+    private final ProducerRegistry producers;
+
+    DryRunService(
+            ValidationService validation,
+            CloudEventReader reader,
+            ContractRegistry contracts,
+            Ledger ledger,
+            RejectionStore rejectionStore,
+            ProducerRegistry producers) {
+        this.validation = validation;
+        this.reader = reader;
+        this.contracts = contracts;
+        this.ledger = ledger;
+        this.rejectionStore = rejectionStore;
+        this.producers = producers;
+    }
+
+    /**
+     * Tells what a replay would do.
+     *
+     * @param rejections loaded with their inputs
+     * @return one dry run for each rejection, in the same order
+     */
+    public List<DryRun> tryReplay(List<Rejection> rejections) {
+        return run(readForReplay(rejections));
+    }
+
+    /**
+     * A replay is for the consumer that has rejected the event, and for consumers that have subscribed to its type
+     * since.
+     */
+    List<StoredInput> readForReplay(List<Rejection> rejections) {
+        Contracts snapshot = contracts.confirmed();
+        return rejections.stream()
+                .map(rejection -> read(rejection, snapshot, event -> verdictsInReplay(rejection, event, snapshot)))
+                .toList();
+    }
+
+    /** Without a replay, a rejection waits only for the consumer that has rejected the event. */
+    List<StoredInput> readForOwnConsumer(List<Rejection> rejections) {
+        Contracts snapshot = contracts.confirmed();
+        return rejections.stream()
+                .map(rejection -> read(rejection, snapshot, event -> ownVerdicts(rejection, event, snapshot)))
+                .toList();
+    }
+
+    /**
+     * Only one consumer gives its verdict. Another consumer's rejection is left out if its event was offered to this
+     * consumer too, which then got its own receipt or rejection.
+     */
+    List<StoredInput> readForConsumer(List<Rejection> rejections, ConsumerContract consumer, Contracts snapshot) {
+        Contracts alone = new Contracts(List.of(consumer));
+        return rejections.stream()
+                .filter(rejection -> consumer.id().equals(rejection.consumer())
+                        || !rejection.offeredTo().contains(consumer.id()))
+                .map(rejection -> read(rejection, snapshot, event -> alone.verdicts(event, rejection.producer())))
+                .toList();
+    }
+
+    List<DryRun> run(List<StoredInput> inputs) {
+        List<Candidate.Valid> events =
+                inputs.stream().flatMap(input -> input.validEvents().stream()).toList();
+        Iterator<RecordingResult> outcomes = ledger.dryRun(events).iterator();
+        Map<UUID, List<Recording>> recordings = findRecordings(inputs);
+        List<DryRun> runs = new ArrayList<>();
+        for (StoredInput input : inputs) {
+            List<RecordingResult> own =
+                    input.validEvents().stream().map(event -> outcomes.next()).toList();
+
+            runs.add(new DryRun(input, own, recordings, rejectionStore::findUnresolved));
+        }
+        return runs;
+    }
+
+    private StoredInput read(Rejection rejection, Contracts snapshot, Function<ValidEvent, List<Verdict>> verdicts) {
+        ReadResult whole = validation.validate(rejection);
+        List<Delivery> batch =
+                whole instanceof ReadResult.Invalid ? reader.splitBatch(rejection.delivery()) : List.of();
+        // Events are validated one at a time: the violations of thousands of tiny events take far more memory than
+        // their batch.
+        Iterator<ReadResult> parts = batch.isEmpty()
+                ? List.of(whole).iterator()
+                : batch.stream().map(validation::validate).iterator();
+        ProviderDefinition provider = producers.findDefinition(rejection.producer());
+        List<Candidate.Valid> validEvents = new ArrayList<>();
+        List<EventSummary> invalidEvents = new ArrayList<>();
+        while (parts.hasNext()) {
+            ReadResult part = parts.next();
+            if (part instanceof ReadResult.Invalid invalid) {
+                invalidEvents.add(invalid.event());
+                if (invalid.event().source() == null || invalid.event().id() == null) {
+                    break; // Nothing can correct this event, so the rejection stays open whatever follows.
+                }
+            }
+            for (ReadResult.Item item : part.events()) {
+                validEvents.add(new Candidate.Valid(
+                        item.event(), item.delivery(), verdicts.apply(item.event()), snapshot, provider));
+            }
+        }
+        return new StoredInput(rejection, whole, validEvents, invalidEvents);
+    }
+
+    /** If the rejection's consumer is gone, the new consumers of the type are its successors. */
+    private static List<Verdict> verdictsInReplay(Rejection rejection, ValidEvent event, Contracts snapshot) {
+        List<Verdict> all = snapshot.verdicts(event, rejection.producer());
+        List<Verdict> due = all.stream()
+                .filter(verdict -> verdict.consumer().equals(rejection.consumer())
+                        || !rejection.offeredTo().contains(verdict.consumer()))
+                .toList();
+        return due.isEmpty() ? ownVerdicts(rejection, event, snapshot) : due;
+    }
+
+    /** An input that reached no consumer is for all of them. */
+    private static List<Verdict> ownVerdicts(Rejection rejection, ValidEvent event, Contracts snapshot) {
+        String consumer = rejection.consumer();
+        if (consumer == null) {
+            return snapshot.verdicts(event, rejection.producer());
+        }
+        return List.of(snapshot.find(consumer)
+                .filter(contract -> contract.subscribesTo(event.type(), rejection.producer()))
+                .map(contract -> contract.verdict(event))
+                .orElseGet(() -> noLongerSubscribed(consumer)));
+    }
+
+    private static Verdict noLongerSubscribed(String consumer) {
+        String detail = consumer
+                + " no longer subscribes to this type from this producer. Restore its contract, or dismiss the rejection.";
+        return new Verdict.Rejected(consumer, List.of(new Violation(Reason.TYPE_NOT_IN_CONTRACT, detail)));
+    }
+
+    private Map<UUID, List<Recording>> findRecordings(List<StoredInput> inputs) {
+        Set<UUID> keys = new HashSet<>();
+        inputs.stream().flatMap(StoredInput::allEvents).forEach(event -> {
+            if (event.source() != null && event.id() != null) {
+                keys.add(Ids.lowest(event.source(), event.id()));
+            }
+        });
+        return ledger.findRecordings(keys).stream()
+                .collect(Collectors.groupingBy(recording -> Ids.lowest(recording.receipt())));
+    }
+}

@@ -1,0 +1,187 @@
+package dev.eventreceipts.operations.replay;
+
+import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.Contracts;
+import dev.eventreceipts.core.rejection.Rejection;
+import dev.eventreceipts.core.rejection.RejectionRepository;
+import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.inbound.delivery.DeliveryService.Result;
+import dev.eventreceipts.operations.replay.EventReplayer.Item;
+import dev.eventreceipts.operations.replay.Selection.EventFilter;
+import dev.eventreceipts.operations.replay.StoredEventReader.MergedPage;
+import dev.eventreceipts.support.audit.AuditItemTable;
+import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.job.Job;
+import dev.eventreceipts.support.job.JobKind;
+import dev.eventreceipts.support.job.Step;
+import dev.eventreceipts.support.web.Page;
+import dev.eventreceipts.support.web.Paging;
+import dev.eventreceipts.support.web.ProblemException;
+import dev.eventreceipts.support.web.ProblemType;
+import dev.eventreceipts.support.web.Search;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+
+/**
+ * The steps of a replay job. The job processes the inputs that arrived before it was started, oldest first, so that an
+ * old state does not overwrite a newer one.
+ */
+@Component
+class ReplayJobKind implements JobKind<Selection> {
+
+    private static final Duration COUNTING_TIME = Duration.ofSeconds(2);
+
+    /** This instance may load a new contract later than the instance that has started the replay. */
+    private static final Duration CONTRACT_DELAY = Duration.ofSeconds(10);
+
+    private final RejectionRepository rejections;
+    private final StoredEventReader events;
+    private final Replayer replayer;
+    private final EventReplayer eventReplayer;
+    private final ContractRegistry contracts;
+    private final DatabaseClock clock;
+    private final AuditItemTable audited;
+
+    ReplayJobKind(
+            RejectionRepository rejections,
+            StoredEventReader events,
+            Replayer replayer,
+            EventReplayer eventReplayer,
+            ContractRegistry contracts,
+            DatabaseClock clock,
+            AuditItemTable audited) {
+        this.rejections = rejections;
+        this.events = events;
+        this.replayer = replayer;
+        this.eventReplayer = eventReplayer;
+        this.contracts = contracts;
+        this.clock = clock;
+        this.audited = audited;
+    }
+
+    @Override
+    public String name() {
+        return "replay";
+    }
+
+    @Override
+    public Class<Selection> selectionType() {
+        return Selection.class;
+    }
+
+    @Override
+    public Step findNextStep(Job job, Selection selection, Paging paging) {
+        EventFilter filter = selection.events();
+        if (filter == null) {
+            return findRejections(job, selection, paging);
+        }
+        return findEvents(job, filter.before(job.createdAt()), paging);
+    }
+
+    private Step findRejections(Job job, Selection selection, Paging paging) {
+        Search<Rejection> search =
+                rejections.search().where(selection.openRejections()).between(null, job.createdAt());
+        Page<Rejection> page = search.oldestFirst().withPayloads("input").read(paging);
+        return Step.fromPage(page, Rejection::id, inputs -> {
+            audited.add(
+                    job.id(), Replayer.paths(inputs.stream().map(Rejection::id).toList()));
+            return summaries(replayer.replay(inputs));
+        });
+    }
+
+    private Step findEvents(Job job, EventFilter filter, Paging paging) {
+        Contracts snapshot = contracts.confirmed();
+        ConsumerContract consumer = snapshot.find(filter.consumer()).orElse(null);
+        if (consumer == null) {
+            return waitForContract(job, filter, paging);
+        }
+        MergedPage page = events.readAndLock(filter, consumer, paging);
+        return new Step(page.ids(), page.next(), () -> {
+            List<Item> replayed = eventReplayer.replay(page, consumer, snapshot);
+            audited.add(
+                    job.id(),
+                    replayed.stream()
+                            .map(item -> "/receipts/" + item.receiptId())
+                            .toList());
+            Set<UUID> counted = new HashSet<>();
+            return replayed.stream()
+                    .filter(item -> counted.add(item.countingKey()))
+                    .map(Item::result)
+                    .toList();
+        });
+    }
+
+    /**
+     * Goes through the steps of a replay without writing.
+     *
+     * @throws ProblemException with 400 if no contract declares the consumer
+     */
+    ReplayPreview preview(EventFilter filter) {
+        return preview(filter.before(clock.instant()), COUNTING_TIME);
+    }
+
+    ReplayPreview preview(EventFilter filter, Duration timeLimit) {
+        Contracts snapshot = contracts.confirmed();
+        ConsumerContract consumer = snapshot.find(filter.consumer())
+                .orElseThrow(() -> new ProblemException(
+                        ProblemType.INVALID_PARAMETER, "consumer must be the id of an active contract."));
+        long deadline = System.nanoTime() + timeLimit.toNanos();
+        Set<UUID> counted = new HashSet<>();
+        Map<String, Long> results = new TreeMap<>();
+        Instant oldest = null;
+        String cursor = null;
+        do {
+            MergedPage page = events.read(filter, consumer, new Paging(Paging.MAX_LIMIT, cursor));
+            for (Item item : eventReplayer.findUnprocessed(page, consumer, snapshot)) {
+                if (counted.isEmpty()) {
+                    oldest = item.event().arrivedAt();
+                }
+                if (counted.add(item.countingKey())) {
+                    results.merge(item.result(), 1L, Long::sum);
+                }
+            }
+            cursor = page.next();
+        } while (cursor != null && System.nanoTime() - deadline < 0);
+        return new ReplayPreview(counted.size(), cursor == null, results, oldest, findWarning(filter.consumer()));
+    }
+
+    /**
+     * Warns if the consumer may be an earlier one under a new id. The earlier one's receipts do not count for it.
+     *
+     * @return null if no consumer of the same events disappeared when this one began
+     */
+    @Nullable
+    String findWarning(String consumer) {
+        List<String> predecessors = contracts.findPredecessors(consumer, clock.instant());
+        if (predecessors.isEmpty()) {
+            return null;
+        }
+        return ("%2$s used to get the same type of events, and no longer does. If %1$s has taken over its work, do not replay"
+                        + " the events that %2$s has handled, because %1$s would handle them again.")
+                .formatted(consumer, String.join(" or ", predecessors));
+    }
+
+    /** A step that does nothing and leaves the cursor unchanged. */
+    private Step waitForContract(Job job, EventFilter filter, Paging paging) {
+        if (job.createdAt().plus(CONTRACT_DELAY).isBefore(clock.instant())) {
+            job.fail("No contract declares the consumer any more.", clock.instant());
+        }
+        String here = Objects.requireNonNullElse(paging.cursor(), filter.start().toString());
+        return new Step(List.of(), here, List::of);
+    }
+
+    private static List<String> summaries(List<Result> results) {
+        return results.stream()
+                .map(result -> result.isFiltered() ? EventReplayer.FILTERED : result.summary())
+                .toList();
+    }
+}

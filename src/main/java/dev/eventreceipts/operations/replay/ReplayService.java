@@ -1,0 +1,149 @@
+package dev.eventreceipts.operations.replay;
+
+import dev.eventreceipts.core.rejection.RejectionQueries;
+import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.core.revision.SubscriptionChanged;
+import dev.eventreceipts.operations.replay.Selection.EventFilter;
+import dev.eventreceipts.support.audit.AuditLog;
+import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.job.Job;
+import dev.eventreceipts.support.job.JobRequest;
+import dev.eventreceipts.support.job.JobService;
+import dev.eventreceipts.support.web.ProblemException;
+import dev.eventreceipts.support.web.ProblemType;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.event.EventListener;
+import org.springframework.data.domain.Limit;
+import org.springframework.stereotype.Service;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Starts, controls and finds replays of many inputs. Each is a {@link Job}, whose work {@link ReplayJobKind} does. */
+@Service
+public class ReplayService {
+
+    /** In inputs per second. */
+    public static final int DEFAULT_RATE = 500;
+
+    private static final Limit LATEST = Limit.of(50);
+
+    private static final Logger log = LoggerFactory.getLogger(ReplayService.class);
+
+    private final JobService jobs;
+    private final ReplayJobKind steps;
+    private final RejectionQueries rejections;
+    private final StoredEventReader events;
+    private final ContractRegistry contracts;
+    private final AuditLog audit;
+    private final TransactionTemplate transactions;
+    private final DatabaseClock clock;
+
+    ReplayService(
+            JobService jobs,
+            ReplayJobKind steps,
+            RejectionQueries rejections,
+            StoredEventReader events,
+            ContractRegistry contracts,
+            AuditLog audit,
+            TransactionTemplate transactions,
+            DatabaseClock clock) {
+        this.jobs = jobs;
+        this.steps = steps;
+        this.rejections = rejections;
+        this.events = events;
+        this.contracts = contracts;
+        this.audit = audit;
+        this.transactions = transactions;
+        this.clock = clock;
+    }
+
+    /** Stored events do not run by themselves for a new subscription, so the log says how to run them. */
+    @EventListener
+    void logHowToReplay(SubscriptionChanged change) {
+        if (events.isEmpty()) {
+            return;
+        }
+        String warning = steps.findWarning(change.consumer());
+        if (warning != null) {
+            log.warn("The consumer {} is new, or its types, from or when have changed. {}", change.consumer(), warning);
+        } else {
+            log.info(
+                    "The consumer {} is new, or its types, from or when have changed. Events that arrived earlier are not replayed automatically. To process them, choose Replay on the consumer's page in the console, or POST {} to /replays",
+                    change.consumer(),
+                    "{\"events\": {\"consumer\": \"%s\"}}".formatted(change.consumer()));
+        }
+    }
+
+    /**
+     * Loads changed contract files, and counts what a replay would process.
+     *
+     * @throws ProblemException with 400 if no contract declares the consumer, a contract file is invalid, or the period
+     *     ends before it begins
+     */
+    public ReplayPreview preview(Selection selection) {
+        contracts.reload();
+        EventFilter filter = selection.events();
+        if (filter == null) {
+            return new ReplayPreview(rejections.count(selection.openRejections()), true, Map.of(), null, null);
+        }
+        ProblemType.INVALID_PARAMETER.throwIf(
+                filter.isReversed(), "The period ends before it begins. Swap the two times.");
+        contracts.problem().ifPresent(problem -> {
+            throw new ProblemException(
+                    ProblemType.INVALID_CONTRACT,
+                    "The contract files are not valid, so the replay would use the previous contracts. Correct them first: "
+                            + problem);
+        });
+        return steps.preview(filter);
+    }
+
+    /**
+     * Starts a replay in the background.
+     *
+     * @param rate the maximum number of inputs per second
+     * @throws ProblemException with 400 if no contract declares the consumer
+     */
+    public ReplayJob start(Selection selection, int rate, String operator, @Nullable String reason) {
+        long total = preview(selection).total();
+        var request = new JobRequest<>(steps, selection, operator, reason);
+        return transactions.execute(status -> {
+            ReplayJob replay = toReplay(jobs.enqueue(request, total, rate));
+            audit.addWithId(replay.id(), operator, "replay-start", replay.path(), reason, "running");
+            return replay;
+        });
+    }
+
+    /**
+     * Pauses, resumes or cancels a replay after its current step.
+     *
+     * @throws ProblemException with 404 if there is no such replay, and with 409 if it has ended
+     */
+    public ReplayJob changeState(UUID id, Job.State to, String operator, @Nullable String reason) {
+        return transactions.execute(status -> {
+            Job job = jobs.findAndLock(steps, id).orElseThrow(() -> ProblemException.notFound("replay"));
+            ProblemType.REPLAY_ENDED.throwIf(job.hasEnded(), "Start a new replay.");
+            job.changeState(to, clock.instant());
+            ReplayJob replay = toReplay(job);
+            audit.add(operator, "replay-change", replay.path(), reason, to.text());
+            return replay;
+        });
+    }
+
+    public Optional<ReplayJob> find(UUID id) {
+        return jobs.find(steps, id).map(this::toReplay);
+    }
+
+    /** The latest fifty replays, newest first. */
+    public List<ReplayJob> findLatest() {
+        return jobs.findLatest(steps, LATEST).stream().map(this::toReplay).toList();
+    }
+
+    private ReplayJob toReplay(Job job) {
+        return ReplayJob.from(job, job.selection(steps));
+    }
+}

@@ -1,0 +1,99 @@
+package dev.eventreceipts.operations.replay;
+
+import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.Verdict;
+import dev.eventreceipts.core.ledger.EventOutcome;
+import dev.eventreceipts.core.ledger.RecordedEvent;
+import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.core.revision.Revision;
+import dev.eventreceipts.outbound.outbox.DecisionService;
+import dev.eventreceipts.outbound.outbox.DecisionService.Command;
+import dev.eventreceipts.outbound.outbox.DecisionService.Decision;
+import dev.eventreceipts.outbound.outbox.MessageSearch;
+import dev.eventreceipts.outbound.outbox.OutboxMessage;
+import dev.eventreceipts.outbound.sender.Handler;
+import dev.eventreceipts.support.database.DatabaseClock;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.stereotype.Component;
+
+/**
+ * Retries messages that failed because their events no longer fitted a listener's record, once they fit again. If an
+ * old instance leases such a message and it fails again, the next search finds it again. Only {@link DeploymentReplay}
+ * calls this, on one thread at a time.
+ */
+@Component
+class UnfitMessageRetrier {
+
+    private static final int MAX_AT_ONCE = 1_000;
+    private static final Logger log = LoggerFactory.getLogger(UnfitMessageRetrier.class);
+
+    private final MessageSearch search;
+    private final DecisionService decisions;
+    private final ContractRegistry contracts;
+    private final DatabaseClock clock;
+
+    /** By listener. */
+    private final Map<String, Bookmark> bookmarks = new HashMap<>();
+
+    UnfitMessageRetrier(
+            MessageSearch search, DecisionService decisions, ContractRegistry contracts, DatabaseClock clock) {
+        this.search = search;
+        this.decisions = decisions;
+        this.contracts = contracts;
+        this.clock = clock;
+    }
+
+    void startOver() {
+        bookmarks.clear();
+    }
+
+    /** @param declared the listeners' contracts as their code declares them */
+    void retryThoseThatFit(List<ConsumerContract> declared) {
+        Set<String> targets = search.findTargetsWithFailedMessages();
+        declared.stream().filter(listener -> targets.contains(listener.id())).forEach(this::retryThoseThatFit);
+    }
+
+    private void retryThoseThatFit(ConsumerContract declared) {
+        Instant now = clock.instant();
+        List<UUID> fitting = bookmarks
+                .computeIfAbsent(declared.id(), id -> new Bookmark())
+                .findNext(
+                        search.searchFailed(declared.id(), Handler.NO_LONGER_FITS),
+                        page -> findFitting(page, declared),
+                        MAX_AT_ONCE,
+                        now);
+        if (fitting.isEmpty()) {
+            return;
+        }
+        String reason = "the events fit the listener %s again".formatted(declared.id());
+        int retried = decisions.decide(
+                fitting, new Command(Decision.RETRY, List.of(EventOutcome.FAILED), now, Revision.DEPLOYMENT, reason));
+        if (retried > 0) {
+            log.info("{} failed message(s) are retried, because {}", retried, reason);
+        }
+    }
+
+    private List<UUID> findFitting(List<OutboxMessage> page, ConsumerContract declared) {
+        ConsumerContract active = contracts.current().find(declared.id()).orElse(declared);
+        return page.stream()
+                .filter(message -> {
+                    RecordedEvent event = message.receipt().event();
+                    return !event.dataRemoved() && fits(event, declared) && fits(event, active);
+                })
+                .map(OutboxMessage::id)
+                .toList();
+    }
+
+    private static boolean fits(RecordedEvent event, ConsumerContract contract) {
+        return contract.subscribesTo(event.type(), event.producer())
+                && contract.verdict(event.toCloudEvent()) instanceof Verdict.Accepted accepted
+                && accepted.filteredBy() == null;
+    }
+}

@@ -1,0 +1,241 @@
+package dev.eventreceipts.operations.retention;
+
+import dev.eventreceipts.Erasure;
+import dev.eventreceipts.Erasure.Counts;
+import dev.eventreceipts.operations.retention.Eraser.Findings;
+import dev.eventreceipts.operations.retention.Eraser.Table;
+import dev.eventreceipts.support.audit.AuditLog;
+import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.job.Job;
+import dev.eventreceipts.support.job.JobKind;
+import dev.eventreceipts.support.job.JobRequest;
+import dev.eventreceipts.support.job.JobService;
+import dev.eventreceipts.support.job.Step;
+import dev.eventreceipts.support.web.Paging;
+import dev.eventreceipts.support.web.ProblemException;
+import dev.eventreceipts.support.web.ProblemType;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.springframework.data.domain.Limit;
+import org.springframework.stereotype.Service;
+import org.springframework.util.Assert;
+
+/**
+ * Previews, starts and finds erasures. Each erasure is a job, in whose steps {@link Eraser} searches one table after
+ * another.
+ */
+@Service
+public class ErasureService implements JobKind<Criterion> {
+
+    /** On H2, deliveries wait while a step searches. */
+    private static final Duration SEARCH_IN_STEP = Duration.ofMillis(100);
+
+    private static final int MAX_FINDINGS_IN_PREVIEW = 10_000;
+
+    private static final List<Table> TABLES = List.of(Table.values());
+
+    // The results that a job counts and stores. The audit log shows them too.
+    private static final String EVENTS = "events erased";
+    private static final String MESSAGES = "undelivered messages dismissed";
+    private static final String OPEN_REJECTIONS = "open rejections deleted";
+    private static final String CLOSED_REJECTIONS = "closed rejections deleted";
+    private static final String QUOTES = "quotes erased";
+
+    /** How long a preview searches the large tables. Each other table gets {@link #SEARCH_IN_STEP}. */
+    private final Map<Table, Duration> searchInPreview =
+            Map.of(Table.EVENTS, Duration.ofMillis(900), Table.REJECTIONS, Duration.ofMillis(500));
+
+    private final Eraser eraser;
+    private final JobService jobs;
+    private final AuditLog audit;
+    private final Database database;
+    private final DatabaseClock clock;
+
+    ErasureService(Eraser eraser, JobService jobs, AuditLog audit, Database database, DatabaseClock clock) {
+        this.eraser = eraser;
+        this.jobs = jobs;
+        this.audit = audit;
+        this.database = database;
+        this.clock = clock;
+    }
+
+    /** The scope that a request specifies. An invalid scope results in status 400. */
+    public static Erasure.Scope toScope(
+            @Nullable String subject, @Nullable String source, @Nullable String id, @Nullable String text) {
+        try {
+            return new Erasure.Scope(subject, source, id, text);
+        } catch (IllegalArgumentException e) {
+            throw new ProblemException(ProblemType.INVALID_PARAMETER, Objects.requireNonNull(e.getMessage()));
+        }
+    }
+
+    public Erasure.Preview preview(Erasure.Scope scope) {
+        Findings found = new Findings(Criterion.from(scope));
+        boolean isComplete = true;
+        boolean hasAllUndelivered = true;
+        for (Table table : TABLES) {
+            Duration time = searchInPreview.getOrDefault(table, SEARCH_IN_STEP);
+            if (eraser.search(table, Eraser.HIGHEST_KEY, found, time, MAX_FINDINGS_IN_PREVIEW) != null) {
+                isComplete = false;
+                hasAllUndelivered &= eraser.searchUndelivered(table, found);
+            }
+        }
+        return new Erasure.Preview(eraser.count(found), isComplete, hasAllUndelivered, found.examples());
+    }
+
+    /** Adds the job in the caller's transaction, if there is one, and returns its id. */
+    public UUID start(Erasure.Scope scope, String operator, String reason) {
+        Assert.hasText(reason, "reason is required.");
+        Criterion criterion = Criterion.from(scope);
+        var request = new JobRequest<>(this, criterion, operator, criterion.redact(reason));
+        return jobs.enqueue(request, 0, Job.MAX_RATE).id();
+    }
+
+    /** Cancels an erasure after its current step, unless it has already ended. What it has erased stays erased. */
+    public Erasure cancel(UUID id, String operator) {
+        return database.inWriteTransaction(() -> {
+            Job job = jobs.findAndLock(this, id).orElseThrow(() -> ProblemException.notFound("erasure"));
+            if (!job.hasEnded()) {
+                job.changeState(Job.State.CANCELLED, clock.instant());
+                job.forgetSelection();
+                audit.add(operator, "erase-cancel", path(id), null, "cancelled");
+            }
+            return toErasure(job);
+        });
+    }
+
+    public Optional<Erasure> find(UUID id) {
+        return jobs.find(this, id).map(ErasureService::toErasure);
+    }
+
+    /** The latest fifty, newest first. */
+    public List<Erasure> findLatest() {
+        return jobs.findLatest(this, Limit.of(50)).stream()
+                .map(ErasureService::toErasure)
+                .toList();
+    }
+
+    @Override
+    public String name() {
+        return "erasure";
+    }
+
+    @Override
+    public Class<Criterion> selectionType() {
+        return Criterion.class;
+    }
+
+    @Override
+    public boolean hasSecretSelection() {
+        return true;
+    }
+
+    /**
+     * Where the next step continues. As a string, it must have the form that {@link Paging} accepts: a number, a hyphen
+     * and a UUID.
+     *
+     * @param lastKey the last key that was read in the table
+     */
+    private record Cursor(Table table, UUID lastKey) {
+
+        static Cursor startOf(Table table) {
+            return new Cursor(table, Eraser.HIGHEST_KEY);
+        }
+
+        static Cursor parse(String cursor) {
+            String[] parts = cursor.split("-", 2);
+            return new Cursor(TABLES.get(Integer.parseInt(parts[0])), UUID.fromString(parts[1]));
+        }
+
+        /**
+         * @param reachedKey null if the table has been read to its end
+         * @return null after the last table
+         */
+        @Nullable
+        Cursor advanceTo(@Nullable UUID reachedKey) {
+            if (reachedKey != null) {
+                return new Cursor(table, reachedKey);
+            }
+            int nextTable = TABLES.indexOf(table) + 1;
+            return nextTable < TABLES.size() ? startOf(TABLES.get(nextTable)) : null;
+        }
+
+        @Override
+        public String toString() {
+            return TABLES.indexOf(table) + "-" + lastKey;
+        }
+    }
+
+    @Override
+    public Step findNextStep(Job job, Criterion criterion, Paging paging) {
+        if (job.skipsNextItem()) { // An erasure that has skipped rows must not count as finished.
+            job.fail(
+                    "The erasure's steps keep failing. Fix the error that the log names, and start it again.",
+                    clock.instant());
+            return new Step(List.of(), null, List::of);
+        }
+        Cursor start = paging.cursor() == null ? Cursor.startOf(TABLES.get(0)) : Cursor.parse(paging.cursor());
+        Findings found = new Findings(criterion);
+        UUID reachedKey = eraser.search(start.table(), start.lastKey(), found, SEARCH_IN_STEP, paging.size());
+        Cursor next = start.advanceTo(reachedKey);
+        return new Step(List.of(), next == null ? null : next.toString(), () -> {
+            if (paging.cursor() == null) {
+                audit.add(job.operator(), "erase-start", path(job.id()), job.reason(), "running");
+            }
+            return found.size() == 0 ? List.of() : erase(job, found);
+        });
+    }
+
+    static String path(UUID id) {
+        return "/erasures/" + id;
+    }
+
+    /** The audit entry documents the decision that these messages and rejections will never reach their consumers. */
+    private List<String> erase(Job job, Findings found) {
+        Counts counts = eraser.erase(found);
+        List<String> results = new ArrayList<>();
+        List<String> outcome = new ArrayList<>();
+        List<Map.Entry<String, Long>> byResult = List.of(
+                Map.entry(EVENTS, counts.events()),
+                Map.entry(MESSAGES, counts.undeliveredMessages()),
+                Map.entry(OPEN_REJECTIONS, counts.openRejections()),
+                Map.entry(CLOSED_REJECTIONS, counts.rejections() - counts.openRejections()),
+                Map.entry(QUOTES, counts.quotes()));
+        for (Map.Entry<String, Long> result : byResult) {
+            if (result.getValue() > 0) {
+                results.addAll(Collections.nCopies(result.getValue().intValue(), result.getKey()));
+                outcome.add(result.getKey() + ": " + result.getValue());
+            }
+        }
+        audit.add(job.operator(), "erase", path(job.id()), job.reason(), String.join(", ", outcome));
+        return results;
+    }
+
+    private static Erasure toErasure(Job job) {
+        Map<String, Long> results = job.results();
+        long open = results.getOrDefault(OPEN_REJECTIONS, 0L);
+        Counts counts = new Counts(
+                results.getOrDefault(EVENTS, 0L),
+                results.getOrDefault(MESSAGES, 0L),
+                open + results.getOrDefault(CLOSED_REJECTIONS, 0L),
+                open,
+                results.getOrDefault(QUOTES, 0L));
+        return new Erasure(
+                job.id(),
+                Erasure.State.valueOf(job.state().name()),
+                job.failure(),
+                counts,
+                job.operator(),
+                Objects.requireNonNull(job.reason()),
+                job.createdAt(),
+                job.endedAt());
+    }
+}

@@ -1,0 +1,88 @@
+package dev.eventreceipts.operations.search;
+
+import dev.eventreceipts.core.cloudevent.EventSummary;
+import dev.eventreceipts.core.ledger.ReceiptRepository;
+import dev.eventreceipts.core.ledger.RecordedEvent;
+import dev.eventreceipts.core.ledger.StoredReceipt;
+import dev.eventreceipts.core.rejection.Rejection;
+import dev.eventreceipts.core.rejection.RejectionRepository;
+import dev.eventreceipts.support.web.Paging;
+import dev.eventreceipts.support.web.ProblemException;
+import dev.eventreceipts.support.web.ProblemType;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.springframework.stereotype.Service;
+
+/** Finds everything about one event. */
+@Service
+public class EventHistoryService {
+
+    /** A history is limited to one page, because a producer can send thousands of different events with one id. */
+    private static final Paging LARGEST_PAGE = Paging.first(Paging.MAX_LIMIT);
+
+    private final ReceiptRepository receipts;
+    private final RejectionRepository rejections;
+
+    EventHistoryService(ReceiptRepository receipts, RejectionRepository rejections) {
+        this.receipts = receipts;
+        this.rejections = rejections;
+    }
+
+    /**
+     * What is known of an event, each list oldest first.
+     *
+     * @param events the recorded contents; more than one only if consumers have recorded different ones
+     * @param rejections only the latest 200
+     */
+    public record History(
+            EventSummary event, List<RecordedEvent> events, List<StoredReceipt> receipts, List<Rejection> rejections) {}
+
+    /**
+     * The history of the event with this source and id.
+     *
+     * @throws ProblemException with 404 if no such event was delivered
+     */
+    public History find(String source, String id) {
+        List<StoredReceipt> recorded = findReceipts(source, id);
+        List<Rejection> rejected = rejections
+                .search()
+                .where(RecordedEvent.isAbout("", source, id))
+                .read(LARGEST_PAGE)
+                .items();
+        boolean isUnknown = recorded.isEmpty() && rejected.isEmpty();
+        ProblemType.NOT_FOUND.throwIf(isUnknown, "No event with this source and id was delivered.");
+        EventSummary event = recorded.isEmpty()
+                ? rejected.get(0).event()
+                : recorded.get(0).event().summary();
+        return new History(event, contents(source, id), reverse(recorded), reverse(rejected));
+    }
+
+    /** The recorded contents of an event, oldest first; empty if none was recorded. */
+    List<RecordedEvent> contents(String source, String id) {
+        Set<Long> seen = new HashSet<>();
+        return reverse(findReceipts(source, id)).stream()
+                .sorted(Comparator.comparing(receipt -> receipt.event().dataRemoved()))
+                .filter(receipt -> seen.add(receipt.event().contentHash()))
+                .flatMap(receipt -> receipts.findById(receipt.id()).stream())
+                .map(StoredReceipt::event)
+                .toList();
+    }
+
+    private List<StoredReceipt> findReceipts(String source, String id) {
+        return receipts.search()
+                .where(RecordedEvent.isAbout("event.", source, id))
+                .fetching("event")
+                .read(LARGEST_PAGE)
+                .items();
+    }
+
+    private static <T> List<T> reverse(List<T> rows) {
+        List<T> reversed = new ArrayList<>(rows);
+        Collections.reverse(reversed);
+        return reversed;
+    }
+}

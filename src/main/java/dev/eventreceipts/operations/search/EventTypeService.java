@@ -1,0 +1,205 @@
+package dev.eventreceipts.operations.search;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.eventreceipts.core.contract.AcceptedVersion;
+import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.Field;
+import dev.eventreceipts.core.rejection.RejectionQueries;
+import dev.eventreceipts.core.rejection.RejectionQueries.SourceCount;
+import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.core.traffic.ReceiptKind;
+import dev.eventreceipts.core.traffic.Traffic;
+import dev.eventreceipts.core.traffic.Traffic.Row;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Service;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.databind.node.LongNode;
+
+/** Who sends each event type in which schema version. It reads the {@link Traffic} counters, and not the events. */
+@Service
+public class EventTypeService {
+
+    private final Traffic traffic;
+    private final ContractRegistry contracts;
+    private final RejectionQueries rejections;
+
+    EventTypeService(Traffic traffic, ContractRegistry contracts, RejectionQueries rejections) {
+        this.traffic = traffic;
+        this.contracts = contracts;
+        this.rejections = rejections;
+    }
+
+    /** @param type empty for the events beyond the limit of kinds, which may have any type */
+    public record EventType(String type, long events, List<String> consumers, List<Sender> senders) {}
+
+    /**
+     * @param schemaVersion null for rejected events whose schema version could not be read
+     * @param events how many were accepted
+     * @param rejected how many were rejected, even if a replay has accepted them since
+     */
+    public record Sender(
+            @Nullable String producer,
+            String source,
+            @Nullable String schemaVersion,
+            long events,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long rejected,
+            Instant firstSeenAt,
+            Instant lastSeenAt) {
+
+        private Object key() {
+            return Arrays.asList(producer, source, schemaVersion);
+        }
+
+        private Sender plus(Sender more) {
+            Instant first = Collections.min(List.of(firstSeenAt, more.firstSeenAt));
+            Instant last = Collections.max(List.of(lastSeenAt, more.lastSeenAt));
+            return new Sender(
+                    producer, source, schemaVersion, events + more.events, rejected + more.rejected, first, last);
+        }
+    }
+
+    /** @param type null for all accepted types. Senders of rejected events are listed only for a single type */
+    public List<EventType> find(@Nullable String type) {
+        return find(null, type);
+    }
+
+    /** @param producer null for the types of all producers */
+    public List<EventType> findOfProducer(@Nullable String producer) {
+        return find(producer, null);
+    }
+
+    private List<EventType> find(@Nullable String producer, @Nullable String type) {
+        Map<String, List<Row>> types = rows(producer, type).stream()
+                .collect(groupingBy(row -> row.kind().type(), TreeMap::new, toList()));
+        List<Sender> rejected = type == null ? List.of() : findRejected(type);
+        if (type != null && !rejected.isEmpty()) {
+            types.putIfAbsent(type, List.of());
+        }
+        return types.entrySet().stream()
+                .map(each ->
+                        toType(each.getKey(), each.getValue(), each.getKey().equals(type) ? rejected : List.of()))
+                .toList();
+    }
+
+    private EventType toType(String type, List<Row> rows, List<Sender> rejected) {
+        Map<Object, Sender> senders = new LinkedHashMap<>();
+        for (List<Row> sent : group(rows, this::sender)) {
+            ReceiptKind kind = sent.get(0).kind();
+            Instant first = Collections.min(sent.stream().map(Row::first).toList());
+            Instant last = Collections.max(sent.stream().map(Row::last).toList());
+            var sender = new Sender(kind.producer(), kind.source(), version(sent.get(0)), count(sent), 0, first, last);
+            senders.put(sender.key(), sender);
+        }
+        rejected.forEach(sender -> senders.merge(sender.key(), sender, Sender::plus));
+        List<String> consumers = consumers(type, contract -> rows.isEmpty() || subscribesToAny(contract, rows));
+        return new EventType(type, count(rows), consumers, List.copyOf(senders.values()));
+    }
+
+    /**
+     * Several consumers may reject the same events, so each sender gets the highest count of any consumer, not the sum.
+     */
+    private List<Sender> findRejected(String type) {
+        Map<Object, Sender> byConsumer = new LinkedHashMap<>();
+        for (SourceCount group : rejections.countBySource()) {
+            if (group.type().equals(type)) {
+                var sender = new Sender(
+                        group.producer(),
+                        group.source(),
+                        group.schemaVersion(),
+                        0,
+                        group.count(),
+                        group.firstSeenAt(),
+                        group.lastSeenAt());
+                byConsumer.merge(Arrays.asList(sender.key(), group.consumer()), sender, Sender::plus);
+            }
+        }
+        Set<Object> seen = new HashSet<>();
+        return byConsumer.values().stream()
+                .sorted(Comparator.comparing(Sender::rejected).reversed())
+                .filter(sender -> seen.add(sender.key()))
+                .toList();
+    }
+
+    private static boolean subscribesToAny(ConsumerContract contract, List<Row> rows) {
+        return rows.stream()
+                .map(Row::kind)
+                .anyMatch(kind -> kind.isOverflow() || contract.subscribesTo(kind.type(), kind.producer()));
+    }
+
+    /** Where a field is in the data of a schema version. */
+    public static JsonPointer pointer(Field field, AcceptedVersion version) {
+        var adapter = version.adapter(field.name());
+        return adapter.map(AcceptedVersion.Adapter::pointer).orElse(field.pointer());
+    }
+
+    private List<String> consumers(String type, Predicate<ConsumerContract> condition) {
+        return contracts.current().all().stream()
+                .filter(contract -> contract.subscribesTo(type) && condition.test(contract))
+                .map(ConsumerContract::id)
+                .toList();
+    }
+
+    /** The schema version as the producer names it. Consumers may give different numbers to the same name. */
+    private String version(Row row) {
+        if (row.kind().versionName() != null) {
+            return row.kind().version();
+        }
+        return contracts.current().find(row.kind().consumer()).stream()
+                .flatMap(contract -> contract.acceptedVersions().stream())
+                .filter(version -> version.isNamed(LongNode.valueOf(row.kind().schemaVersion())))
+                .map(AcceptedVersion::nameOrNumber)
+                .findFirst()
+                .orElse(row.kind().version());
+    }
+
+    private Object sender(Row row) {
+        return Arrays.asList(row.kind().producer(), row.kind().source(), version(row));
+    }
+
+    /**
+     * Takes the highest sum of any consumer, because each consumer counts the same events (after a replay, possibly in
+     * a different month).
+     */
+    private long count(List<Row> rows) {
+        return group(rows, row -> List.of(sender(row), row.kind().shape())).stream()
+                .map(same -> same.stream()
+                        .collect(groupingBy(row -> row.kind().consumer(), Collectors.summingLong(Row::events))))
+                .mapToLong(byConsumer -> Collections.max(byConsumer.values()))
+                .sum();
+    }
+
+    /** The oldest version first. Versions without a number are sorted by their names, which are mostly dates. */
+    private List<Row> rows(@Nullable String producer, @Nullable String type) {
+        List<Row> rows = traffic.flushAndFind(new Traffic.Filter(null, producer, null, type, null, null, null));
+        boolean haveNumbers = rows.stream()
+                .map(Row::kind)
+                .allMatch(kind -> kind.versionName() == null || kind.schemaVersion() != AcceptedVersion.NO_NUMBER);
+        Comparator<Row> byNumber = Comparator.comparing(row ->
+                haveNumbers || row.kind().versionName() == null ? row.kind().schemaVersion() : Long.MAX_VALUE);
+        return rows.stream()
+                .sorted(byNumber.thenComparing(row -> row.kind().version()))
+                .toList();
+    }
+
+    private static List<List<Row>> group(List<Row> rows, Function<Row, Object> key) {
+        var groups = rows.stream().collect(groupingBy(key, LinkedHashMap::new, toList()));
+        return new ArrayList<>(groups.values());
+    }
+}

@@ -1,0 +1,164 @@
+package dev.eventreceipts.outbound.listener;
+
+import dev.eventreceipts.EventOrder;
+import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.core.cloudevent.OwnEvents;
+import dev.eventreceipts.core.contract.AcceptedVersion;
+import dev.eventreceipts.core.contract.Condition;
+import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.Field;
+import dev.eventreceipts.core.contract.InvalidContractException;
+import dev.eventreceipts.core.contract.Ordering;
+import dev.eventreceipts.core.producer.CloudEventsProducer;
+import dev.eventreceipts.core.producer.Producer;
+import dev.eventreceipts.core.producer.ProducerRegistry;
+import dev.eventreceipts.core.producer.Provider;
+import dev.eventreceipts.core.provider.PayloadStyle;
+import dev.eventreceipts.support.host.Host;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.Assert;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Turns a listener's annotation and record into a contract. */
+final class ListenerContractFactory {
+
+    private static final Pattern LISTENER_ID = Pattern.compile("[\\w@.-]{1,200}");
+
+    private ListenerContractFactory() {}
+
+    /**
+     * @param payloadType null if the method has no parameter for Jackson, and therefore reads no fields
+     * @param stripeTypes the types of those parameters that belong to stripe-java
+     * @throws IllegalArgumentException if the annotation or the record is invalid; the message explains the fix
+     * @throws InvalidContractException if the contract contradicts itself
+     */
+    static ConsumerContract declare(
+            WebhookListener annotation,
+            @Nullable Type payloadType,
+            List<Class<?>> stripeTypes,
+            ProducerRegistry configured,
+            Host host) {
+        Assert.isTrue(
+                LISTENER_ID.matcher(annotation.id()).matches(),
+                "its id must consist of letters, digits and the characters @ . _ -");
+        List<Producer> producers = findProducers(annotation, configured);
+        JacksonBinding binding = payloadType == null
+                ? null
+                : new JacksonBinding(annotation.id(), payloadType, findStyle(annotation, producers, host), host);
+        List<Field> fields = binding == null ? List.of() : binding.fields(annotation.key(), annotation.by());
+        return new ConsumerContract(
+                annotation.id(),
+                List.of(annotation.from()),
+                List.of(annotation.type()),
+                Stream.of(annotation.when())
+                        .map(ListenerContractFactory::parseCondition)
+                        .toList(),
+                1,
+                stripeTypes.isEmpty()
+                        ? findVersions(annotation, producers)
+                        : StripeBinding.findVersions(AcceptedVersion.fromNames(List.of(annotation.versions()))),
+                fields,
+                findOrdering(annotation, fields),
+                annotation.id(),
+                stripeTypes.isEmpty() ? binding : new StripeBinding(annotation, stripeTypes, binding, producers),
+                false,
+                List.of());
+    }
+
+    private static @Nullable Ordering findOrdering(WebhookListener annotation, List<Field> fields) {
+        String by = annotation.by().isEmpty() ? null : annotation.by();
+        if (annotation.key().isEmpty()) {
+            Assert.isTrue(
+                    annotation.order() == EventOrder.ONE_AT_A_TIME && by == null,
+                    "order and by need a key, as in key = \"customer\"");
+            return null;
+        }
+        Assert.isTrue(
+                fields.stream().noneMatch(field -> field.name().equals(by) && field.type() != Field.Type.INTEGER),
+                "by must name an integer, and " + by
+                        + " is none. Declare a numeric timestamp as a long, or remove by to order by the event's time");
+        return new Ordering(annotation.key(), annotation.order(), by);
+    }
+
+    /** The producers that can reach the listener. */
+    private static List<Producer> findProducers(WebhookListener annotation, ProducerRegistry configured) {
+        if (annotation.from().length == 0) {
+            return readsOnlyNotifications(annotation) ? List.of() : configured.all();
+        }
+        List<Producer> producers = new ArrayList<>();
+        for (String name : annotation.from()) {
+            Producer producer = configured.find(name).orElse(null);
+            if (producer == null) {
+                throw new IllegalArgumentException(
+                        "there is no producer %1$s. Set event-receipts.producers.%1$s.secrets, or name one of %2$s"
+                                .formatted(name, configured.names()));
+            }
+            producers.add(producer);
+        }
+        return producers;
+    }
+
+    private static boolean readsOnlyNotifications(WebhookListener annotation) {
+        return Stream.of(annotation.type()).allMatch(OwnEvents::isOwnType);
+    }
+
+    private static PayloadStyle findStyle(WebhookListener annotation, List<Producer> producers, Host host) {
+        if (producers.isEmpty()) {
+            return readsOnlyNotifications(annotation) ? PayloadStyle.PLAIN.orCamelCase() : PayloadStyle.PLAIN;
+        }
+        boolean hasNamingStrategy = host.find(JsonMapper.class)
+                .map(mapper -> mapper.deserializationConfig().getPropertyNamingStrategy())
+                .isPresent();
+        Set<PayloadStyle> styles = producers.stream()
+                .map(producer -> producer instanceof Provider provider
+                        ? provider.definition().payload()
+                        : PayloadStyle.PLAIN)
+                .map(style -> hasNamingStrategy ? style : style.orCamelCase())
+                .collect(Collectors.toSet());
+        Assert.isTrue(styles.size() <= 1, () -> describeDifferentStyles(producers));
+        return styles.iterator().next();
+    }
+
+    private static String describeDifferentStyles(List<Producer> producers) {
+        List<String> names = producers.stream().map(Producer::name).toList();
+        Producer example = producers.stream()
+                .filter(CloudEventsProducer.class::isInstance)
+                .findFirst()
+                .orElse(producers.get(0));
+        return "the producers %s write their payloads in different styles. Specify which producer it listens to, as in from = \"%s\""
+                .formatted(names, example.name());
+    }
+
+    private static List<AcceptedVersion> findVersions(WebhookListener annotation, List<Producer> producers) {
+        if (annotation.versions().length > 0) {
+            return AcceptedVersion.fromNames(List.of(annotation.versions()));
+        }
+        for (Producer producer : producers) {
+            Assert.isTrue(
+                    !sendsApiVersion(producer),
+                    () -> producer.name() + " sends its API version. Write the version that your endpoint uses, or a"
+                            + " pattern, as in versions = \"*.<release>\". Or write versions = \"*\" to accept each"
+                            + " version that matches the record");
+        }
+        return List.of();
+    }
+
+    private static boolean sendsApiVersion(Producer producer) {
+        return producer instanceof Provider provider && provider.definition().schemaVersion() != null;
+    }
+
+    private static Condition parseCondition(String condition) {
+        try {
+            return Condition.parse(condition);
+        } catch (InvalidContractException e) {
+            throw new IllegalArgumentException("when = \"%s\" %s".formatted(condition, e.problem()), e);
+        }
+    }
+}

@@ -1,0 +1,397 @@
+package dev.eventreceipts.outbound.listener;
+
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.Nulls;
+import dev.eventreceipts.At;
+import dev.eventreceipts.core.contract.Field;
+import dev.eventreceipts.outbound.listener.Shape.Property;
+import java.lang.annotation.Annotation;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.NumberUtils;
+import org.springframework.util.ReflectionUtils;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.PropertyName;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.deser.AbstractDeserializer;
+import tools.jackson.databind.deser.CreatorProperty;
+import tools.jackson.databind.deser.SettableBeanProperty;
+import tools.jackson.databind.deser.ValueInstantiator;
+import tools.jackson.databind.deser.bean.BeanDeserializer;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.deser.bean.BuilderBasedDeserializer;
+import tools.jackson.databind.introspect.AnnotatedConstructor;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.type.LogicalType;
+
+/** Asks Jackson at startup what it reads for a type, so that a type that it cannot read fails startup. */
+final class ShapeFactory {
+
+    /** With one of these, a property is not read as its type alone would be. */
+    private static final List<Class<? extends Annotation>> CUSTOMIZATIONS =
+            List.of(JsonDeserialize.class, JsonFormat.class, JsonTypeInfo.class, JsonIgnoreProperties.class);
+
+    private static final Set<Class<?>> STRING_TYPES = Set.of(String.class, UUID.class, URI.class);
+
+    private final DeserializationContext context;
+    private final boolean hasKotlinModule;
+
+    /** A class may contain itself. */
+    private final Map<Visit, Shape> visited = new HashMap<>();
+
+    private final Map<JavaType, List<Property>> propertiesByType = new LinkedHashMap<>();
+
+    /** How a value reaches Jackson. */
+    private enum Reading {
+        /** Its {@link Shape} selects the parts that Jackson gets. */
+        SELECTED,
+        /** Jackson gets it unchanged, because it is passed as a whole, or is inside a value that is. */
+        WHOLE
+    }
+
+    private record Visit(JavaType type, Reading reading) {}
+
+    ShapeFactory(JsonMapper mapper) {
+        try (JsonParser parser = mapper.createParser("")) {
+            this.context = (DeserializationContext) parser.objectReadContext();
+        }
+        this.hasKotlinModule = context.getAnnotationIntrospector().allIntrospectors().stream()
+                .anyMatch(each -> each.getClass().getName().startsWith("tools.jackson.module.kotlin."));
+    }
+
+    /** @throws IllegalArgumentException if the type cannot be read; the message explains the fix */
+    Shape forParameter(JavaType type) {
+        try {
+            return forType(type, Reading.SELECTED);
+        } catch (JacksonException e) {
+            throw new IllegalArgumentException(
+                    "Jackson cannot read %s: %s".formatted(type.toCanonical(), e.getOriginalMessage()), e);
+        }
+    }
+
+    /** The properties of a class and its subtypes, as far as the parameter contains these. */
+    Stream<Property> propertiesOf(Class<?> type) {
+        return propertiesByType.entrySet().stream()
+                .filter(entry -> entry.getKey().isTypeOrSubTypeOf(type))
+                .flatMap(entry -> entry.getValue().stream());
+    }
+
+    private Shape forType(JavaType type, Reading reading) {
+        var visit = new Visit(type, reading);
+        Shape known = visited.putIfAbsent(visit, Shape.WHOLE);
+        if (known != null) {
+            return known;
+        }
+        initialize(type.getRawClass());
+        Shape shape = inspect(type, reading);
+        visited.put(visit, shape);
+        return shape;
+    }
+
+    private Shape inspect(JavaType type, Reading enclosing) {
+        ValueDeserializer<?> deserializer = unwrap(context.findContextualValueDeserializer(type, null));
+        boolean isPolymorphic = context.findTypeDeserializer(type) != null;
+        if (isPolymorphic) {
+            inspectSubtypes(type);
+        }
+        Reading reading = isPolymorphic ? Reading.WHOLE : enclosing;
+        Assert.isTrue(
+                reading == Reading.WHOLE || canCreate(deserializer),
+                () ->
+                        "Jackson cannot create a %s. Give it a constructor without parameters, a @JsonCreator or @JsonTypeInfo. If it has @JsonDeserialize or Lombok's @Jacksonized, use the annotation of Jackson 3"
+                                .formatted(type.toCanonical()));
+        if (deserializer instanceof BeanDeserializerBase bean) {
+            return forBean(type, bean, reading);
+        }
+        boolean isCustom = isPolymorphic || isCustomized(type, deserializer);
+        if (type.getContentType() != null) {
+            return isCustom ? forWholeContainer(type) : forContainer(type, reading);
+        }
+        if (isCustom) {
+            // The application's deserializer may delegate to Jackson, but no value would be moved for it.
+            ReflectionUtils.doWithFields(
+                    type.getRawClass(),
+                    field -> checkAt(field.getAnnotation(At.class), Reading.WHOLE, type, field.getName()));
+            return Shape.WHOLE;
+        }
+        return new Shape(findScalarType(type.getRawClass(), deserializer), null, null);
+    }
+
+    private void inspectSubtypes(JavaType type) {
+        DeserializationConfig config = context.getConfig();
+        config.getSubtypeResolver()
+                .collectAndResolveSubtypesByTypeId(config, context.introspectClassAnnotations(type))
+                .forEach(subtype -> forType(context.constructType(subtype.getType()), Reading.WHOLE));
+    }
+
+    private static boolean canCreate(ValueDeserializer<?> deserializer) {
+        if (!(deserializer instanceof BeanDeserializerBase bean)) {
+            return !(deserializer instanceof AbstractDeserializer);
+        }
+        ValueInstantiator creator = bean.getValueInstantiator();
+        // Jackson's Kotlin module offers even the constructor of a sealed class.
+        boolean constructsAbstractClass = creator.getWithArgsCreator() instanceof AnnotatedConstructor
+                && bean.getValueType().isAbstract();
+        return creator.canInstantiate() && !constructsAbstractClass;
+    }
+
+    /** Whether the application has changed how Jackson reads this type. */
+    private boolean isCustomized(JavaType type, ValueDeserializer<?> deserializer) {
+        return !PayloadMapper.isBuiltIn(deserializer)
+                || context.introspectClassAnnotations(type).hasAnnotation(JsonDeserialize.class)
+                || hasOwnFormat(type);
+    }
+
+    private boolean hasOwnFormat(JavaType type) {
+        Class<?> boxed = ClassUtils.resolvePrimitiveIfNecessary(type.getRawClass());
+        return !context.getDefaultPropertyFormat(boxed).equals(context.getDefaultPropertyFormat(Object.class));
+    }
+
+    private Shape forContainer(JavaType type, Reading reading) {
+        boolean isList = type.isCollectionLikeType() || type.isArrayType();
+        if (isList && acceptsOtherValuesThanArrays(type)) {
+            return forWholeContainer(type);
+        }
+        Shape content = forType(type.getContentType(), reading);
+        if (type.isReferenceType()) {
+            return content;
+        }
+        return new Shape(isList ? Field.Type.ARRAY : Field.Type.OBJECT, null, content);
+    }
+
+    /** Nothing is selected from the content, but its type must pass the checks. */
+    private Shape forWholeContainer(JavaType type) {
+        forType(type.getContentType(), Reading.WHOLE);
+        return Shape.WHOLE;
+    }
+
+    private boolean acceptsOtherValuesThanArrays(JavaType list) {
+        return context.isEnabled(DeserializationFeature.ACCEPT_SINGLE_VALUE_AS_ARRAY)
+                || list.hasRawClass(byte[].class)
+                || list.hasRawClass(char[].class);
+    }
+
+    private static Field.Type findScalarType(Class<?> declared, ValueDeserializer<?> deserializer) {
+        Class<?> type = ClassUtils.resolvePrimitiveIfNecessary(declared);
+        if (NumberUtils.STANDARD_NUMBER_TYPES.contains(type)) {
+            return deserializer.logicalType() == LogicalType.Integer ? Field.Type.INTEGER : Field.Type.NUMBER;
+        }
+        if (type == Boolean.class) {
+            return Field.Type.BOOLEAN;
+        }
+        return STRING_TYPES.contains(type) ? Field.Type.STRING : Field.Type.ANY;
+    }
+
+    private Shape forBean(JavaType type, BeanDeserializerBase bean, Reading enclosing) {
+        Assert.isTrue(
+                hasKotlinModule || !KotlinDetector.isKotlinType(type.getRawClass()),
+                () -> "%s is a Kotlin class. Add the dependency tools.jackson.module:jackson-module-kotlin"
+                        .formatted(type.toCanonical()));
+        BeanDescription description = describe(type, bean);
+        boolean isSelected = enclosing == Reading.SELECTED && canSelectProperties(bean, description);
+        Reading reading = isSelected ? Reading.SELECTED : Reading.WHOLE;
+        List<Property> properties = new ArrayList<>();
+        Field.Type jsonType = readsScalars(bean.getValueInstantiator()) ? Field.Type.ANY : Field.Type.OBJECT;
+        Shape shape = isSelected ? new Shape(jsonType, properties, null) : Shape.WHOLE;
+        visited.put(new Visit(type, enclosing), shape);
+        propertiesByType.put(type, properties);
+        Map<String, String> javaNames = new HashMap<>();
+        for (BeanPropertyDefinition definition : description.findProperties()) {
+            javaNames.put(definition.getName(), definition.getInternalName());
+            if (definition.getPrimaryMember() != null
+                    && definition.getPrimaryMember().hasAnnotation(JsonUnwrapped.class)) {
+                forType(definition.getPrimaryType(), Reading.WHOLE);
+            }
+        }
+        bean.properties().forEachRemaining(property -> {
+            if (!property.isIgnorable()) {
+                String javaName = javaNames.getOrDefault(property.getName(), property.getName());
+                properties.add(toProperty(type, property, javaName, reading));
+            }
+        });
+        return shape;
+    }
+
+    private BeanDescription describe(JavaType type, BeanDeserializerBase bean) {
+        if (bean instanceof BuilderBasedDeserializer) {
+            return context.introspectBeanDescriptionForBuilder(
+                    bean.getValueType(), context.introspectBeanDescription(type));
+        }
+        return context.introspectBeanDescription(bean.getValueType());
+    }
+
+    private boolean canSelectProperties(BeanDeserializerBase bean, BeanDescription description) {
+        return readsOnlyItsProperties(bean, description) && !hasAmbiguousNames(description);
+    }
+
+    /** Of two properties with the same name in Java, one would replace the other in the projection. */
+    private static boolean hasAmbiguousNames(BeanDescription description) {
+        List<String> names = description.findProperties().stream()
+                .filter(BeanPropertyDefinition::couldDeserialize)
+                .map(BeanPropertyDefinition::getInternalName)
+                .toList();
+        return Set.copyOf(names).size() < names.size();
+    }
+
+    private boolean readsOnlyItsProperties(BeanDeserializerBase bean, BeanDescription description) {
+        ValueInstantiator creator = bean.getValueInstantiator();
+        return isOrdinary(bean) && !hasOtherCreator(creator) && !readsUndeclaredMembers(creator, description);
+    }
+
+    /** Whether it is Jackson's usual deserializer, which finds each property by its exact name. */
+    private boolean isOrdinary(BeanDeserializerBase bean) {
+        boolean hasUsualClass =
+                bean.getClass() == BeanDeserializer.class || bean.getClass() == BuilderBasedDeserializer.class;
+        return hasUsualClass && !bean.isCaseInsensitive() && bean.getObjectIdReader(context) == null;
+    }
+
+    /** Whether the object is created from something other than its properties. */
+    private static boolean hasOtherCreator(ValueInstantiator creator) {
+        boolean delegates = creator.canCreateUsingDelegate() || creator.canCreateUsingArrayDelegate();
+        boolean readsObjects = creator.canCreateFromObjectWith() || creator.canCreateUsingDefault();
+        boolean readsOnlyScalars = readsScalars(creator) && !readsObjects;
+        return delegates || readsOnlyScalars;
+    }
+
+    private boolean readsUndeclaredMembers(ValueInstantiator creator, BeanDescription description) {
+        if (description.findAnySetterAccessor() != null) {
+            return true;
+        }
+        Stream<AnnotatedMember> members = Stream.concat(
+                description.findProperties().stream().map(BeanPropertyDefinition::getPrimaryMember),
+                Stream.ofNullable(creator.getFromObjectArguments(context.getConfig()))
+                        .flatMap(Stream::of)
+                        .map(BeanProperty::getMember));
+        return members.filter(Objects::nonNull).anyMatch(ShapeFactory::readsSiblings);
+    }
+
+    /** Jackson uses each public constructor with a single string, number or boolean in this way. */
+    private static boolean readsScalars(ValueInstantiator creator) {
+        return creator.canCreateFromString()
+                || creator.canCreateFromInt()
+                || creator.canCreateFromLong()
+                || creator.canCreateFromDouble()
+                || creator.canCreateFromBoolean()
+                || creator.canCreateFromBigDecimal()
+                || creator.canCreateFromBigInteger();
+    }
+
+    private static boolean readsSiblings(AnnotatedMember member) {
+        JsonTypeInfo typeInfo = member.getAnnotation(JsonTypeInfo.class);
+        return member.hasAnnotation(JsonUnwrapped.class)
+                || member.hasAnnotation(JsonAnySetter.class)
+                || (typeInfo != null && typeInfo.include() == JsonTypeInfo.As.EXTERNAL_PROPERTY);
+    }
+
+    private Property toProperty(JavaType owner, SettableBeanProperty property, String name, Reading reading) {
+        At at = findAt(owner, property, name);
+        checkAt(at, reading, owner, name);
+        List<PropertyName> aliases = property.findAliases(context.getConfig());
+        Assert.isTrue(
+                at == null || aliases.isEmpty(),
+                () -> "%s.%s has both @At and @JsonAlias. List all its locations in @At"
+                        .formatted(owner.getRawClass().getSimpleName(), name));
+        Stream<JsonPointer> pointers = at != null
+                ? Stream.of(at.value()).map(JsonPointer::compile)
+                : Stream.concat(Stream.of(property.getName()), aliases.stream().map(PropertyName::getSimpleName))
+                        .map(JsonPointer.empty()::appendProperty);
+        boolean rejectsNull = property.getMetadata().getValueNulls() == Nulls.FAIL
+                || KotlinDetector.isKotlinType(owner.getRawClass());
+        boolean isRequired = property instanceof CreatorProperty && property.isRequired() && rejectsNull;
+        return new Property(
+                name, property.getName(), pointers.toList(), at != null, isRequired, forProperty(property, reading));
+    }
+
+    private static @Nullable At findAt(JavaType owner, SettableBeanProperty property, String name) {
+        var field = ReflectionUtils.findField(owner.getRawClass(), name); // A builder lacks the field's annotations.
+        if (field != null && field.isAnnotationPresent(At.class)) {
+            return field.getAnnotation(At.class);
+        }
+        return property.getAnnotation(At.class);
+    }
+
+    private Shape forProperty(SettableBeanProperty property, Reading reading) {
+        boolean hasCustomization =
+                CUSTOMIZATIONS.stream().anyMatch(annotation -> property.getAnnotation(annotation) != null);
+        if (!hasCustomization && !hasOwnDeserializer(property)) {
+            return forType(property.getType(), reading);
+        }
+        try {
+            forType(property.getType(), Reading.WHOLE);
+        } catch (JacksonException e) {
+            // The property has its own deserializer, so Jackson need not be able to read the type.
+        }
+        return Shape.WHOLE;
+    }
+
+    private static boolean hasOwnDeserializer(SettableBeanProperty property) {
+        return property.hasValueDeserializer() && !PayloadMapper.isBuiltIn(unwrap(property.getValueDeserializer()));
+    }
+
+    private static void checkAt(@Nullable At at, Reading reading, JavaType owner, String name) {
+        if (at == null) {
+            return;
+        }
+        String label = "@At on %s.%s".formatted(owner.getRawClass().getSimpleName(), name);
+        Assert.isTrue(
+                at.value().length > 0 && Stream.of(at.value()).allMatch(ShapeFactory::isJsonPointer),
+                label + " must have JSON Pointers, such as \"/data/object/id\"");
+        Assert.isTrue(
+                reading == Reading.SELECTED,
+                label
+                        + " is inside a value that Jackson reads as a whole, such as a polymorphic type. Move it to a plain record around that value."
+                        + " Jackson also reads objects as a whole with ACCEPT_CASE_INSENSITIVE_PROPERTIES, and lists with ACCEPT_SINGLE_VALUE_AS_ARRAY");
+    }
+
+    private static boolean isJsonPointer(String value) {
+        return value.isEmpty() || value.startsWith("/");
+    }
+
+    /** Removes only the receiver's own wrappers, because one of the application may read anything. */
+    private static ValueDeserializer<?> unwrap(ValueDeserializer<?> deserializer) {
+        boolean isOwn = deserializer instanceof ExactValues.Exact || deserializer instanceof Validation.Validating;
+        return isOwn ? deserializer.getDelegatee() : deserializer;
+    }
+
+    /** Runs static initializers at startup, because one that fails would otherwise reject every event. */
+    private static void initialize(Class<?> type) {
+        try {
+            if (!type.isPrimitive()) {
+                Class.forName(type.getName(), true, type.getClassLoader());
+            }
+        } catch (ClassNotFoundException | LinkageError e) {
+            throw new IllegalArgumentException(
+                    "the static initialization of %s fails with %s"
+                            .formatted(type.getSimpleName(), NestedExceptionUtils.getMostSpecificCause(e)),
+                    e);
+        }
+    }
+}

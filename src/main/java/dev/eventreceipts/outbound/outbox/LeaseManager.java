@@ -1,0 +1,142 @@
+package dev.eventreceipts.outbound.outbox;
+
+import dev.eventreceipts.outbound.outbox.OutboxStore.Lease;
+import dev.eventreceipts.outbound.outbox.OutboxStore.Round;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.ApplicationEventPublisher;
+
+/**
+ * A worker's dealings with the database: it leases and loads messages, and stores what has become of them. Whatever a
+ * failed statement has left undone is kept for the next round. Only the thread of the {@link TargetWorker} uses it.
+ */
+final class LeaseManager {
+
+    /** A message that has waited longer since its lease is not sent, because the attempt could outlast the lease. */
+    private static final Duration MAX_WAIT_AFTER_LEASE = OutboxStore.LEASE_GRACE.minusSeconds(5);
+
+    private final Target target;
+    private final OutboxStore store;
+    private final LeasedMessages messages;
+    private final CircuitBreaker breaker;
+    private final ApplicationEventPublisher publisher;
+    private final InstantSource clock;
+
+    // Taken from LeasedMessages, and kept here until the statement that stores them has succeeded.
+    private final List<FinishedAttempt> unstored = new ArrayList<>();
+    private final List<OutboxMessage> unsent = new ArrayList<>();
+    private final List<OutboxMessage> rolledBack = new ArrayList<>();
+
+    /**
+     * The lease whose messages are yet to be loaded. It outlives its round only after a database failure. The lease may
+     * have been committed nevertheless, so the next round looks for its messages.
+     */
+    private @Nullable OpenLease openLease;
+
+    /** @param earliestEnd the end of the lease, once the database has confirmed it */
+    private record OpenLease(UUID id, Instant at, Instant earliestEnd) {}
+
+    LeaseManager(
+            Target target,
+            OutboxStore store,
+            LeasedMessages messages,
+            CircuitBreaker breaker,
+            ApplicationEventPublisher publisher,
+            InstantSource clock) {
+        this.target = target;
+        this.store = store;
+        this.messages = messages;
+        this.breaker = breaker;
+        this.publisher = publisher;
+        this.clock = clock;
+    }
+
+    /**
+     * Gives back the messages that get no attempt under their lease. Those of a failed batch need a new lease, because
+     * the batch may have used this one up.
+     */
+    void cancelUnsent() {
+        unsent.addAll(messages.drainUnsent());
+        rolledBack.addAll(messages.drainRolledBack());
+        cancel(unsent, store::cancelLease);
+        cancel(rolledBack, store::dissolveBatch);
+    }
+
+    private void cancel(List<OutboxMessage> leased, Consumer<List<OutboxMessage>> update) {
+        if (!leased.isEmpty()) {
+            update.accept(leased);
+            leased.forEach(message -> breaker.attemptCancelled(message.id()));
+            leased.clear();
+        }
+    }
+
+    /**
+     * Stores the results of finished attempts, and leases up to {@code wanted} messages, in one transaction.
+     *
+     * @return how far the ordering keys were checked in that transaction
+     */
+    Sequencer.Progress storeResultsAndLease(int wanted) {
+        if (openLease != null) {
+            return Sequencer.Progress.NONE;
+        }
+        unstored.addAll(messages.drainFinished());
+        int limit = messages.wantsMore() ? wanted : 0;
+        List<LeaseQuota> quotas = breaker.planLease(limit);
+        if (quotas.isEmpty() && unstored.isEmpty()) {
+            return Sequencer.Progress.NONE;
+        }
+        Lease lease = new Lease(UUID.randomUUID(), limit, quotas);
+        Instant start = clock.instant();
+        if (!quotas.isEmpty()) { // Noted first, because the commit may succeed even if the call fails.
+            openLease = new OpenLease(lease.id(), start, Instant.EPOCH);
+        }
+        Round round = store.storeResultsAndLease(target, unstored, lease);
+        openLease = round.leaseEnd() == null ? null : new OpenLease(lease.id(), start, round.leaseEnd());
+
+        unstored.forEach(each -> publisher.publishEvent(each.toEvent(target)));
+        unstored.clear();
+        round.keys().superseded().forEach(this::publishSuperseded);
+        return round.keys();
+    }
+
+    private void publishSuperseded(UUID message) {
+        publisher.publishEvent(new AttemptEnded(message, MessageState.SUPERSEDED, "", "", null));
+    }
+
+    /** Makes the messages of the last lease ready for the slots. */
+    void load() {
+        OpenLease lease = openLease;
+        if (lease == null) {
+            return;
+        }
+        OutboxStore.Leased leased = store.findLeased(target, lease.id, lease.earliestEnd, messages.freeBytes());
+        openLease = null; // From now on, no later round may find these messages and send them again.
+
+        List<OutboxMessage> loaded = withoutRunning(leased.loaded());
+        loaded.forEach(message -> breaker.attemptStarted(message.id(), message.leasedFrom()));
+        if (clock.instant().isBefore(lease.at.plus(MAX_WAIT_AFTER_LEASE))) {
+            messages.addReady(loaded);
+        } else {
+            unsent.addAll(loaded);
+        }
+        unsent.addAll(withoutRunning(leased.excess()));
+    }
+
+    /** An earlier attempt may have outlasted its lease. */
+    private List<OutboxMessage> withoutRunning(List<OutboxMessage> leased) {
+        return leased.stream()
+                .filter(message -> !breaker.isSending(message.id()))
+                .toList();
+    }
+
+    boolean hasWorkLeft() {
+        boolean isAllStored = unstored.isEmpty() && unsent.isEmpty() && rolledBack.isEmpty();
+        return openLease != null || !isAllStored || !messages.isEmpty();
+    }
+}

@@ -1,0 +1,66 @@
+package dev.eventreceipts.outbound.outbox;
+
+import dev.eventreceipts.core.trace.EventSpan;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.Assert;
+
+/**
+ * The messages that a {@link Sender} gets at once. That is one message, unless a listener has a
+ * {@linkplain Sender#batchSize batch size}. They are confirmed together or not at all.
+ */
+public record MessageBatch(List<Item> items) {
+
+    /** The result of a message that was part of a failed batch. It has had no attempt yet, and is sent alone. */
+    static final String ROLLED_BACK = "rolled back with its batch";
+
+    /** @param span of this message's attempt; the target continues its trace */
+    public record Item(OutboxMessage message, EventSpan span) {}
+
+    /** Whether it has several messages. A failure then counts for none of them, because any one may have caused it. */
+    public boolean isShared() {
+        return items.size() > 1;
+    }
+
+    /** Whether this attempt counts for none of the messages, so that they are leased again and sent one by one. */
+    boolean isRolledBackBy(Attempt attempt) {
+        return isShared() && !attempt.isConfirmed();
+    }
+
+    List<OutboxMessage> messages() {
+        return items.stream().map(Item::message).toList();
+    }
+
+    /** @throws IllegalStateException if it has several messages */
+    public Item single() {
+        Assert.state(!isShared(), "Only one message was expected");
+        return items.get(0);
+    }
+
+    /** Runs work in the span of the message. Work for several messages belongs to the trace of the first one. */
+    public void run(Runnable work) {
+        EventSpan first = items.get(0).span;
+        if (isShared()) {
+            first.runForBatch(work);
+        } else {
+            first.run(work);
+        }
+    }
+
+    /** Names its events for the log. */
+    public String describe() {
+        String events = items.stream().map(item -> item.message.describeEvent()).collect(Collectors.joining(", "));
+        return isShared() ? "the batch of " + events : events;
+    }
+
+    /** The result for each message, with an equal share of the time since {@code start}. */
+    List<FinishedAttempt> finish(Attempt attempt, Instant start, @Nullable Throwable failure) {
+        Duration share = Duration.ofNanos(Duration.between(start, Instant.now()).toNanos() / items.size());
+        return items.stream()
+                .map(item -> new FinishedAttempt(item.message, attempt, start, share, failure))
+                .toList();
+    }
+}

@@ -1,0 +1,230 @@
+package dev.eventreceipts.outbound.outbox;
+
+import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.core.revision.InstanceTable;
+import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.database.SqlValues;
+import dev.eventreceipts.support.web.CappedCount;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.stereotype.Component;
+
+/**
+ * Makes messages follow their consumer to its current target. A message names the target that its contract had when the
+ * event was recorded. After {@code deliver-to} has changed, the old target's worker leaves the message alone, and this
+ * class moves it to the new target.
+ *
+ * <p>Failed and uncertain messages stay with the target that failed until somebody retries them. If a consumer has no
+ * target, or no running instance has its target, its messages stay where they are and are shown as an incident.
+ */
+@Component
+class MessageRouter {
+
+    private static final int BATCH = 1_000;
+    private static final int BATCHES_PER_RUN = 20;
+
+    private static final Logger log = LoggerFactory.getLogger(MessageRouter.class);
+
+    private final ContractRegistry contracts;
+    private final InstanceTable instances;
+    private final Database database;
+    private final JdbcClient jdbc;
+    private final MessageUpdater updates;
+
+    private final Pacer searches = new Pacer(System::nanoTime);
+
+    /** The missing targets that have been logged, so that each is logged once. */
+    private Set<MissingTarget> reported = Set.of();
+
+    MessageRouter(
+            ContractRegistry contracts,
+            InstanceTable instances,
+            Database database,
+            JdbcTemplate jdbc,
+            MessageUpdater updates) {
+        this.contracts = contracts;
+        this.instances = instances;
+        this.database = database;
+        this.jdbc = JdbcClient.create(jdbc);
+        this.updates = updates;
+    }
+
+    /**
+     * The consumers whose active contracts name this target. Leaves out a listener if this instance's code differs from
+     * the active revision, so that an instance with the right code sends its messages.
+     */
+    List<ConsumerContract> findConsumersOf(String target) {
+        return contracts.current().all().stream()
+                .filter(contract -> target.equals(contract.deliverTo()) && !contracts.hasOtherListener(contract.id()))
+                .toList();
+    }
+
+    /** The consumers whose active contracts name any target. */
+    List<String> findConsumersWithTarget() {
+        return contracts.current().all().stream()
+                .filter(contract -> contract.deliverTo() != null)
+                .map(ConsumerContract::id)
+                .toList();
+    }
+
+    /** The consumers that have pending messages for this target, whatever their contracts say. */
+    List<String> findConsumersWithPending(String target) {
+        return findRoutes(List.of(MessageState.PENDING)).stream()
+                .filter(route -> route.target().equals(target))
+                .map(Route::consumer)
+                .toList();
+    }
+
+    /** Null if the consumer has no contract, or if its contract names no target. */
+    @Nullable
+    String findTargetOf(String consumer) {
+        return contracts
+                .current()
+                .find(consumer)
+                .map(ConsumerContract::deliverTo)
+                .orElse(null);
+    }
+
+    @Scheduled(fixedDelay = 3, timeUnit = TimeUnit.SECONDS)
+    void moveMessages() {
+        if (!searches.isDue()) {
+            return;
+        }
+        List<Route> routes = searches.run(() -> findRoutes(MessageState.ON_THE_WAY));
+        for (Route route : routes) {
+            String target = findTargetOf(route.consumer());
+            if (target != null && !target.equals(route.target())) {
+                move(route, target);
+            }
+        }
+        reportMisspeltTargets(routes);
+    }
+
+    private void move(Route route, String target) {
+        int moved = 0;
+        for (int i = 0; i < BATCHES_PER_RUN; i++) {
+            int batch = database.inWriteTransaction(() -> updates.move(route, target, BATCH));
+            moved += batch;
+            if (batch < BATCH) {
+                break;
+            }
+        }
+        if (moved > 0) {
+            log.info(
+                    "{} events of the consumer {} now go to {} instead of {}",
+                    moved,
+                    route.consumer(),
+                    target,
+                    route.target());
+        }
+    }
+
+    /** Logs a misspelt {@code deliver-to} before the first event. Once messages wait, it is an incident instead. */
+    private void reportMisspeltTargets(List<Route> routes) {
+        Set<String> available = findAvailableTargets();
+        Set<MissingTarget> missing = findConsumersWithTarget().stream()
+                .filter(consumer ->
+                        routes.stream().noneMatch(route -> route.consumer().equals(consumer)))
+                .flatMap(consumer -> findMissingTarget(consumer, available).stream())
+                .collect(Collectors.toSet());
+        for (MissingTarget each : missing) {
+            if (!reported.contains(each)) {
+                log.warn(
+                        "Events of the consumer {} cannot be delivered: {}. {}",
+                        each.consumer(),
+                        each.cause(),
+                        each.fix());
+            }
+        }
+        reported = missing;
+    }
+
+    /** One cause for each target and consumer with unfinished messages that have nowhere to go. */
+    List<Cause> findCausesWithoutTarget() {
+        Set<String> available = findAvailableTargets();
+        List<Cause> causes = new ArrayList<>();
+        for (Route route : findRoutes(MessageState.UNFINISHED)) {
+            findMissingTarget(route.consumer(), available)
+                    .ifPresent(missing -> causes.addAll(countAsCause(route, missing)));
+        }
+        return Cause.merge(causes);
+    }
+
+    private Set<String> findAvailableTargets() {
+        return instances.list().stream()
+                .flatMap(instance -> instance.metadata().targets().stream())
+                .collect(Collectors.toSet());
+    }
+
+    Optional<MissingTarget> findMissingTarget(String consumer) {
+        return findMissingTarget(consumer, findAvailableTargets());
+    }
+
+    private Optional<MissingTarget> findMissingTarget(String consumer, Set<String> available) {
+        String target = findTargetOf(consumer);
+        return target != null && available.contains(target)
+                ? Optional.empty()
+                : Optional.of(new MissingTarget(consumer, target));
+    }
+
+    /** Returns nothing if the route's messages have gone in the meantime. */
+    private List<Cause> countAsCause(Route route, MissingTarget missing) {
+        return jdbc.sql("""
+                        select count(*), count(failed_at), min(changed_at) as since
+                        from (select changed_at, failed_at from event_receipts_outbox where %s order by %s limit :limit) counted
+                        having count(*) > 0""".formatted(Route.CONDITION, Route.INDEX_KEY))
+                .params(route.parameters())
+                .param("limit", CappedCount.LIMIT)
+                .query((row, number) -> new Cause(
+                        route.target(),
+                        route.consumer(),
+                        missing.cause(),
+                        OutcomeCounts.of(route.state().toOutcome(true), new CappedCount(row.getLong(2)))
+                                .plus(OutcomeCounts.of(
+                                        route.state().toOutcome(false),
+                                        new CappedCount(row.getLong(1) - row.getLong(2)))),
+                        SqlValues.readInstant(row, "since"),
+                        missing))
+                .list();
+    }
+
+    /** Jumps from each route to the next in the index, so a backlog costs nothing. */
+    List<Route> findRoutes(List<MessageState> states) {
+        List<Route> beforeFirst = states.stream()
+                .flatMap(state -> Stream.of(new Route(false, state, "", ""), new Route(true, state, "", "")))
+                .toList();
+        List<Route> routes = new ArrayList<>();
+        for (List<Route> next = findNext(beforeFirst); !next.isEmpty(); next = findNext(next)) {
+            routes.addAll(next);
+        }
+        return routes;
+    }
+
+    /** The route that follows each of these, if there is one. */
+    private List<Route> findNext(List<Route> routes) {
+        String next = """
+                (select %1$s from event_receipts_outbox
+                where retains_data = ? and state = ? and (target, consumer) > (?, ?) order by %1$s limit 1)""".formatted(Route.INDEX_KEY);
+        return jdbc.sql(String.join(" union all ", Collections.nCopies(routes.size(), next)))
+                .params(routes.stream()
+                        .flatMap(last -> Stream.<Object>of(
+                                last.retainsData(), last.state().toString(), last.target(), last.consumer()))
+                        .toList())
+                .query((row, number) -> new Route(
+                        row.getBoolean(1), MessageState.parse(row.getString(2)), row.getString(3), row.getString(4)))
+                .list();
+    }
+}

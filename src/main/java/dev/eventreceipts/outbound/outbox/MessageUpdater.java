@@ -1,0 +1,402 @@
+package dev.eventreceipts.outbound.outbox;
+
+import dev.eventreceipts.outbound.outbox.Attempt.Outcome;
+import dev.eventreceipts.outbound.outbox.LeaseQuota.Queue;
+import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.database.SqlValues;
+import java.sql.Timestamp;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
+import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
+import org.springframework.jdbc.core.namedparam.SqlParameterSource;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.jdbc.core.simple.JdbcClient.StatementSpec;
+import org.springframework.jdbc.support.GeneratedKeyHolder;
+import org.springframework.jdbc.support.KeyHolder;
+import org.springframework.stereotype.Component;
+
+/**
+ * Every {@code update} of the outbox table, and therefore every change of a message's state. Call these methods in a
+ * write transaction. Messages are identified by the ids of their receipts.
+ *
+ * <p>Two idioms look redundant and are not. Inside a {@code case}, Citus accepts {@code current_timestamp} only as a
+ * subquery. And {@code is true}, or a {@code case} around a condition, keeps the database from choosing an index for
+ * that condition, in which millions of rows may match.
+ */
+@Component
+class MessageUpdater {
+
+    private static final String UPDATE = "update event_receipts_outbox set ";
+
+    /** Whether a pending message may be leased: it has no ordering key, or it is the head of its key. */
+    static final String HAS_ITS_TURN = "(ordering_key is null or head_of is not null)";
+
+    /** Sets the state, and the time of the change if that state is new. */
+    private static final String ENTER_STATE =
+            "state = :state, changed_at = case when state = :state then changed_at else (select current_timestamp) end";
+
+    /** For a message that is never sent again. Without its lease, no late result can be stored. */
+    private static final String FINISH = ENTER_STATE + ", due_at = null, retry = false, lease = null, failed_at = null";
+
+    /** Goes with {@link #FINISH}: asks the {@link Sequencer} to let the next message of the key go. */
+    private static final String RELEASE_KEY =
+            "check_at = case when ordering_key is not null then (select current_timestamp) end";
+
+    /** For a message that becomes due: unless it has its turn, the {@link Sequencer} lines it up. */
+    private static final String LINE_UP =
+            "check_at = case when %s then check_at else (select current_timestamp) end".formatted(HAS_ITS_TURN);
+
+    /** Puts a message into the queue of new messages. */
+    private static final String RESTART =
+            "due_at = current_timestamp, attempts = 0, retry = false, failed_at = null, " + LINE_UP;
+
+    /** See {@link #resultParameters}. The three columns always change together. */
+    private static final String RESULT = "result = :result, outcome = :outcome, status = :status";
+
+    /** See {@link #changeParameters}. A retry is no change of state for operators, so it keeps {@code changed_at}. */
+    private static final String END_ATTEMPT = """
+            state = :state, due_at = %s, check_at = %s, retry = true, %s, unavailable = :unavailable,
+            changed_at = case when :state = 'pending' then changed_at else (select current_timestamp) end,
+            first_failed_at = case when :state <> 'confirmed' then coalesce(first_failed_at, (select current_timestamp)) end,
+            failed_at = case when :state <> 'confirmed' then (select current_timestamp) end""".formatted(inSeconds(":delay"), inSeconds(":releaseKeyAfter"), RESULT);
+
+    private final NamedParameterJdbcTemplate batches;
+    private final JdbcClient jdbc;
+    private final String schema;
+
+    MessageUpdater(Database database, JdbcTemplate jdbc) {
+        this.batches = new NamedParameterJdbcTemplate(jdbc);
+        this.jdbc = JdbcClient.create(batches);
+        this.schema = database.schema();
+    }
+
+    // Attempts: see OutboxStore
+
+    /**
+     * Leases due messages from one queue of a target.
+     *
+     * @param bounds the consumers whose messages may be leased, each with the earliest due time to search for
+     * @return for each leased message, when its lease ends
+     */
+    List<Instant> lease(
+            UUID lease, Duration duration, String target, Map<String, Instant> bounds, Queue queue, int limit) {
+        if (bounds.isEmpty()) {
+            return List.of();
+        }
+        StatementSpec statement = jdbc.sql(leaseSql(queue, bounds.size()));
+        int index = 0;
+        for (Map.Entry<String, Instant> bound : bounds.entrySet()) {
+            statement = statement
+                    .param("consumer" + index, bound.getKey())
+                    .param("bound" + index, SqlValues.timestamp(bound.getValue()));
+            index++;
+        }
+        KeyHolder leased = new GeneratedKeyHolder();
+        statement
+                .param("lease", lease)
+                .param("duration", toSeconds(duration))
+                .param("target", target)
+                .param("limit", limit)
+                .update(leased, "due_at");
+        return leased.getKeyList().stream()
+                .map(row -> toInstant(Objects.requireNonNull(row.get("due_at"))))
+                .toList();
+    }
+
+    /** The drivers of PostgreSQL and H2 return different types. */
+    private static Instant toInstant(Object time) {
+        return time instanceof Timestamp timestamp ? timestamp.toInstant() : ((OffsetDateTime) time).toInstant();
+    }
+
+    /**
+     * Merges one range of the index {@code outbox_by_due} for each consumer. So it never reads the backlog of a
+     * consumer whose messages this instance may not send.
+     */
+    static String leaseSql(Queue queue, int consumers) {
+        String ranges = IntStream.range(0, consumers)
+                .mapToObj(index -> """
+                        select * from (select receipt, due_at from event_receipts_outbox
+                            where target = :target and consumer = :consumer%1$s and state = 'pending' and retry = %2$s
+                                and due_at between :bound%1$s and current_timestamp and case when %3$s then true end
+                            order by due_at limit :limit for update skip locked) range%1$s""".formatted(index, queue == Queue.RETRIES, HAS_ITS_TURN))
+                .collect(Collectors.joining(" union all "));
+        return UPDATE + """
+                state = 'sending', lease = :lease, due_at = %s, attempts = attempts + 1, retry = false, check_at = null
+                where receipt = any(array(select receipt from (%s) due order by due_at limit :limit))""".formatted(inSeconds(":duration"), ranges);
+    }
+
+    /**
+     * Undoes the lease of messages that had no attempt. New messages return to the front of their queue. A retry is due
+     * now, because {@code changed_at} is from before its backoff, and would make it overdue.
+     */
+    void cancelLease(List<OutboxMessage> messages) {
+        String undo = """
+                state = 'pending', attempts = attempts - 1, retry = attempts > 1,
+                due_at = case when attempts > 1 then (select current_timestamp) else changed_at end""";
+        updateLeased(messages, undo, "lease = null").update();
+    }
+
+    void markRolledBack(List<OutboxMessage> batch) {
+        updateLeased(batch, RESULT)
+                .params(resultParameters(MessageBatch.ROLLED_BACK, Outcome.NOT_PROCESSED, null))
+                .update();
+    }
+
+    /** Makes retries due now, unless they have a certain result, and returns how many. */
+    int skipBackoff(String target, String consumer, String exceptResult, int limit) {
+        return jdbc.sql(UPDATE + """
+                        due_at = current_timestamp, %s
+                        where receipt = any(array(
+                            select receipt from event_receipts_outbox
+                            where target = :target and consumer = :consumer and state = 'pending' and retry = true
+                                and due_at > current_timestamp and (result <> :result) is true
+                            order by due_at limit :limit for update skip locked))""".formatted(LINE_UP))
+                .param("target", target)
+                .param("consumer", consumer)
+                .param("result", exceptResult)
+                .param("limit", limit)
+                .update();
+    }
+
+    /** Stores attempts that cause the same change. A message whose lease has been replaced or removed is skipped. */
+    void storeResults(StateChange change, List<FinishedAttempt> attempts) {
+        List<OutboxMessage> messages =
+                attempts.stream().map(FinishedAttempt::message).toList();
+        List<UUID> owners = messages.stream().map(OutboxMessage::id).toList();
+        List<String> histories = attempts.stream().map(FinishedAttempt::history).toList();
+        String ownHistory = """
+                history = (select h.entries
+                    from unnest(cast(:owners as uuid array), cast(:histories as varchar array)) h (id, entries)
+                    where h.id = receipt limit 1)""";
+        updateLeased(messages, END_ATTEMPT, "lease = null", ownHistory)
+                .params(changeParameters(change))
+                .param("owners", SqlValues.ids(owners))
+                .param("histories", SqlValues.array(String.class, histories))
+                .update();
+    }
+
+    /** Leaves the lease in the row, so that a late result is still stored, unless the message has released its key. */
+    void storeLostAttempt(StateChange change, FinishedAttempt lost) {
+        jdbc.sql(UPDATE + END_ATTEMPT + ", history = :history where receipt = :id")
+                .params(changeParameters(change))
+                .param("history", lost.history())
+                .param("id", lost.message().id())
+                .update();
+    }
+
+    /**
+     * Confirms messages in their handler's transaction, in the order of their ids. The statement names the schema,
+     * because the handler may have changed the search path.
+     *
+     * @return false if a message no longer has its lease
+     */
+    boolean confirm(List<FinishedAttempt> successes) {
+        String sql =
+                "update %s.event_receipts_outbox set %s, %s, %s, history = :history where receipt = :id and lease = :lease";
+        SqlParameterSource[] rows = successes.stream()
+                .sorted(Comparator.comparing(success -> success.message().id()))
+                .map(MessageUpdater::confirmationParameters)
+                .toArray(SqlParameterSource[]::new);
+        int[] counts = batches.batchUpdate(sql.formatted(schema, FINISH, RELEASE_KEY, RESULT), rows);
+        return IntStream.of(counts).allMatch(count -> count == 1);
+    }
+
+    private static SqlParameterSource confirmationParameters(FinishedAttempt success) {
+        Attempt attempt = success.attempt();
+        return new MapSqlParameterSource(resultParameters(attempt.result(), attempt.outcome(), attempt.status()))
+                .addValue("state", MessageState.CONFIRMED.toString())
+                .addValue("history", success.history())
+                .addValue("id", success.message().id())
+                .addValue("lease", success.message().lease());
+    }
+
+    // Operators' decisions: see DecisionService
+
+    /** An operator wants a superseded message after all, so the new mode keeps it from being superseded again. */
+    void retry(List<UUID> ids) {
+        redeliver(ids, "order_mode = case when state = 'superseded' then 'ONE_AT_A_TIME' else order_mode end");
+    }
+
+    /** The new value of {@code resends} gives the message a new idempotency key. */
+    void resend(List<UUID> ids) {
+        redeliver(ids, "resends = coalesce(resends, 0) + 1");
+    }
+
+    private void redeliver(List<UUID> ids, String assignment) {
+        update(ids, ENTER_STATE, RESTART, RESULT, "lease = null", assignment)
+                .params(resultParameters(null, null, null))
+                .param("state", MessageState.PENDING.toString())
+                .update();
+    }
+
+    /**
+     * Confirms or dismisses messages. They keep the result of their last attempt. If that has none yet, its outcome is
+     * unknown.
+     */
+    void finish(List<UUID> ids, MessageState state) {
+        update(ids, FINISH, RELEASE_KEY, "outcome = case when state = 'sending' then 'UNKNOWN' else outcome end")
+                .param("state", state.toString())
+                .update();
+    }
+
+    // Order: see Sequencer
+
+    /**
+     * Ends the turn of each of these messages whose {@code check_at} is due, so that the next message of its ordering
+     * key can be sent. Returns their number. A pending message lines up with the waiting ones of its key, but only when
+     * its retry is due.
+     */
+    int lineUp(List<UUID> ids) {
+        return jdbc.sql(UPDATE + """
+                        head_of = null, lease = null,
+                        state = case when state = 'pending' and due_at <= (select current_timestamp) then 'waiting' else state end,
+                        due_at = case when state = 'pending' and due_at > (select current_timestamp) then due_at end,
+                        check_at = case when state = 'pending' and due_at > (select current_timestamp) then due_at end
+                        where receipt = any(array(
+                            select receipt from event_receipts_outbox
+                            where receipt = any(:ids) and (check_at <= current_timestamp) is true for update skip locked))""").param("ids", SqlValues.ids(ids)).update();
+    }
+
+    /** Makes waiting messages the heads of their keys, so that they can be leased. */
+    void promote(List<UUID> ids, List<UUID> overtaken) {
+        updateIf("state = 'waiting'", ids, """
+                        state = 'pending', head_of = ordering_key, check_at = null, due_at = current_timestamp,
+                        retry = attempts > 0, overtaken = receipt = any(:overtaken)""")
+                .param("overtaken", SqlValues.ids(overtaken))
+                .update();
+    }
+
+    void supersede(List<UUID> ids) {
+        updateIf("state = 'waiting'", ids, FINISH, RELEASE_KEY)
+                .param("state", MessageState.SUPERSEDED.toString())
+                .update();
+    }
+
+    /** Asks the {@link Sequencer} to check a key, by marking the key's first waiting message. */
+    void requestCheck(UUID orderingKey) {
+        jdbc.sql(UPDATE + """
+                        check_at = current_timestamp
+                        where receipt = (select receipt from event_receipts_outbox where ordering_key = :key and state = 'waiting'
+                            order by ordering_key, state, version, arrived_at, place limit 1) and (state = 'waiting') is true""").param("key", orderingKey).update();
+    }
+
+    /** Messages that this transaction has inserted are all due at once. Delays each by its index, in microseconds. */
+    void makeDueInOrder(List<UUID> ids) {
+        batches.batchUpdate(
+                UPDATE + """
+                        due_at = current_timestamp + cast(:index as integer) * interval '0.000001' second
+                        where receipt = :id and due_at = current_timestamp""",
+                IntStream.range(1, ids.size())
+                        .mapToObj(index -> new MapSqlParameterSource("index", index).addValue("id", ids.get(index)))
+                        .toArray(SqlParameterSource[]::new));
+    }
+
+    // Changed targets: see MessageRouter
+
+    /**
+     * Moves messages to another target, and returns how many. A pending message starts over. A message that is being
+     * sent moves only after its lease has expired, and the new target's worker then stores a lost attempt.
+     */
+    int move(Route route, String newTarget, int limit) {
+        String restart = route.state() == MessageState.PENDING ? ", " + RESTART : "";
+        String isExpired = route.state() == MessageState.SENDING ? "and due_at < current_timestamp" : "";
+        return jdbc.sql(UPDATE + """
+                        target = :newTarget %s
+                        where receipt = any(array(select receipt from event_receipts_outbox where %s %s
+                            order by %s limit :limit for update skip locked))""".formatted(restart, Route.CONDITION, isExpired, Route.INDEX_KEY))
+                .params(route.parameters())
+                .param("newTarget", newTarget)
+                .param("limit", limit)
+                .update();
+    }
+
+    // Retention and erasure: see MessageRetention
+
+    void retainDataIfUnfinished(List<UUID> ids) {
+        updateIf("not " + MessageState.IS_FINISHED_SQL, ids, "retains_data = true")
+                .update();
+    }
+
+    void releaseDataIfFinished(List<UUID> ids) {
+        updateIf(MessageState.IS_FINISHED_SQL, ids, "retains_data = false").update();
+    }
+
+    void removeHistory(List<UUID> ids) {
+        update(ids, "history = null").update();
+    }
+
+    /**
+     * Dismisses those of the messages that are unfinished, and returns how many. A message that is being sent releases
+     * its key only when its lease would have expired, because the target may still be working on it.
+     */
+    int dismissErased(List<UUID> ids) {
+        String releaseKey = """
+                check_at = case when ordering_key is null then null when state = 'sending' then due_at
+                    else (select current_timestamp) end""";
+        return updateIf("not " + MessageState.IS_FINISHED_SQL, ids, FINISH, RESULT, releaseKey)
+                .params(resultParameters(OutboxMessage.ERASED, null, null))
+                .param("state", MessageState.DISMISSED.toString())
+                .update();
+    }
+
+    // Parts of statements
+
+    private StatementSpec update(List<UUID> ids, String... assignments) {
+        return updateIf("true", ids, assignments);
+    }
+
+    private StatementSpec updateIf(String condition, List<UUID> ids, String... assignments) {
+        return jdbc.sql(UPDATE + String.join(", ", assignments) + " where receipt = any(:ids) and (" + condition
+                        + ") is true")
+                .param("ids", SqlValues.ids(ids));
+    }
+
+    /** Updates those of the messages that still have their lease. Rows are locked in the order of their ids. */
+    private StatementSpec updateLeased(List<OutboxMessage> messages, String... assignments) {
+        List<UUID> ids = messages.stream().map(OutboxMessage::id).sorted().toList();
+        List<UUID> leases = messages.stream()
+                .map(message -> Objects.requireNonNull(message.lease()))
+                .distinct()
+                .toList();
+        return updateIf("lease = any(:leases)", ids, assignments).param("leases", SqlValues.ids(leases));
+    }
+
+    private static Map<String, @Nullable Object> changeParameters(StateChange change) {
+        Map<String, @Nullable Object> parameters = resultParameters(change.result(), change.outcome(), change.status());
+        parameters.put("state", change.state().toString());
+        parameters.put("unavailable", change.availability() == Attempt.Availability.UNAVAILABLE);
+        parameters.put("delay", toSeconds(change.delay()));
+        parameters.put("releaseKeyAfter", toSeconds(change.releaseKeyAfter()));
+        return parameters;
+    }
+
+    private static Map<String, @Nullable Object> resultParameters(
+            @Nullable String result, @Nullable Outcome outcome, @Nullable Integer status) {
+        Map<String, @Nullable Object> parameters = new HashMap<>();
+        parameters.put("result", result);
+        parameters.put("outcome", outcome == null ? null : outcome.name());
+        parameters.put("status", status);
+        return parameters;
+    }
+
+    /** The time after a number of seconds, or null if the parameter is null. */
+    private static String inSeconds(String parameter) {
+        return "current_timestamp + cast(" + parameter + " as double precision) * interval '1' second";
+    }
+
+    private static @Nullable Double toSeconds(@Nullable Duration duration) {
+        return duration == null ? null : duration.toMillis() / 1000.0;
+    }
+}

@@ -1,0 +1,119 @@
+package dev.eventreceipts.outbound.outbox;
+
+import dev.eventreceipts.EventOrder;
+import dev.eventreceipts.core.cloudevent.Ids;
+import dev.eventreceipts.core.contract.Ordering;
+import dev.eventreceipts.core.ledger.MessageTable;
+import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.database.Rows;
+import dev.eventreceipts.support.database.SqlValues;
+import dev.eventreceipts.support.database.SqlWriter;
+import java.time.OffsetDateTime;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+
+/**
+ * Where messages come from: the ledger inserts them through this class, in the transaction that records their receipts.
+ */
+@Component
+class OutboxMessageTable implements MessageTable {
+
+    private final SqlWriter writer;
+    private final MessageUpdater updates;
+    private final DatabaseClock clock;
+
+    OutboxMessageTable(Database database, MessageUpdater updates, DatabaseClock clock) {
+        this.writer = database.shared();
+        this.updates = updates;
+        this.clock = clock;
+    }
+
+    /**
+     * The other columns have defaults. They make a message without order pending and due now. The database also gives
+     * the time of arrival, because the clocks of instances differ.
+     */
+    @Override
+    public Rows<NewMessage> toRows(List<NewMessage> messages) {
+        Rows<NewMessage> rows = new Rows<>("event_receipts_outbox", messages, "receipt", NewMessage::receipt)
+                .column("consumer", String.class, NewMessage::consumer)
+                .column("target", String.class, NewMessage::target);
+        if (messages.stream().allMatch(message -> message.verdict().key() == null)) {
+            return rows;
+        }
+        Map<UUID, Integer> positions = new HashMap<>();
+        messages.forEach(message -> positions.putIfAbsent(message.receipt(), positions.size()));
+        return rows.column("state", String.class, OutboxMessageTable::initialState)
+                .column("ordering_key", UUID.class, ifOrdered(OutboxMessageTable::orderingKeyOf))
+                .column(
+                        "order_mode",
+                        String.class,
+                        ifOrdered((message, key) -> key.order().mode().name()))
+                .column("version", Long.class, ifOrdered(OutboxMessageTable::versionOf))
+                .column("is_counted", Boolean.class, ifOrdered((message, key) -> key.count() != null))
+                .column("place", Integer.class, ifOrdered((message, key) -> positions.get(message.receipt())))
+                .column("check_at", OffsetDateTime.class, ifOrdered((message, key) -> justNow()));
+    }
+
+    private static <V> Function<NewMessage, @Nullable V> ifOrdered(
+            BiFunction<NewMessage, Ordering.Key, @Nullable V> value) {
+        return message -> {
+            Ordering.Key key = message.verdict().key();
+            return key == null ? null : value.apply(message, key);
+        };
+    }
+
+    private static UUID orderingKeyOf(NewMessage message, Ordering.Key key) {
+        return Ids.orderingKeyId(message.consumer(), message.event().source(), key.value(), measureOf(key.order()));
+    }
+
+    /** What the versions of a key measure. It is part of the key's id, because other measures are not comparable. */
+    private static String measureOf(Ordering order) {
+        if (order.by() != null) {
+            return "by " + order.by();
+        }
+        return order.mode() == EventOrder.STRICT ? "arrival" : "time";
+    }
+
+    private static long versionOf(NewMessage message, Ordering.Key key) {
+        return KeyPosition.versionOf(
+                key.order().mode(), key.count(), message.event().parseTime(), message.arrivedAt());
+    }
+
+    /** A time that has certainly passed on the database's clock too, so that the check is due at once. */
+    private OffsetDateTime justNow() {
+        return SqlValues.timestamp(clock.instant().minusSeconds(1));
+    }
+
+    private static String initialState(NewMessage message) {
+        return (message.verdict().key() == null ? MessageState.PENDING : MessageState.WAITING).toString();
+    }
+
+    @Override
+    public void addInOrder(List<NewMessage> messages) {
+        writer.insertMissing(toRows(messages)
+                .column("arrived_at", OffsetDateTime.class, message -> SqlValues.timestamp(message.arrivedAt())));
+        updates.makeDueInOrder(
+                messages.stream().map(NewMessage::receipt).distinct().toList());
+    }
+
+    /** With a plain {@code =}, a plan that was made for an empty table read the whole index of states for each row. */
+    @Override
+    public String outcomeSql(String receiptIdColumn) {
+        return "(select %2$s from event_receipts_outbox m where m.receipt between %1$s and %1$s order by m.receipt limit 1)"
+                .formatted(receiptIdColumn, OUTCOME_SQL);
+    }
+
+    /** A finished message that still retains data is retention's only reminder to remove them. */
+    @Override
+    public String needsReceiptSql(String receiptIdColumn) {
+        return "(select not %s or retains_data from event_receipts_outbox m where m.receipt = %s)"
+                .formatted(MessageState.IS_FINISHED_SQL, receiptIdColumn);
+    }
+}

@@ -1,0 +1,107 @@
+package dev.eventreceipts.outbound.outbox;
+
+import java.sql.SQLTransientConnectionException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.CannotGetJdbcConnectionException;
+import org.springframework.transaction.CannotCreateTransactionException;
+
+/**
+ * Knows how the rounds of a {@link TargetWorker} have gone, and so when the next one is due, and whether the worker is
+ * healthy. It is thread-safe.
+ */
+final class RoundScheduler {
+
+    static final Duration STUCK_AFTER = Duration.ofSeconds(10);
+
+    /** The longest pause of a worker that has unfinished work, or whose last round has failed. */
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
+
+    /** The next round begins this soon if ordering keys still need a check. */
+    private static final Duration SEQUENCER_INTERVAL = Duration.ofMillis(2);
+
+    private final InstantSource clock;
+    private Duration pause = MAX_PAUSE;
+
+    /** Since when a lock has kept the sequencer from checking some keys; null if the last round met none. */
+    private @Nullable Instant blockedSince;
+
+    /** When the first round after the last successful one began; null if none has begun. */
+    private @Nullable Instant tryingSince;
+
+    private boolean isFailing;
+
+    RoundScheduler(InstantSource clock) {
+        this.clock = clock;
+    }
+
+    synchronized void begin() {
+        tryingSince = Objects.requireNonNullElse(tryingSince, clock.instant());
+    }
+
+    synchronized void succeed(Sequencer.Progress keys) {
+        tryingSince = null;
+        isFailing = false;
+        pause = choosePause(keys);
+    }
+
+    synchronized void fail(Throwable failure) {
+        isFailing = isStuck() && Attempt.withCauses(failure).noneMatch(RoundScheduler::isLackOfConnection);
+        pause = MAX_PAUSE;
+    }
+
+    /** Whether the last round has failed, or has left ordering keys that should be checked before the next poll. */
+    synchronized boolean needsRepetition() {
+        boolean hasFailed = tryingSince != null;
+        boolean hasUncheckedKeys = !pause.equals(MAX_PAUSE);
+        return hasFailed || hasUncheckedKeys;
+    }
+
+    /** The time until the next round, if one is needed. */
+    synchronized Duration pause() {
+        return pause;
+    }
+
+    /** Whether the database has kept the worker from its work for ten seconds. */
+    synchronized boolean isStuck() {
+        return tryingSince != null && tryingSince.plus(STUCK_AFTER).isBefore(clock.instant());
+    }
+
+    /** Whether the worker is stuck because its rounds fail, and not because it waits for a connection or an answer. */
+    synchronized boolean isFailing() {
+        return isFailing;
+    }
+
+    private Duration choosePause(Sequencer.Progress keys) {
+        if (keys.hasMore()) {
+            blockedSince = null;
+            return SEQUENCER_INTERVAL;
+        }
+        if (keys.isBlocked()) {
+            return choosePauseWhileBlocked();
+        }
+        blockedSince = null;
+        return MAX_PAUSE;
+    }
+
+    /**
+     * Another instance usually releases its lock within milliseconds, but a frozen one does not. So the worker pauses
+     * for as long as it has been blocked, which doubles each pause.
+     */
+    private Duration choosePauseWhileBlocked() {
+        Instant now = clock.instant();
+        blockedSince = Objects.requireNonNullElse(blockedSince, now);
+        return Collections.min(List.of(Duration.between(blockedSince, now).plus(SEQUENCER_INTERVAL), MAX_PAUSE));
+    }
+
+    private static boolean isLackOfConnection(Throwable failure) {
+        return failure instanceof SQLTransientConnectionException
+                || failure instanceof CannotGetJdbcConnectionException
+                || failure instanceof CannotCreateTransactionException;
+    }
+}

@@ -1,0 +1,143 @@
+package dev.eventreceipts.outbound.outbox;
+
+import io.micrometer.observation.ObservationRegistry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+
+/** The threads that send the leased messages of one target. A target has as many slots as its concurrency. */
+final class SenderPool {
+
+    private static final Duration QUICK_ATTEMPT = Duration.ofMillis(50);
+
+    /** The timeout applies to a whole batch, so a batch is planned to take at most a quarter of it. */
+    private static final int BATCHES_PER_TIMEOUT = 4;
+
+    private final Target target;
+    private final Sender sender;
+    private final LeasedMessages messages;
+    private final CircuitBreaker breaker;
+    private final AttemptRunner attempts;
+    private final ApplicationEventPublisher publisher;
+    private final AttemptMetrics timers;
+    private final ExecutorService threads;
+    private final AtomicInteger busy = new AtomicInteger();
+
+    /** The sender's batch size, or less while its handler is slow. */
+    private volatile int batchLimit;
+
+    SenderPool(
+            Target target,
+            Sender sender,
+            LeasedMessages messages,
+            CircuitBreaker breaker,
+            ApplicationEventPublisher publisher,
+            ObservationRegistry observations,
+            AttemptMetrics timers) {
+        this.target = target;
+        this.sender = sender;
+        this.messages = messages;
+        this.breaker = breaker;
+        this.publisher = publisher;
+        this.attempts = new AttemptRunner(target, sender, observations, this::batchEnded);
+        this.timers = timers;
+        this.batchLimit = sender.batchSize();
+        var threadFactory = new CustomizableThreadFactory("outbox-" + target.name() + "-slot-");
+        threadFactory.setDaemon(true);
+        this.threads = Executors.newCachedThreadPool(threadFactory);
+    }
+
+    int countFree() {
+        return target.concurrency() - busy.get();
+    }
+
+    boolean isAnyBusy() {
+        return busy.get() > 0;
+    }
+
+    /** How many messages should be leased for each free slot. */
+    int messagesPerSlot() {
+        return Math.max(breaker.messagesPerSlot(), batchLimit);
+    }
+
+    /** Starts a slot that the sender has {@linkplain Sender#reserve reserved}. The slot releases itself. */
+    void start(Runnable whenFree) {
+        busy.incrementAndGet();
+        try {
+            threads.execute(() -> run(whenFree));
+        } catch (RuntimeException | Error e) { // The JVM cannot create another thread.
+            busy.decrementAndGet();
+            throw e;
+        }
+    }
+
+    void shutDown() {
+        threads.shutdown();
+    }
+
+    private void run(Runnable whenFree) {
+        try {
+            sendReady();
+        } finally {
+            sender.release(1);
+            busy.decrementAndGet();
+            whenFree.run();
+        }
+    }
+
+    /** A slot takes further messages only while its handler is quick. Otherwise, the next round decides. */
+    private void sendReady() {
+        do {
+            List<OutboxMessage> batch = messages.takeBatch(batchLimit);
+            if (batch.isEmpty()) {
+                return;
+            }
+            attempts.run(batch);
+        } while (breaker.isHandlerQuick());
+    }
+
+    /** @param results one for each message. They all have the same attempt and the same duration */
+    private void batchEnded(MessageBatch batch, List<FinishedAttempt> results) {
+        List<OutboxMessage> sent = batch.messages();
+        sent.forEach(messages::unload);
+        FinishedAttempt first = results.get(0);
+        adaptBatchLimit(Objects.requireNonNull(first.duration()));
+        if (batch.isRolledBackBy(first.attempt())) {
+            messages.addRolledBack(sent);
+        } else {
+            results.forEach(this::attemptEnded);
+            results.forEach(result -> timers.record(target, result));
+        }
+    }
+
+    private void adaptBatchLimit(Duration timePerMessage) {
+        long fitting = target.timeout().toNanos() / BATCHES_PER_TIMEOUT / Math.max(1, timePerMessage.toNanos());
+        batchLimit = (int) Math.max(1, Math.min(fitting, sender.batchSize()));
+    }
+
+    private void attemptEnded(FinishedAttempt ended) {
+        reportToBreaker(ended);
+        boolean isAlreadyStored =
+                sender.confirmsInOwnTransaction() && ended.attempt().isConfirmed();
+        if (isAlreadyStored) {
+            publisher.publishEvent(ended.toEvent(target));
+        } else {
+            messages.addFinished(ended);
+        }
+    }
+
+    private void reportToBreaker(FinishedAttempt ended) {
+        boolean isConfirmed = ended.attempt().isConfirmed();
+        breaker.attemptEnded(ended.message().id(), ended.attempt().availability());
+        breaker.countResult(ended.message().leasedFrom(), isConfirmed);
+        if (sender.confirmsInOwnTransaction()) {
+            boolean isQuickSuccess = isConfirmed && ended.isShorterThan(QUICK_ATTEMPT);
+            breaker.handlerEnded(isQuickSuccess);
+        }
+    }
+}

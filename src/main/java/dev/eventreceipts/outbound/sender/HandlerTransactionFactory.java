@@ -1,0 +1,186 @@
+package dev.eventreceipts.outbound.sender;
+
+import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;
+import dev.eventreceipts.support.host.Host;
+import dev.eventreceipts.support.host.InvalidSetupException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
+import org.springframework.boot.jdbc.DataSourceUnwrapper;
+import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadata;
+import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.interceptor.TransactionAttribute;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.util.Assert;
+import org.springframework.util.StringUtils;
+
+/**
+ * Knows the application's transaction manager and connection pool. It checks at startup that handlers can use them, and
+ * creates a {@link HandlerTransaction} for each attempt.
+ */
+final class HandlerTransactionFactory {
+
+    /** Assumed for a pool that does not report its size. It is HikariCP's default. */
+    private static final int DEFAULT_POOL_SIZE = 10;
+
+    private static final Logger log = LoggerFactory.getLogger(HandlerTransactionFactory.class);
+
+    private final ApplicationContext application;
+    private final DataSource database;
+    private final PlatformTransactionManager manager;
+    private final int poolSize;
+    private final PoolShare share;
+    private final boolean allowsInterrupts;
+
+    /** @param handlers how many handlers share the pool */
+    HandlerTransactionFactory(Host host, DataSource database, int handlers, boolean allowsInterrupts) {
+        this.application = host.context();
+        this.database = database;
+        this.manager = application.getBean(PlatformTransactionManager.class);
+        this.poolSize = findPoolSize();
+        this.share = new PoolShare(poolSize, handlers);
+        this.allowsInterrupts = allowsInterrupts;
+    }
+
+    PoolShare share() {
+        return share;
+    }
+
+    private int findPoolSize() {
+        return application.getBeanProvider(DataSourcePoolMetadataProvider.class).stream()
+                .map(provider -> provider.getDataSourcePoolMetadata(database))
+                .filter(Objects::nonNull)
+                .map(DataSourcePoolMetadata::getMax)
+                .filter(size -> size != null && size > 0)
+                .findFirst()
+                .orElse(DEFAULT_POOL_SIZE);
+    }
+
+    /** Logs a warning for each setup in which handlers would not behave as the manual promises. */
+    void warnAboutLimits(List<TargetSettings> handlers) {
+        application.getBeansOfType(PlatformTransactionManager.class).forEach((name, other) -> {
+            if (!other.equals(manager) && database.equals(findDataSource(other))) {
+                log.warn(
+                        "The transaction manager {} uses the same DataSource as the primary one. What a handler writes"
+                                + " through it is committed at once, and is written again after a failure. Use only"
+                                + " the primary transaction manager in handlers",
+                        name);
+            }
+        });
+        if (DataSourceUnwrapper.unwrap(database, AbstractRoutingDataSource.class) != null) {
+            log.warn("The primary DataSource routes connections. A handler's transaction begins before the handler can"
+                    + " choose a tenant, so it writes to the default database. To write to another one, use"
+                    + " REQUIRES_NEW, with the receipt's id as an idempotency key");
+        }
+        handlers.stream()
+                .filter(this::isPoolTooSmallFor)
+                .max(Comparator.comparingInt(TargetSettings::concurrency))
+                .ifPresent(this::logSmallPool);
+    }
+
+    /** The default concurrency adapts to the pool, which is then too small only if handlers must run one at a time. */
+    private boolean isPoolTooSmallFor(TargetSettings target) {
+        boolean hasDefaultConcurrency = target.slots() == null;
+        return hasDefaultConcurrency ? share.size() == 1 : share.poolSizeFor(target.concurrency()) > poolSize;
+    }
+
+    private void logSmallPool(TargetSettings target) {
+        log.warn(
+                "All handlers together use {} of the pool's {} connections, and each gets at most {}. For the"
+                        + " handler {} to get {} without delaying others, set"
+                        + " spring.datasource.hikari.maximum-pool-size to {} or more",
+                share.size(),
+                poolSize,
+                share.maxPerHandler(),
+                target,
+                target.concurrency(),
+                share.poolSizeFor(target.concurrency()));
+    }
+
+    private static @Nullable DataSource findDataSource(PlatformTransactionManager manager) {
+        if (manager instanceof JpaTransactionManager jpa) {
+            return jpa.getDataSource();
+        }
+        return manager instanceof DataSourceTransactionManager jdbc ? jdbc.getDataSource() : null;
+    }
+
+    /**
+     * Defines a handler's transactions. Spring ignores the isolation and the timeout of a {@code @Transactional} that
+     * joins a transaction, so they are applied here.
+     *
+     * @param timeout after which the transaction's statements fail
+     * @throws InvalidSetupException if an annotation of the method or its class cannot be obeyed, or the methods of a
+     *     listener ask for different transactions
+     */
+    TransactionDefinition define(Handler handler, Duration timeout) {
+        Handler.BeanMethod first = handler.methods().get(0);
+        TransactionDefinition definition = define(handler, first, timeout);
+        for (Handler.BeanMethod other : handler.methods()) {
+            if (!define(handler, other, timeout).equals(definition)) {
+                throw new InvalidSetupException(
+                        "The methods %s and %s have the same id, %s, but differ in the isolation or the timeout of @Transactional."
+                                .formatted(first, other, handler.name()),
+                        "Give both the same @Transactional.");
+            }
+        }
+        return definition;
+    }
+
+    private TransactionDefinition define(Handler handler, Handler.BeanMethod method, Duration timeout) {
+        var definition = new DefaultTransactionDefinition();
+        definition.setTimeout(Math.max(1, Math.toIntExact(timeout.toSeconds())));
+        try {
+            TransactionAttribute declared = HandlerAnnotationCheck.check(method, application);
+            if (declared != null) {
+                apply(declared, definition, handler);
+            }
+            return definition;
+        } catch (IllegalArgumentException e) {
+            throw new InvalidSetupException("The handler %s (%s) is misconfigured: %s."
+                    .formatted(handler.name(), method.name(), e.getMessage()));
+        }
+    }
+
+    private void apply(TransactionAttribute declared, DefaultTransactionDefinition definition, Handler handler) {
+        Assert.isTrue(hasSameManager(declared), HandlerAnnotationCheck.LEAVES_TRANSACTION);
+        Assert.isTrue(
+                declared.getTimeout() <= definition.getTimeout(),
+                "its @Transactional has a timeout of %d s, but the handler is aborted after %d s. Raise %s"
+                        .formatted(declared.getTimeout(), definition.getTimeout(), describeTimeout(handler)));
+        definition.setIsolationLevel(declared.getIsolationLevel());
+        if (declared.getTimeout() != TransactionDefinition.TIMEOUT_DEFAULT) {
+            definition.setTimeout(declared.getTimeout());
+        }
+    }
+
+    /** Says where a handler's timeout is set. */
+    static String describeTimeout(Handler handler) {
+        return handler.limits() == null
+                ? "event-receipts.targets." + handler.name() + ".timeout"
+                : "the timeout in its @WebhookListener";
+    }
+
+    private boolean hasSameManager(TransactionAttribute declared) {
+        String qualifier = declared.getQualifier();
+        return !StringUtils.hasText(qualifier)
+                || manager.equals(BeanFactoryAnnotationUtils.qualifiedBeanOfType(
+                        application.getAutowireCapableBeanFactory(), TransactionManager.class, qualifier));
+    }
+
+    HandlerTransaction newTransaction(TransactionDefinition definition) {
+        return new HandlerTransaction(manager, definition, database, application.getClassLoader(), allowsInterrupts);
+    }
+}

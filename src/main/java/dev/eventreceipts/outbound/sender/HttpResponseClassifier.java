@@ -1,0 +1,74 @@
+package dev.eventreceipts.outbound.sender;
+
+import dev.eventreceipts.outbound.outbox.Attempt;
+import dev.eventreceipts.outbound.outbox.Attempt.Availability;
+import dev.eventreceipts.outbound.outbox.Attempt.Outcome;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.apache.hc.client5.http.utils.DateUtils;
+import org.jspecify.annotations.Nullable;
+
+/** Decides what a target's HTTP response means for the message and for the target. */
+final class HttpResponseClassifier {
+
+    private static final int MAX_RETRY_AFTER_SECONDS = 3600;
+
+    private static final Pattern DELAY_SECONDS = Pattern.compile("\\d+");
+
+    /** The target has not processed the message. A proxy answers 404 while a deployment changes its routes. */
+    private static final Set<Integer> NOT_PROCESSED_STATUSES = Set.of(404, 407, 425, 429);
+
+    /**
+     * Like a 5xx, these leave the outcome unknown: servers answer 408 when their own code was slow, and 409 to a retry
+     * that overlaps with the first request.
+     */
+    private static final Set<Integer> INCONCLUSIVE_STATUSES = Set.of(408, 409);
+
+    /** These statuses are about the target or the way to it, not about one event. */
+    private static final Set<Integer> UNAVAILABLE_STATUSES = Set.of(407, 429, 502, 503, 504);
+
+    /** With these statuses, webhook handlers reject a signature. */
+    private static final Set<Integer> SIGNATURE_STATUSES = Set.of(400, 401, 403);
+
+    private HttpResponseClassifier() {}
+
+    /** @param retryAfter the value of the header {@code Retry-After} */
+    static Attempt toAttempt(int status, @Nullable String retryAfter, Instant now) {
+        var availability = UNAVAILABLE_STATUSES.contains(status) ? Availability.UNAVAILABLE : Availability.AVAILABLE;
+        long seconds = retryAfter == null ? 0 : parseRetryAfter(retryAfter, now);
+        return new Attempt(
+                outcomeOf(status), availability, "status " + status, status, "", Duration.ofSeconds(seconds));
+    }
+
+    private static Outcome outcomeOf(int status) {
+        if (status >= 200 && status < 300) {
+            return Outcome.CONFIRMED;
+        }
+        if (NOT_PROCESSED_STATUSES.contains(status)) {
+            return Outcome.NOT_PROCESSED;
+        }
+        if (status >= 500 || INCONCLUSIVE_STATUSES.contains(status)) {
+            return Outcome.UNKNOWN;
+        }
+        return Outcome.PERMANENT_FAILURE;
+    }
+
+    /** For {@code forward-to}: a handler rejects signatures while its secret is rotated, and relies on a retry. */
+    static Attempt retryRejectedSignature(Attempt attempt) {
+        return SIGNATURE_STATUSES.contains(attempt.status()) ? attempt.withOutcome(Outcome.NOT_PROCESSED) : attempt;
+    }
+
+    /** The header has seconds or a date (RFC 9110 section 10.2.3). Returns seconds, and 0 if the value is invalid. */
+    private static long parseRetryAfter(String value, Instant now) {
+        if (DELAY_SECONDS.matcher(value).matches()) {
+            return (long) Math.min(Double.parseDouble(value), MAX_RETRY_AFTER_SECONDS); // may be too large for a long
+        }
+        Instant date = DateUtils.parseStandardDate(value);
+        if (date == null || date.isBefore(now)) {
+            return 0;
+        }
+        return Math.min(date.getEpochSecond() - now.getEpochSecond(), MAX_RETRY_AFTER_SECONDS);
+    }
+}

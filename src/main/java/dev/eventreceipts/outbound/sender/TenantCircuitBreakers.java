@@ -1,0 +1,69 @@
+package dev.eventreceipts.outbound.sender;
+
+import dev.eventreceipts.outbound.outbox.Attempt;
+import dev.eventreceipts.outbound.outbox.Attempt.Availability;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * A circuit breaker for each tenant of a target whose URL contains {@code {tenant}}. They replace the target's own
+ * circuit breaker, with which one tenant would hold up all others.
+ *
+ * <p>The outbox does not lease by tenant. So while a tenant's breaker is open, its messages are still leased, but their
+ * attempts end at once and without a request. They then wait for their retry, and leave the slots to other tenants.
+ */
+final class TenantCircuitBreakers {
+
+    private static final int FAILURES_UNTIL_OPEN = 5;
+    private static final Duration PROBE_DELAY = Duration.ofSeconds(5);
+
+    private record Outage(int failures, Instant nextProbeAt) {}
+
+    /** Has only the tenants that were unavailable at their last request. */
+    private final Map<String, Outage> outages = new HashMap<>();
+
+    private final Duration timeout;
+    private final InstantSource clock;
+
+    /** @param timeout how long a request may take */
+    TenantCircuitBreakers(Duration timeout, InstantSource clock) {
+        this.timeout = timeout;
+        this.clock = clock;
+    }
+
+    Attempt send(String tenant, Supplier<Attempt> request) {
+        if (!mayRequest(tenant)) {
+            return AttemptResult.TENANT_UNAVAILABLE.toAttempt();
+        }
+        Attempt attempt = request.get();
+        requestEnded(tenant, attempt.availability());
+        return attempt.withTargetAvailable();
+    }
+
+    private synchronized boolean mayRequest(String tenant) {
+        Outage outage = outages.get(tenant);
+        if (outage == null || outage.failures < FAILURES_UNTIL_OPEN) {
+            return true;
+        }
+        boolean isProbeDue = !clock.instant().isBefore(outage.nextProbeAt);
+        if (isProbeDue) { // No second probe begins while this one may be running.
+            outages.put(tenant, new Outage(outage.failures, clock.instant().plus(timeout)));
+        }
+        return isProbeDue;
+    }
+
+    private synchronized void requestEnded(String tenant, Availability availability) {
+        Outage before = outages.remove(tenant);
+        if (availability == Availability.UNAVAILABLE) {
+            outages.put(
+                    tenant,
+                    new Outage(
+                            before == null ? 1 : before.failures + 1,
+                            clock.instant().plus(PROBE_DELAY)));
+        }
+    }
+}

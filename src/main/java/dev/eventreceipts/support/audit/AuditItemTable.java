@@ -1,0 +1,72 @@
+package dev.eventreceipts.support.audit;
+
+import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.database.Rows;
+import dev.eventreceipts.support.database.SqlValues;
+import dev.eventreceipts.support.database.SqlWriter;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+
+/**
+ * Links an entry of the audit log to the many items that it is about, so that each event can show what was done to it.
+ * The reason is stored only in the entry, where erasures find it.
+ */
+@Component
+public class AuditItemTable {
+
+    private static final String FIND = """
+            select at, operator, action, reason, target from event_receipts_audit_entry where target = any(?)
+            union all
+            select i.at, e.operator, e.action, e.reason, i.target
+            from event_receipts_audit_item i join %s e on e.id = i.entry where i.target = any(?)
+            order by at desc limit 50""";
+
+    private final SqlWriter writer;
+    private final String findSql;
+
+    /** What an operator did to one item, alone or among others. The members are those of an {@link AuditEntry}. */
+    public record Action(
+            Instant at,
+            String operator,
+            String action,
+            @Nullable String reason,
+            String target) {}
+
+    AuditItemTable(Database database) {
+        this.writer = database.shared();
+        this.findSql = FIND.formatted(database.dialect().tableForJoin("event_receipts_audit_entry", "i.entry"));
+    }
+
+    /**
+     * Adds items to an entry in the caller's transaction.
+     *
+     * @param targets their paths, such as {@code /rejections/…}
+     */
+    public void add(UUID entry, List<String> targets) {
+        Function<String, UUID> id = target -> UUID.nameUUIDFromBytes((entry + target).getBytes(StandardCharsets.UTF_8));
+        writer.insertMissing(new Rows<>("event_receipts_audit_item", targets, "id", id)
+                .column("entry", UUID.class, target -> entry)
+                .column("target", String.class, target -> target));
+    }
+
+    /** The last 50 actions on the items with these paths, newest first. */
+    public List<Action> find(List<String> targets) {
+        Object paths = SqlValues.array(String.class, targets);
+        return writer.jdbc()
+                .query(
+                        findSql,
+                        (row, number) -> new Action(
+                                SqlValues.readInstant(row, "at"),
+                                row.getString("operator"),
+                                row.getString("action"),
+                                row.getString("reason"),
+                                row.getString("target")),
+                        paths,
+                        paths);
+    }
+}

@@ -1,0 +1,256 @@
+package dev.eventreceipts.support.database;
+
+import dev.eventreceipts.support.host.InvalidSetupException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.flywaydb.core.Flyway;
+import org.flywaydb.core.api.FlywayException;
+import org.flywaydb.core.api.MigrationInfo;
+import org.flywaydb.core.api.MigrationInfoService;
+import org.flywaydb.core.api.MigrationState;
+import org.flywaydb.core.api.callback.BaseCallback;
+import org.flywaydb.core.api.callback.Context;
+import org.flywaydb.core.api.callback.Event;
+import org.flywaydb.core.api.configuration.Configuration;
+import org.flywaydb.core.api.exception.FlywayValidateException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.jdbc.DataSourceBuilder;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.env.Environment;
+import org.springframework.core.retry.RetryException;
+import org.springframework.core.retry.RetryPolicy;
+import org.springframework.core.retry.RetryTemplate;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.SimpleDriverDataSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
+/**
+ * Creates and updates the receiver's tables with Flyway. Their history is separate from the application's. On
+ * PostgreSQL, other instances continue to accept deliveries during a migration; {@code development.md} says what a
+ * migration may do.
+ */
+final class SchemaMigrator {
+
+    static final String HISTORY = "event_receipts_history";
+
+    private static final Logger log = LoggerFactory.getLogger(SchemaMigrator.class);
+
+    private static final String FOLDER = "dev/eventreceipts/support/database/";
+    private static final String INSUFFICIENT_PRIVILEGE = "42501";
+    private static final int LOCK_WAIT_SECONDS = 20;
+    private static final Duration PAUSE_AFTER_LOCK_TIMEOUT = Duration.ofSeconds(3);
+
+    private SchemaMigrator() {}
+
+    /**
+     * @param engine {@code h2} or {@code postgresql}: the folder of the migrations that only this engine needs
+     * @param host the application's settings, which may name a user for migrations
+     */
+    static void run(DataSource dataSource, String engine, Environment host) {
+        boolean isPostgres = engine.equals("postgresql");
+        var flyway = Flyway.configure()
+                .dataSource(withoutNetworkTimeout(dataSource))
+                .locations(FOLDER + "migration", FOLDER + engine)
+                .table(HISTORY)
+                .lockRetryCount(LOCK_WAIT_SECONDS) // Flyway retries once per second.
+                .baselineOnMigrate(true) // The schema may have the application's tables already.
+                .baselineVersion("0");
+        if (isPostgres) {
+            checkForOtherLedgers(new JdbcTemplate(dataSource));
+            // "create index concurrently" waits for all transactions, so Flyway must not hold its lock in one.
+            flyway.configuration(Map.of("flyway.postgresql.transactional.lock", "false"))
+                    .callbacks(new BeforeEachMigration());
+        }
+        if (host.containsProperty("spring.flyway.user")) {
+            flyway.dataSource(withoutNetworkTimeout(asMigrationUser(dataSource, host)))
+                    .defaultSchema(new JdbcTemplate(dataSource).queryForObject("select current_schema", String.class));
+        }
+        var whileTableIsInUse = RetryPolicy.builder()
+                .predicate(Database::isLockConflict)
+                .maxRetries(Long.MAX_VALUE)
+                .delay(PAUSE_AFTER_LOCK_TIMEOUT)
+                .build();
+        try {
+            new RetryTemplate(whileTableIsInUse).execute(() -> {
+                Flyway loaded = flyway.load();
+                return isPostgres ? migratePostgres(loaded) : migrate(loaded, loaded.info(), false);
+            });
+        } catch (RetryException e) {
+            if (sqlState(e).equals(INSUFFICIENT_PRIVILEGE)) {
+                throw new InvalidSetupException(
+                        "The database user lacks a privilege. "
+                                + NestedExceptionUtils.getMostSpecificCause(e).getMessage(),
+                        "Grant it, or set spring.flyway.user and spring.flyway.password to a user who may create tables."
+                                + " The tables are created in the first schema of the search path, which you can choose"
+                                + " with currentSchema in spring.datasource.url. Never use a schema that Supabase or"
+                                + " PostgREST exposes, because its readers would get payloads and the console's sessions.");
+            }
+            throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e);
+        }
+    }
+
+    /** Returns the number of migrations that it has applied. */
+    private static int migrate(Flyway flyway, MigrationInfoService history, boolean isPostgres) {
+        requireSameMigrations(history);
+        if (isPostgres && Stream.of(history.all()).anyMatch(each -> each.getState() == MigrationState.FAILED)) {
+            flyway.repair(); // Only an index build is recorded as failed, and it can safely be repeated.
+        } else if (history.pending().length == 0) {
+            flyway.validate(); // This takes no lock, so a restart need not wait while a newer version migrates.
+            return 0;
+        }
+        if (history.current() != null) {
+            log.info(
+                    "Migrating the database. If a backup or a query locks a table, the migration fails and is retried");
+        }
+        return flyway.migrate().migrationsExecuted;
+    }
+
+    /**
+     * This check must come before a repair, which would overwrite the checksums that differ. The migrations that only a
+     * newer version has do not count as different.
+     */
+    private static void requireSameMigrations(MigrationInfoService history) {
+        for (MigrationInfo applied : history.applied()) {
+            if (!applied.isChecksumMatching()) {
+                throw new InvalidSetupException(
+                        ("The database was created by an earlier build of Event Receipts, and cannot be upgraded: its"
+                                        + " migration %s differs from this version's. Nothing was changed.")
+                                .formatted(applied.getVersion()),
+                        "Use an empty database or schema, or drop all tables whose names begin with event_receipts_.");
+            }
+        }
+    }
+
+    /**
+     * Waits for as long as another instance is migrating, because an index may take hours.
+     *
+     * <p>Two races need one more attempt. Flyway looks for its history before it takes its lock, and fails if another
+     * instance creates the history in between. And the lock may be released just as Flyway gives up.
+     */
+    private static int migratePostgres(Flyway flyway) {
+        boolean hasRetried = false;
+        while (true) {
+            MigrationInfoService history = flyway.info();
+            try {
+                return migrate(flyway, history, true);
+            } catch (FlywayException e) {
+                boolean mayBeLocked = sqlState(e).isEmpty() && !(e instanceof FlywayValidateException);
+                boolean isFirstMigration = history.current() == null;
+                if (mayBeLocked && isAnotherInstanceMigrating(flyway.getConfiguration())) {
+                    log.info("Waiting for another instance to finish its migration");
+                } else if (!hasRetried && (mayBeLocked || isFirstMigration)) {
+                    log.debug("The migration failed; trying once more", e);
+                    hasRetried = true;
+                } else {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static boolean isAnotherInstanceMigrating(Configuration flyway) {
+        var jdbc = new JdbcTemplate(flyway.getDataSource());
+        String schema =
+                jdbc.queryForObject("select coalesce(?, current_schema)", String.class, flyway.getDefaultSchema());
+        return schema != null && MigrationLock.isHeldByMigration(jdbc, schema);
+    }
+
+    /**
+     * A new ledger knows none of the recorded events, so their duplicates would be processed again. A ledger outside
+     * the search path may belong to another application.
+     */
+    private static void checkForOtherLedgers(JdbcTemplate jdbc) {
+        // Unlike Flyway's history, this table exists only if the first migration has succeeded.
+        String select = """
+                select nspname from pg_class join pg_namespace on pg_namespace.oid = relnamespace
+                where relname = 'event_receipts_turn' and relkind in ('r', 'p') order by nspname""";
+        List<String> ledgers = jdbc.queryForList(select, String.class);
+        String schema = jdbc.queryForObject("select current_schema", String.class);
+        if (ledgers.isEmpty() || ledgers.contains(schema)) {
+            return;
+        }
+        for (String onPath : jdbc.queryForList("select unnest(current_schemas(false))", String.class)) {
+            if (ledgers.contains(onPath)) {
+                throw new InvalidSetupException(
+                        ("Event Receipts already has its tables in the schema %s, but the search path begins with %s."
+                                        + " A second, empty ledger there would process recorded events again.")
+                                .formatted(onPath, schema),
+                        ("Put %s first in currentSchema or search_path. Or stop all instances, and move each table whose"
+                                        + " name begins with event_receipts_ with: alter table … set schema %s")
+                                .formatted(onPath, schema));
+            }
+        }
+        log.warn(
+                "Creating an empty ledger in the schema {}, although this database already has one in {}. If that ledger"
+                        + " belongs to this application, recorded events can be processed again: stop the application,"
+                        + " and correct currentSchema in the URL",
+                schema,
+                String.join(", ", ledgers));
+    }
+
+    private static String sqlState(Throwable failure) {
+        return NestedExceptionUtils.getRootCause(failure) instanceof SQLException cause
+                ? String.valueOf(cause.getSQLState())
+                : "";
+    }
+
+    private static DataSource asMigrationUser(DataSource dataSource, Environment host) {
+        var builder = DataSourceBuilder.derivedFrom(dataSource)
+                .type(SimpleDriverDataSource.class)
+                .username(host.getProperty("spring.flyway.user"))
+                .password(host.getProperty("spring.flyway.password"));
+        Optional.ofNullable(host.getProperty("spring.flyway.url")).ifPresent(builder::url);
+        return builder.build();
+    }
+
+    /** A new index on a large table takes minutes. */
+    private static DataSource withoutNetworkTimeout(DataSource dataSource) {
+        return new DelegatingDataSource(dataSource) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection connection = super.getConnection();
+                connection.setNetworkTimeout(Runnable::run, 0);
+                return connection;
+            }
+        };
+    }
+
+    /** Runs on PostgreSQL while this instance holds Flyway's lock. Only index builds run without a transaction. */
+    private static final class BeforeEachMigration extends BaseCallback {
+
+        @Override
+        public boolean supports(Event event, Context context) {
+            return event == Event.BEFORE_EACH_MIGRATE;
+        }
+
+        @Override
+        public void handle(Event event, Context context) {
+            var jdbc = new JdbcTemplate(new SingleConnectionDataSource(context.getConnection(), true));
+            if (Boolean.TRUE.equals(jdbc.execute(Connection::getAutoCommit))) {
+                dropInvalidIndexes(jdbc);
+            } else {
+                // Deliveries queue behind an "alter table" that waits for its lock, and fail after two seconds.
+                // Autovacuum releases its lock after one second.
+                jdbc.execute("set local lock_timeout = 1200");
+                jdbc.execute("set local idle_in_transaction_session_timeout = " + Database.MAX_IDLE_TIME.toMillis());
+            }
+        }
+
+        /** A build that was interrupted leaves an invalid index, which "if not exists" would treat as complete. */
+        private static void dropInvalidIndexes(JdbcTemplate jdbc) {
+            String invalid = """
+                    select indexrelid::regclass::text from pg_index join pg_class on oid = indexrelid
+                    where not indisvalid and relname ^@ 'event_receipts_' and pg_table_is_visible(oid)""";
+            jdbc.queryForList(invalid, String.class)
+                    .forEach(index -> jdbc.execute("drop index concurrently if exists " + index));
+        }
+    }
+}

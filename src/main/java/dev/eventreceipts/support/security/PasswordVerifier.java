@@ -1,0 +1,124 @@
+package dev.eventreceipts.support.security;
+
+import dev.eventreceipts.support.host.Buckets;
+import dev.eventreceipts.support.web.ProblemException;
+import dev.eventreceipts.support.web.ProblemType;
+import io.github.bucket4j.Bucket;
+import io.github.bucket4j.ConsumptionProbe;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import org.springframework.security.core.token.Sha512DigestUtils;
+import org.springframework.security.crypto.bcrypt.BCryptPasswordEncoder;
+import org.springframework.stereotype.Component;
+import org.springframework.util.ConcurrentLruCache;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
+
+/**
+ * Verifies passwords, and limits wrong ones per client. The digest of a correct password is cached, because bcrypt
+ * occupies a CPU for 0.1 s. The cache answers quickly, so the limit applies before it, to correct passwords too.
+ */
+@Component
+class PasswordVerifier extends BCryptPasswordEncoder {
+
+    static final int FAILURES_PER_MINUTE = 10;
+
+    /** How many requests may wait. On Java 17, each blocks one of Tomcat's 200 threads. */
+    private static final int MAX_WAITING = 100;
+
+    private static final class Client {
+
+        /** A client's requests take turns, so that each of its concurrent guesses sees the failures before it. */
+        final Semaphore turn = new Semaphore(1, true);
+
+        final Bucket failures = Buckets.refilledEachMinute(FAILURES_PER_MINUTE);
+    }
+
+    private final ConcurrentLruCache<String, Client> clients =
+            new ConcurrentLruCache<>(10_000, network -> new Client());
+    private final Semaphore cpu = new Semaphore(1, true);
+    private final AtomicInteger waiting = new AtomicInteger();
+    private final Set<String> verifiedDigests = ConcurrentHashMap.newKeySet();
+    private final MeterRegistry metrics;
+
+    PasswordVerifier(MeterRegistry metrics) {
+        this.metrics = metrics;
+    }
+
+    @Override
+    protected boolean matchesNonNull(String password, String hash) {
+        String network = RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes request
+                ? RequestOrigin.networkOf(request.getRequest())
+                : "";
+        String digest = Sha512DigestUtils.shaHex(hash + password);
+        return matches(network, digest, () -> super.matchesNonNull(password, hash));
+    }
+
+    /**
+     * @param digest of the password, salted with the hash that it should match
+     * @throws ProblemException with 429 if the client has sent too many wrong passwords, or too many requests wait
+     */
+    boolean matches(String network, String digest, BooleanSupplier comparison) {
+        Client client = findClient(network);
+        // Requests that wait behind their own client leave half of the queue to other clients.
+        return holding(client.turn, MAX_WAITING / 2, () -> {
+            // The attempt counts as a failure until it succeeds: even a full queue reveals that the cache has missed.
+            ConsumptionProbe attempt = client.failures.tryConsumeAndReturnRemaining(1);
+            if (!attempt.isConsumed()) {
+                throw tooMany(Duration.ofNanos(attempt.getNanosToWaitForRefill()));
+            }
+            if (!verifiedDigests.contains(digest) && !holding(cpu, MAX_WAITING, comparison)) {
+                metrics.counter(
+                                "event_receipts.authentication.failures",
+                                "producer",
+                                "none",
+                                "reason",
+                                "wrong-password")
+                        .increment();
+                return false;
+            }
+            verifiedDigests.add(digest);
+            client.failures.addTokens(1);
+            return true;
+        });
+    }
+
+    /** Without the lock, the cache would create a separate client for each of several concurrent first requests. */
+    private synchronized Client findClient(String network) {
+        return clients.get(network);
+    }
+
+    private boolean holding(Semaphore permit, int maxWaiting, BooleanSupplier work) {
+        try {
+            if (waiting.incrementAndGet() > maxWaiting && permit.availablePermits() == 0) {
+                throw tooMany(Duration.ofSeconds(1));
+            }
+            permit.acquireUninterruptibly();
+        } finally {
+            waiting.decrementAndGet();
+        }
+        try {
+            return work.getAsBoolean();
+        } finally {
+            permit.release();
+        }
+    }
+
+    private static ProblemException tooMany(Duration delay) {
+        return new ProblemException(ProblemType.TOO_MANY_REQUESTS, "Too many login attempts.").retryAfter(delay);
+    }
+
+    /**
+     * Prevents Spring Security from upgrading a weak hash in memory, because the cached digests depend on the
+     * configured hash.
+     */
+    @Override
+    protected boolean upgradeEncodingNonNull(String hash) {
+        return false;
+    }
+}

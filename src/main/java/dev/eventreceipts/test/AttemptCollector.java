@@ -1,0 +1,57 @@
+package dev.eventreceipts.test;
+
+import dev.eventreceipts.outbound.outbox.AttemptEnded;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Collects the attempts that end while it is open. It listens to all test contexts in the JVM that use the same
+ * database, because any context that Spring has not paused may lease a message.
+ */
+final class AttemptCollector implements AutoCloseable {
+
+    private static final Set<AttemptCollector> OPEN = ConcurrentHashMap.newKeySet();
+
+    private final String database;
+
+    /** The first attempt of each message, by the id of its receipt. */
+    private final Map<UUID, AttemptEnded> ended = new HashMap<>();
+
+    private AttemptCollector(String database) {
+        this.database = database;
+    }
+
+    static AttemptCollector open(String database) {
+        AttemptCollector attempts = new AttemptCollector(database);
+        OPEN.add(attempts);
+        return attempts;
+    }
+
+    static void announce(String database, AttemptEnded attempt) {
+        OPEN.stream().filter(each -> each.database.equals(database)).forEach(each -> each.add(attempt));
+    }
+
+    private synchronized void add(AttemptEnded attempt) {
+        ended.putIfAbsent(attempt.receipt(), attempt);
+        notifyAll();
+    }
+
+    /** Waits until each of the receipts has had an attempt. Returns an incomplete result if the timeout expires. */
+    synchronized Map<UUID, AttemptEnded> await(Set<UUID> receipts, Duration timeout) throws InterruptedException {
+        long end = System.nanoTime() + timeout.toNanos();
+        while (!ended.keySet().containsAll(receipts) && end - System.nanoTime() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+        }
+        return Map.copyOf(ended);
+    }
+
+    @Override
+    public void close() {
+        OPEN.remove(this);
+    }
+}

@@ -1,0 +1,49 @@
+package dev.eventreceipts.outbound.sender;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.eventreceipts.outbound.outbox.Attempt;
+import dev.eventreceipts.outbound.outbox.Attempt.Availability;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class TenantCircuitBreakersTests {
+
+    private Instant now = Instant.parse("2026-10-21T07:26:00Z");
+    private final TenantCircuitBreakers breakers = new TenantCircuitBreakers(Duration.ofSeconds(10), () -> now);
+
+    private Attempt send(String tenant, int status) {
+        return breakers.send(tenant, () -> HttpResponseClassifier.toAttempt(status, null, now));
+    }
+
+    @BeforeEach
+    void openTheBreakerOfOneTenant() {
+        for (int i = 0; i < 5; i++) {
+            assertThat(send("down", 503))
+                    .returns(503, Attempt::status)
+                    .returns(Availability.AVAILABLE, Attempt::availability);
+        }
+    }
+
+    @Test
+    void onlyTheUnavailableTenantsMessagesWaitWithoutARequest() {
+        assertThat(send("other", 200).status()).isEqualTo(200);
+        assertThat(send("down", 200).nextState(1, false)).hasToString("pending");
+    }
+
+    @Test
+    void oneProbeRunsAtATimeAndItsSuccessClosesTheBreaker() {
+        now = now.plusSeconds(5);
+
+        Attempt probe = breakers.send("down", () -> {
+            now = now.plusSeconds(9);
+            assertThat(send("down", 200).status()).isNull();
+            return HttpResponseClassifier.toAttempt(200, null, now);
+        });
+
+        assertThat(probe.status()).isEqualTo(200);
+        assertThat(send("down", 200).status()).isEqualTo(200);
+    }
+}
