@@ -19,7 +19,10 @@ record BootVersion(int major, int minor) {
         return new BootVersion(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]));
     }
 
-    /** A new minor version usually runs the libraries of the one before. A new major version does not. */
+    /**
+     * Whether the major version is the tested one. Libraries usually work on a new minor version, but not on a new
+     * major version.
+     */
     boolean isSupported() {
         return major == NEWEST_TESTED.major;
     }

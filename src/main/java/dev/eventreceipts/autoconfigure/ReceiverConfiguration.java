@@ -38,8 +38,8 @@ class ReceiverConfiguration {
     static class Console {}
 
     /**
-     * The host is still starting when this context is refreshed. So the scheduler is paused until the host is ready,
-     * and {@code spring.context.exit=onRefresh} is left to the host.
+     * Pauses the schedulers on refresh instead of starting the lifecycle beans, because the host is still starting.
+     * They resume when the host is ready. This also leaves {@code spring.context.exit=onRefresh} to the host.
      */
     @Bean
     DefaultLifecycleProcessor lifecycleProcessor() {
@@ -57,7 +57,9 @@ class ReceiverConfiguration {
         return Clock.tick(Clock.systemUTC(), Duration.of(1, ChronoUnit.MICROS));
     }
 
-    /** JPA starts in the background, and Spring Boot would not choose one of several executors for that. */
+    /**
+     * Chooses the executor on which JPA starts in the background, because Spring Boot would not choose among several.
+     */
     @Bean
     EntityManagerFactoryBuilderCustomizer jpaBootstrapExecutor(ThreadPoolTaskScheduler taskScheduler) {
         return builder -> builder.setBootstrapExecutor(taskScheduler);

@@ -76,7 +76,10 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
     private final AnnotationConfigServletWebApplicationContext context =
             new AnnotationConfigServletWebApplicationContext();
     private final DispatcherServlet endpoints = new DispatcherServlet(context) {
-        /** The overridden method logs the path, with which anybody could fill the application's log. */
+        /**
+         * Throws without logging the path as the superclass does, because anybody could fill the application's log that
+         * way.
+         */
         @Override
         protected void noHandlerFound(HttpServletRequest request, HttpServletResponse response)
                 throws NoHandlerFoundException {
@@ -102,7 +105,10 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
 
     private volatile boolean hasCompletedStartup;
 
-    /** Stays true if the host refuses traffic later, because an instance that sheds load is not a rollback. */
+    /**
+     * Whether the host has become ready. Stays true if the host refuses traffic later, because an instance that sheds
+     * load is not a rollback.
+     */
     private volatile boolean hasBeenReady;
 
     ReceiverContext(WebApplicationContext application, SettingsBinder settings, DataSource dataSource)
@@ -113,7 +119,8 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
         // Only SpringApplication, which registers this bean, reports readiness.
         hasBeenReady = !hostBeans.containsSingleton("springApplicationArguments");
         MeterRegistry metrics = host.find(MeterRegistry.class).orElseGet(CompositeMeterRegistry::new);
-        // Not the application's: with DevTools, that is a child loader, whose proxies cannot use package-private types.
+        // Uses the library's class loader. With DevTools, the application's is a child loader, whose proxies cannot use
+        // package-private types.
         context.setClassLoader(getClass().getClassLoader());
         context.setServletContext(application.getServletContext());
         useOwnSettings(application.getEnvironment());
@@ -124,7 +131,7 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
                         .registerSingleton(bean.getClass().getName(), bean));
         BackgroundThread.excludeFrom(host.observations(), EventSpan.PREFIX);
         context.register(ReceiverConfiguration.class);
-        // There is no welcome page, and this mapping logs a warning for each invalid Accept header.
+        // Removes the mapping for a welcome page: there is none, and it logs a warning for each invalid Accept header.
         context.addBeanFactoryPostProcessor(beans -> Stream.of("welcomePageHandlerMapping")
                 .filter(beans::containsBeanDefinition)
                 .forEach(((BeanDefinitionRegistry) beans)::removeBeanDefinition));
@@ -159,8 +166,8 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
     }
 
     /**
-     * Transaction managers bind their connections to the target of this proxy, so the receiver must use the target to
-     * join their transactions.
+     * Unwraps a transaction-aware proxy. Transaction managers bind their connections to the proxy's target, so the
+     * receiver must use the target to join their transactions.
      */
     private static DataSource withoutTransactionProxy(DataSource dataSource) {
         return dataSource instanceof TransactionAwareDataSourceProxy proxy
@@ -202,7 +209,10 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
         return path;
     }
 
-    /** Runs before the web server starts, when the application's mappings can be read without a dependency cycle. */
+    /**
+     * Checks that the webhook paths do not clash with other URLs. This runs before the web server starts, when the
+     * application's mappings can be read without a dependency cycle.
+     */
     @Override
     public void afterSingletonsInstantiated() {
         webhookPaths.requireNoClash(roots);
@@ -272,7 +282,7 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
         return security;
     }
 
-    /** The events of child contexts arrive here too. */
+    /** Notes that the host has started. The events of child contexts arrive here too, and are ignored. */
     @EventListener
     @Order(Ordered.LOWEST_PRECEDENCE)
     void startupCompleted(ApplicationReadyEvent event) {
@@ -282,9 +292,10 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
     }
 
     /**
-     * Spring Boot publishes this event after all runners and all listeners for {@code ApplicationReadyEvent}. This
-     * listener comes first, so that the readiness probe succeeds only when this instance's declarations count. An
-     * earlier event, from the application itself or from a child context, does not count: startup can still fail.
+     * Starts the background work when the host first accepts traffic. Spring Boot publishes this event after all
+     * runners and all listeners for {@code ApplicationReadyEvent}. This listener comes first, so that the readiness
+     * probe succeeds only after this instance's declarations have taken effect. An earlier event, from the application
+     * itself or from a child context, is ignored because startup can still fail.
      */
     @EventListener
     @Order(Ordered.HIGHEST_PRECEDENCE)
@@ -312,7 +323,8 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
 
     @Override
     public void start() {
-        // Handlers may need any bean. Within the last phase, only a dependency makes Spring stop the receiver first.
+        // Makes the receiver stop before all other lifecycle beans, because handlers may need any of them. Within the
+        // last phase, only a dependency gives Spring that order.
         for (String other : hostBeans.getBeanNamesForType(Lifecycle.class, false, false)) {
             if (!other.equals(beanName)) {
                 hostBeans.registerDependentBean(BeanFactoryUtils.transformedBeanName(other), beanName);
@@ -360,7 +372,9 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
             return contextPath;
         }
 
-        /** While it writes an error response, Spring MVC would decode the original path, which may be malformed. */
+        /**
+         * Hides the original path, which may be malformed. Spring MVC would decode it while writing an error response.
+         */
         @Override
         public @Nullable Object getAttribute(String name) {
             return name.equals(RequestDispatcher.FORWARD_REQUEST_URI) ? null : super.getAttribute(name);

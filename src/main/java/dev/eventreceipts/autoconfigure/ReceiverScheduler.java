@@ -55,7 +55,7 @@ final class ReceiverScheduler extends ThreadPoolTaskScheduler {
 
     @Override
     public void shutdown() {
-        start(); // The threads of a paused scheduler would wait forever. Their tasks are skipped now.
+        start(); // Resumes a paused scheduler, whose threads would wait forever. Their tasks are skipped.
         super.shutdown();
     }
 }

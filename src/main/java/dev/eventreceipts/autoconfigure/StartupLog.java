@@ -116,7 +116,9 @@ final class StartupLog {
         }
     }
 
-    /** Empty if the application has no web server of its own, as in a test. */
+    /**
+     * Returns the server's scheme, host and port. Empty if the application has no web server of its own, as in a test.
+     */
     private String server() {
         String port = environment.getProperty("local.server.port");
         if (port == null) {
@@ -131,7 +133,7 @@ final class StartupLog {
         return (hasTls ? "https://" : "http://") + (name.contains(":") ? "[" + name + "]" : name) + ":" + port;
     }
 
-    /** If so, no producer sends CloudEvents, and the log omits their URL. */
+    /** Whether all producers are providers. Then none sends CloudEvents, and the log omits the URL for them. */
     private boolean hasOnlyProviders() {
         return !producers.providers().isEmpty()
                 && producers.cloudEventsProducers().isEmpty();

@@ -32,14 +32,17 @@ final class UnknownKeyHandler implements BindHandler {
         return target.withBindMethod(BindMethod.VALUE_OBJECT); // Otherwise the getters of String would count as keys.
     }
 
-    /** The real binding reports invalid values. */
+    /** Ignores invalid values, because the real binding reports them. */
     @Override
     public @Nullable Object onFailure(
             ConfigurationPropertyName key, Bindable<?> target, BindContext context, Exception error) {
         return null;
     }
 
-    /** Call this after the trial binding of all records, because several of them share the prefix. */
+    /**
+     * Fails startup if a key is unknown. Call this after the trial binding of all records, because several of them
+     * share the prefix.
+     */
     void requireNoOthers(Binder binder) {
         try {
             binder.bind(PREFIX, Bindable.of(Object.class), noUnboundElements);
@@ -69,7 +72,10 @@ final class UnknownKeyHandler implements BindHandler {
                 .equals("batchsize");
     }
 
-    /** Kubernetes sets variables such as {@code EVENTRECEIPTS_PORT} for a Service of that name. */
+    /**
+     * Whether an unknown key is an environment variable outside the maps of {@link EntryNames}. Kubernetes sets
+     * variables such as {@code EVENTRECEIPTS_PORT} for a Service of that name.
+     */
     private static boolean isIgnored(ConfigurationProperty unknown) {
         return SettingSources.isVariable(unknown) && !EntryNames.isInEntry(unknown.getName());
     }

@@ -83,12 +83,15 @@ final class ValueCheckHandler implements BindHandler {
         }
     }
 
-    /** A webhook may also be a string: the name of a provider. */
+    /**
+     * Whether a type is bound from nested keys. A provider definition is exempt, because it may also be a string: the
+     * name of a provider.
+     */
     private static boolean isGroup(Class<?> type) {
         return type == Map.class || (type.isRecord() && type != ProviderDefinition.class);
     }
 
-    /** The result has no cause, so that no stack trace shows the value either. */
+    /** Turns a failed binding into a startup error. The error has no cause, so that no stack trace shows the value. */
     InvalidSetupException explain(BindException failure) {
         Throwable reason = NestedExceptionUtils.getMostSpecificCause(failure);
         if (reason instanceof InvalidSetupException checked) {

@@ -19,7 +19,7 @@ final class AttemptTimeline {
 
     private AttemptTimeline() {}
 
-    /** Oldest first. No step is before the receipt, although the clocks of instances differ. */
+    /** Returns the steps, oldest first. No step is dated before the receipt, even if the clocks of instances differ. */
     static List<Step> of(OutboxMessage message, Instant recordedAt) {
         List<Step> steps = new ArrayList<>();
         boolean isRepaired = MessageState.FINISHED.contains(message.state());
@@ -61,7 +61,10 @@ final class AttemptTimeline {
         return runs;
     }
 
-    /** Only the beginning of an earlier answer is stored, so a cut answer equals every answer that begins like it. */
+    /**
+     * Whether two attempts have failed in the same way. Only the beginning of an earlier response is stored, so a
+     * truncated response equals every response with the same beginning.
+     */
     private static boolean areEqualFailures(PastAttempt newer, PastAttempt older) {
         if (newer.delivered() || older.delivered() || !newer.result().equals(older.result())) {
             return false;

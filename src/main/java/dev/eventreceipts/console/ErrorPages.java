@@ -92,8 +92,9 @@ class ErrorPages implements HandlerExceptionResolver, HandlerInterceptor, WebMvc
     }
 
     /**
-     * A delivery gets the same response whatever it accepts, so outside the console only reading counts. Java's
-     * {@code HttpURLConnection} asks for HTML too, but unlike a browser, it also names GIF.
+     * Whether the request comes from a browser. Outside the console only a GET counts, because a delivery's response
+     * must not depend on its {@code Accept} header. Java's {@code HttpURLConnection} asks for HTML too, but unlike a
+     * browser, it also lists GIF.
      */
     private static boolean isFromBrowser(HttpServletRequest request, String uri) {
         Object method =

@@ -39,7 +39,7 @@ class EventPages {
             recordedAt,event/source,event/id,event/type,event/subject,producer,consumer,inputSchemaVersion,duplicates,\
             projection,id,inputSchemaVersionName,filteredBy,receivedAt,outcome,reason,count,resolution,firstSeenAt""";
 
-    /** These parameters have a field that is always visible, or are no filters. All others are shown as chips. */
+    /** The parameters that are not shown as a removable {@link Chip}, because the form always has a field for them. */
     private static final Set<String> WITHOUT_CHIP = Set.of("q", "producer", "type", "outcome", "period");
 
     private static final Set<String> PAGING = Set.of("cursor", "limit", "shown");

@@ -11,7 +11,7 @@ import org.springframework.web.util.UriComponentsBuilder;
 /** A {@link RejectionCause} as the parameters of a link or a button. */
 record IncidentCause(String reason, String consumer, String type, String schemaVersion, String producer) {
 
-    /** In a filter, null matches any value. So an attribute that the incident lacks becomes an empty string. */
+    /** Turns missing attributes into empty strings, because null would match any value in a filter. */
     IncidentCause(
             @Nullable String reason,
             @Nullable String consumer,

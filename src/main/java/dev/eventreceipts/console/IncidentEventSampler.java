@@ -48,7 +48,7 @@ class IncidentEventSampler {
         return searchOpen(cause).read(NEWEST).items();
     }
 
-    /** Those with which a replay begins. */
+    /** Returns the oldest open rejections, which a replay would process first. */
     Stream<Rejection> oldest(IncidentCause cause) {
         return rejections
                 .search()
@@ -78,8 +78,8 @@ class IncidentEventSampler {
     }
 
     /**
-     * The newest event, and one of each other shape. A parsed event needs many times its size in memory, so only the
-     * newest may be large.
+     * Returns the newest event, and one event for each other shape (JSON structure). A parsed event needs many times
+     * its size in memory, so only the newest may be large.
      */
     List<ValidEvent> readSamples(IncidentCause cause, Group incident, Rejection newest) {
         Set<Long> shapes = new HashSet<>();

@@ -130,7 +130,8 @@ class IncidentPages {
     }
 
     /**
-     * The events of an unhandled type have the same page. They are found by their cause, because they have no incident.
+     * Shows the incident page for a cause instead of an id. The events of an unhandled type need this, because they
+     * have no incident.
      */
     @GetMapping("/incident")
     String storedEvents(IncidentCause cause, Model model) {

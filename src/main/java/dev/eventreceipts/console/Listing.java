@@ -43,7 +43,10 @@ record Listing<T>(String columns, Function<Paging, Page<T>> pages) {
                 .addAttribute("export", hasRows ? EventPages.urlWith("export", "") : null);
     }
 
-    /** Holds one page at a time, and no transaction. Throws an exception when the client disconnects. */
+    /**
+     * Streams all rows as CSV or JSON Lines, one page at a time and without a transaction. Throws an exception when the
+     * client disconnects.
+     */
     void export(String name, boolean isCsv, JsonMapper json, HttpServletResponse response) throws IOException {
         response.setContentType(isCsv ? "text/csv;charset=UTF-8" : "application/jsonl");
         response.setHeader("Content-Disposition", "attachment; filename=" + name + (isCsv ? ".csv" : ".jsonl"));
@@ -60,8 +63,8 @@ record Listing<T>(String columns, Function<Paging, Page<T>> pages) {
             }
             cursor = page.next();
             if (page.items().isEmpty() && cursor != null) {
-                // Only a failed write shows that the client has disconnected, so an empty page writes what readers
-                // ignore.
+                // Only a failed write shows that the client has disconnected, so an empty page writes whitespace, which
+                // readers ignore.
                 out.write(isCsv ? "\n" : " ");
             }
             out.flush();

@@ -58,7 +58,7 @@ class OverviewPage {
         this.producers = producers;
     }
 
-    /** @param wasUnused true if the page polls for the first event, which changes all of it */
+    /** @param wasUnused true if the page polls for the first event, whose arrival reloads the whole page */
     @GetMapping("/console")
     String overview(OffsetPaging paging, boolean wasUnused, Model model, HttpServletResponse response) {
         OpenIncidents open = incidents.findOpen(paging);
@@ -116,7 +116,8 @@ class OverviewPage {
     }
 
     /**
-     * Counts the unfinished events of the consumers that an incident is about. Those of others are just on their way.
+     * Counts the unfinished events of the consumers that an incident is about. Other consumers' unfinished events are
+     * normal traffic.
      */
     private CappedCount countUndelivered(Map<String, OutcomeCounts> unfinished) {
         return incidents.findOfMessages().stream()

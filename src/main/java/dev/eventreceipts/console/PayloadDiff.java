@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * Two payloads side by side, one line for each JSON Pointer. Values differ from event to event, so only their JSON
- * types are compared. Of a list, the first item stands for all.
+ * types are compared. In a list, only the first item is compared.
  *
  * @param before a missing node if no event was accepted
  * @param version the pointer of the schema version, which is the only value that is compared
@@ -72,7 +72,7 @@ record PayloadDiff(
                 .count();
     }
 
-    /** An object or a list that only one of two payloads has is a single line. */
+    /** Collects the pointers to compare. An object or a list that only one payload has gets a single pointer. */
     private void collect(JsonPointer pointer, Set<JsonPointer> pointers) {
         if (pointers.size() >= MAX_LINES || pointer.length() > MAX_POINTER) {
             return;

@@ -131,7 +131,7 @@ class ProducerPages {
                 producer.name(), receiverUrl() + "/events", source, signs ? FirstEvent.SIGNED_REQUEST : unsigned);
     }
 
-    /** A producer may have any name, so its headers tell which provider it is. */
+    /** Recognizes Stripe and GitHub by the headers in their definitions, because a producer may have any name. */
     private static FirstEvent findFirstEvent(Provider provider) {
         if (!provider.hasCredentials()) {
             return FirstEvent.TOPIC;
@@ -145,7 +145,10 @@ class ProducerPages {
         return isGitHub ? FirstEvent.GITHUB : FirstEvent.OTHER_PROVIDER;
     }
 
-    /** Only the path if the console has a URL of its own, because producers may not reach its host. */
+    /**
+     * Returns the receiver's URL for producers. If the console has a URL of its own, only the path is returned, because
+     * producers may be unable to reach the console's host.
+     */
     private String receiverUrl() {
         UriComponents url = ServletUriComponentsBuilder.fromCurrentContextPath().build();
         return consoleHasOwnUrl ? Objects.toString(url.getPath(), "") : url.toUriString();

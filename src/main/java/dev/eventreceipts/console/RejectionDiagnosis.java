@@ -184,7 +184,7 @@ class RejectionDiagnosis {
         return events.size() == 1 ? events.get(0).event().extensions() : Map.of();
     }
 
-    /** Lists load rejections without their input. */
+    /** Loads a rejection again with its input, which listings leave out. */
     private Rejection withInput(Rejection rejection) {
         return rejections.findById(rejection.id()).orElseThrow();
     }

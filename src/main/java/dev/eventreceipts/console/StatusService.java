@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
-/** Tells how producers and consumers are doing. It reads counters and incidents, and never events. */
+/** Computes the status of producers and consumers. It reads counters and incidents, and never events. */
 @Component
 class StatusService {
 
@@ -106,7 +106,9 @@ class StatusService {
      */
     record Effect(long delivered, long filtered, boolean filtersAll) {}
 
-    /** Reads what the statuses of all producers and consumers need, so that a page's cost does not grow with them. */
+    /**
+     * Reads the data for all producers and consumers at once, so that a page's cost does not grow with their number.
+     */
     Snapshot read() {
         return new Snapshot();
     }
@@ -185,7 +187,7 @@ class StatusService {
             if (!kinds.stream().allMatch(row -> row.kind().filtered())) {
                 return false;
             }
-            // The counter of a kind includes the events of earlier revisions.
+            // Counts the receipts themselves, because the traffic counters include events of earlier revisions.
             int filtered = kinds.stream()
                     .limit(MANY_FILTERED)
                     .mapToInt(row -> receipts.findNewestOfKind(row.id(), activeSince, Position.END, MANY_FILTERED)
@@ -212,7 +214,10 @@ class StatusService {
                 .toList();
     }
 
-    /** The subject of an incident about rejections is the consumer, if there is one. Its causes name the producer. */
+    /**
+     * Whether an incident concerns a producer. For rejections, the producer is looked up in the causes, because the
+     * incident's subject is the consumer if there is one.
+     */
     private boolean concernsProducer(Incident incident, String producer) {
         if (incident.kind() == IncidentKind.EVENTS_REJECTED && incident.isOpen()) {
             return rejections.findCauses(incident).stream()

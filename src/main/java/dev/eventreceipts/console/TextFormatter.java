@@ -26,7 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Component
 class TextFormatter {
 
-    /** By default, Tomcat and nginx allow 8 KB for the URL and the headers. */
+    /** The longest query in a link. By default, Tomcat and nginx allow 8 KB for the URL and the headers. */
     private static final int MAX_QUERY_LENGTH = 4_000;
 
     private final JsonMapper json;

@@ -105,7 +105,10 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
         return (request, response) -> response.sendRedirect(request.getContextPath() + console);
     }
 
-    /** A sender that waits for 100 Continue is rejected before it sends its body (RFC 9110 section 10.1.1). */
+    /**
+     * Delays 100 Continue until the body is read, so that a client that waits for it can be rejected before it sends
+     * its body (RFC 9110 section 10.1.1).
+     */
     @Bean
     TomcatConnectorCustomizer continueWhenBodyIsRead() {
         return connector -> connector.setProperty("continueResponseTiming", "onRead");
@@ -150,8 +153,8 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
     }
 
     /**
-     * A sampled span becomes an exemplar in the metrics. Without an exporter, it would refer to a trace that nobody
-     * has.
+     * Turns sampling off if there is no exporter. A sampled span becomes an exemplar in the metrics, and would refer to
+     * a trace that was never stored.
      */
     @Bean
     static SdkTracerProviderBuilderCustomizer samplingOnlyIfExported(ListableBeanFactory beans) {

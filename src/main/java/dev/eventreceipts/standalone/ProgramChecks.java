@@ -25,7 +25,10 @@ final class ProgramChecks {
         requireBrokersForTopics();
     }
 
-    /** With a misspelt variable, each container would record events in its own H2 database, and lose them on exit. */
+    /**
+     * Requires PostgreSQL in the container image. With a misspelt variable, each container would record events in its
+     * own H2 database, and lose them on exit.
+     */
     private void requirePostgresInImage() {
         if (environment.getProperty("standalone.image", Boolean.class, false)
                 && !environment.getProperty("spring.datasource.url", "").startsWith("jdbc:postgresql:")) {
@@ -46,7 +49,10 @@ final class ProgramChecks {
         }
     }
 
-    /** The program always contains Kafka's client, which would wait for a broker on localhost. */
+    /**
+     * Requires the brokers' addresses if a topic is configured. The program always contains Kafka's client, which would
+     * wait for a broker on localhost.
+     */
     private void requireBrokersForTopics() {
         boolean usesKafka = !settings.get(ProducerProperties.class).topics().isEmpty()
                 || settings.get(TargetProperties.class).hasTopic();

@@ -75,7 +75,7 @@ record ConsumerOutcome(
         };
     }
 
-    /** An assertion about a reason must not match the name of a method in the stack trace. */
+    /** Removes the stack frames, so that an assertion about a reason cannot match the name of a method in them. */
     private static String withoutFrames(String exception) {
         return exception.replaceAll("\n    (at |\\.\\.\\. ).*", "");
     }

@@ -31,7 +31,8 @@ import tools.jackson.databind.json.JsonMapper;
 final class Exchange {
 
     /**
-     * Covers the time before a listener is called, and the time that the outbox needs to abort a listener that hangs.
+     * How long to wait in addition to the listeners' timeouts. It covers the time before a listener is called, and the
+     * time that the outbox needs to abort a listener that hangs.
      */
     private static final Duration GRACE = Duration.ofSeconds(10);
 

@@ -33,7 +33,7 @@ final class TestCredentials implements SettingOverrides {
 
     private static final int LOWEST_BCRYPT_COST = 4;
 
-    /** Like {@link #keys}, by producer name. */
+    /** The tester's tokens by producer name. The signing {@link #keys} are stored in the same way. */
     private final Map<String, String> tokens = new ConcurrentHashMap<>();
 
     private final Map<String, SigningKey> keys = new ConcurrentHashMap<>();
@@ -93,7 +93,10 @@ final class TestCredentials implements SettingOverrides {
                 .orElseGet(byName);
     }
 
-    /** Adds no token to a producer that only signs, because its other requests would then need one too. */
+    /**
+     * Adds the tester's token and keys to a producer's settings. A producer that only signs gets no token, because all
+     * its requests would then need one.
+     */
     private Entry withTestersCredentials(Entry producer) {
         List<String> hashes = new ArrayList<>(producer.tokens());
         List<String> signingKeys = new ArrayList<>(producer.signingKeys());

@@ -78,7 +78,7 @@ public final class AttributeSyntax {
         return !text.isEmpty() && isText(text);
     }
 
-    /** A loop, because a stream of code points is several times slower. */
+    /** Whether all code points of the text are allowed. This uses a loop, because a stream is several times slower. */
     private static boolean all(String text, IntPredicate isAllowed) {
         for (int i = 0; i < text.length(); i++) {
             int codePoint = text.codePointAt(i);
@@ -127,7 +127,10 @@ public final class AttributeSyntax {
                 || isLeapSecond(text, matcher.group("sign"), matcher.group("hours"), matcher.group("minutes"));
     }
 
-    /** A leap second occurs only at the end of a month in UTC (RFC 3339 section 5.7). */
+    /**
+     * Whether a timestamp with second 60 is at the end of a month in UTC, which is the only time at which a leap second
+     * occurs (RFC 3339 section 5.7).
+     */
     private static boolean isLeapSecond(
             String text, @Nullable String sign, @Nullable String hours, @Nullable String minutes) {
         LocalDateTime next = LocalDateTime.parse(text.substring(0, 16).toUpperCase(Locale.ROOT))

@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
 /** Recognizes Avro data, and reads the id of its schema. Decoding needs a contract. */
 public final class AvroData {
 
-    /** In the format of schema registries, a zero byte and the schema's id come before the data. */
+    /**
+     * The length of the prefix that precedes the data in the wire format of schema registries: a zero byte and the
+     * schema's id.
+     */
     public static final int PREFIX_LENGTH = 5;
 
     private static final Pattern MEDIA_TYPE = Pattern.compile("avro/binary|application/(.*[.+-])?avro([+-]binary)?");

@@ -27,7 +27,10 @@ public final class CloudEventReader {
 
     private static final String EVENT_FORMATS = "application/cloudevents";
 
-    /** A {@code Content-Encoding} is a list (RFC 9110 section 5.6.1). */
+    /**
+     * Matches a {@code Content-Encoding} that lists nothing but {@code identity}. The header is a comma-separated list
+     * (RFC 9110 section 5.6.1).
+     */
     private static final Pattern NO_ENCODING = Pattern.compile("(?i)(?:identity\\b|[ \\t,])*+");
 
     private static final EventSummary UNREADABLE = new EventSummary(null, null, null, null);
@@ -181,7 +184,10 @@ public final class CloudEventReader {
                 : RawEvent.fromWebhook(webhook.apply(delivery), delivery, contentType);
     }
 
-    /** Null unless the body is a whole event or a batch. Dapr sends such events to Kafka without a content type. */
+    /**
+     * Detects a structured event or a batch that was sent without the matching content type, as Dapr does on Kafka.
+     * Returns the rejection that explains the mistake, or null if the body is neither.
+     */
     private static @Nullable Invalid findUndeclaredFormat(Delivery delivery) {
         List<BatchItem> batch = StrictJson.parseCloudEvent(delivery.body(), CloudEventReader::readArray);
         RawEvent event = batch == null || batch.isEmpty()

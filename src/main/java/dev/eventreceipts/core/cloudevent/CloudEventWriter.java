@@ -20,7 +20,7 @@ public final class CloudEventWriter {
 
     public static final String MEDIA_TYPE = "application/cloudevents+json";
 
-    /** In the order in which they are written. */
+    /** The standard attributes, in the order in which they are written. */
     private static final List<String> ATTRIBUTES =
             List.of("specversion", "id", "source", "type", "datacontenttype", "dataschema", "subject", "time");
 
@@ -58,8 +58,9 @@ public final class CloudEventWriter {
     }
 
     /**
-     * Like {@link #toDelivery}, but {@link CloudEventReader} can always read the result. Data that is within the limits
-     * of depth and length may exceed them inside an event. Such data is written in Base64.
+     * Like {@link #toDelivery}, but {@link CloudEventReader} can always read the result. Data that is just within the
+     * JSON limits for depth and length may exceed them once it is nested in the event's envelope. Such data is written
+     * in Base64.
      */
     public static Delivery toReadableDelivery(ValidEvent event, @Nullable String producer) {
         byte[] json = toJson(event);

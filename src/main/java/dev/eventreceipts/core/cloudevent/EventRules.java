@@ -50,7 +50,10 @@ public record EventRules(
     public record SchemaVersion(
             @DefaultValue("/schemaVersion") JsonPointer pointer) {}
 
-    /** A provider's webhook is always inside the boundary, and needs neither a subject nor a schema version. */
+    /**
+     * The rules for a provider's webhooks: any source is accepted, and neither a subject nor a schema version is
+     * required.
+     */
     EventRules forWebhooks() {
         return new EventRules(new Boundary(boundary.name, List.of("*")), false, false, schemaVersion);
     }

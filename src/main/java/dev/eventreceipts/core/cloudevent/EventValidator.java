@@ -24,7 +24,9 @@ import tools.jackson.databind.node.MissingNode;
  */
 final class EventValidator {
 
-    /** One small body can hold tens of thousands of invalid attributes. */
+    /**
+     * The most violations that are reported, because one small body can hold tens of thousands of invalid attributes.
+     */
     static final int MAX_VIOLATIONS = 100;
 
     private static final List<String> REQUIRED = List.of("id", "source", "type", "subject", "specversion");
@@ -145,7 +147,10 @@ final class EventValidator {
         }
     }
 
-    /** A webhook's attributes come from its body, so an unreadable body is the cause of all other violations. */
+    /**
+     * Moves the last violation, which reports the unreadable body, to the front. A webhook's attributes come from its
+     * body, so an unreadable body is the cause of all other violations.
+     */
     private void putUnreadableBodyFirst() {
         Collections.rotate(violations, 1);
     }
@@ -187,7 +192,10 @@ final class EventValidator {
         return contentType == null ? attribute : contentType;
     }
 
-    /** The key of a Kafka record becomes the {@code partitionkey}, unless the event has its own. */
+    /**
+     * Returns the valid extensions, and adds a violation for each invalid one. The key of a Kafka record becomes the
+     * {@code partitionkey}, unless the event has its own.
+     */
     private Map<String, Object> readExtensions(byte @Nullable [] recordKey) {
         Map<String, Object> extensions = new LinkedHashMap<>();
         raw.attributes().forEach((name, value) -> {
@@ -299,7 +307,7 @@ final class EventValidator {
         if (named.isMissingNode() || named.isNull()) {
             return null;
         }
-        // A version is logged, so it must not quote nested data.
+        // An object or array is replaced by a fixed text, because versions are logged and must not reveal nested data.
         return JsonNodeFactory.instance.stringNode(named.isContainer() ? "(not a single value)" : named.asString());
     }
 
@@ -309,7 +317,8 @@ final class EventValidator {
         try {
             return JsonNodeFactory.instance.numberNode(number.longValueExact());
         } catch (ArithmeticException e) {
-            // too large for a long, and never expanded: 1e999999999 has a billion digits
+            // The number has a fraction or is too large for a long. A large integer is returned as it is, because
+            // expanding 1e999999999 would take a billion digits.
             return number.scale() <= 0 || number.stripTrailingZeros().scale() <= 0 ? node : null;
         }
     }

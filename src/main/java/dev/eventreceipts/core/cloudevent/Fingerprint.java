@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * SHA-256 over a list of parts. Each part is written with its kind and length, so different lists never produce the
- * same bytes.
+ * Computes a SHA-256 hash over a list of parts. Each part is prefixed with its type and length, so different lists
+ * never produce the same bytes.
  *
  * <p>JSON is hashed by value: {@code 10}, {@code 10.0} and {@code 1e1} are equal, and so are objects whose members
  * differ only in their order.
@@ -39,7 +39,7 @@ public final class Fingerprint {
         return HexFormat.of().formatHex(sha256().digest(bytes));
     }
 
-    /** Computing a digest resets it, so this is done on a copy. */
+    /** Clones a digest, so that an intermediate hash can be computed without resetting the original. */
     private static MessageDigest copy(MessageDigest digest) {
         try {
             return (MessageDigest) digest.clone();
@@ -130,7 +130,10 @@ public final class Fingerprint {
         buffered = 0;
     }
 
-    /** Digits without trailing zeros, and an exponent. Never expanded: {@code 1e999999999} stays short. */
+    /**
+     * Formats a number as its digits without trailing zeros and an exponent, so that equal numbers have the same text.
+     * The exponent is never expanded, so {@code 1e999999999} stays short.
+     */
     private static String canonical(BigDecimal number) {
         if (number.signum() == 0) {
             return "0";

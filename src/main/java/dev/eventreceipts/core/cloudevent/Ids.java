@@ -62,7 +62,8 @@ public final class Ids {
      *
      * @param producer null where no producers are configured
      * @param consumer the consumer that rejects it; null if no consumer subscribes to the type
-     * @param violations the same event has another rejection if it is rejected for other reasons
+     * @param violations their reasons are part of the id, so an event that is rejected for other reasons gets a
+     *     separate rejection
      */
     public static UUID rejectionId(
             @Nullable String producer, ValidEvent event, @Nullable String consumer, List<Violation> violations) {
@@ -98,7 +99,7 @@ public final class Ids {
         Predicate<String> mayChange = name ->
                 (name.equals("time") || AttributeSyntax.isExtension(name)) && !reasons.contains("invalid-" + name);
         return id(invalid.event().source(), invalid.event().id(), parts -> {
-            // Without the request to forward, because its headers may differ in a retry.
+            // The request that is stored for forward-to is not hashed, because its headers may differ in a retry.
             parts.text(delivery.producer())
                     .text(delivery.withRequest(null).webhook().toJson());
             reasons.forEach(parts::text);
@@ -124,24 +125,24 @@ public final class Ids {
     }
 
     /**
-     * The lowest id that anything about this event can have. Another event may share the first half, so the range up to
-     * the highest id can include rows of that event, which the caller must tell apart.
+     * The lower bound of all ids that are derived from this source and event id. Another event may share the first half
+     * of the UUID, so the range up to the highest id can include rows of that event, which the caller must filter out.
      */
     public static UUID lowest(String source, String id) {
         return new UUID(toFirstHalf(new Fingerprint().text(source).text(id)), VARIANT);
     }
 
-    /** The highest id that anything about this event can have. */
+    /** The upper bound of all ids that are derived from this source and event id. */
     public static UUID highest(String source, String id) {
         return highest(lowest(source, id));
     }
 
-    /** The lowest id about the same event as this one. */
+    /** The lower bound of all ids that belong to the same event as the given id. */
     public static UUID lowest(UUID id) {
         return new UUID(id.getMostSignificantBits(), VARIANT);
     }
 
-    /** The highest id about the same event as this one. */
+    /** The upper bound of all ids that belong to the same event as the given id. */
     public static UUID highest(UUID id) {
         return new UUID(id.getMostSignificantBits(), VARIANT | (-1L >>> 2));
     }
@@ -156,7 +157,10 @@ public final class Ids {
         return contentHash(id(event.source(), event.id(), parts -> addContent(event, data, parts)));
     }
 
-    /** A hash of the event's source, id, type and subject, and of a projection. It differs from that of equal data. */
+    /**
+     * A hash of the event's source, id, type and subject, and of a projection. It differs from
+     * {@link #fingerprintOfData} even if the projection equals the data.
+     */
     public static long fingerprintOfProjection(ValidEvent event, JsonNode projection) {
         return contentHash(id(
                 event.source(),
@@ -168,7 +172,8 @@ public final class Ids {
      * A hash of the event's source, id, type and subject, and of its whole data.
      *
      * @param contentId the event's {@link #contentId}, which saves hashing its whole data a second time
-     * @param values the data, decoded if it is Avro; a missing node stands for the bytes of other data that is not JSON
+     * @param values the data as JSON, decoded if it is Avro. For a missing node, the event's raw bytes are hashed
+     *     instead
      */
     @SuppressWarnings("ReferenceEquality") // Comparing the trees would cost as much as hashing them.
     public static long fingerprintOfData(ValidEvent event, UUID contentId, JsonNode values) {
@@ -198,7 +203,8 @@ public final class Ids {
     /**
      * The id that the messages of one consumer, source and key share.
      *
-     * @param measure what the messages are sorted by. Times, counts and arrivals cannot be compared with each other
+     * @param measure what the messages are sorted by. It is part of the id, because event times, counters and arrival
+     *     order cannot be compared with each other
      */
     public static UUID orderingKeyId(String consumer, String source, String key, String measure) {
         return id(source, key, rest -> rest.text(consumer).text(measure));

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 /** Identifies the events that the receiver itself produces, such as notifications about incidents. */
 public final class OwnEvents {
 
-    /** No configured producer can have this name, because it has a space. */
+    /** The producer name of these events. It contains a space, so no configured producer can have the same name. */
     public static final String PRODUCER = "Event Receipts";
 
     public static final String SOURCE = "urn:event-receipts";

@@ -13,8 +13,8 @@ import tools.jackson.databind.JsonNode;
 /**
  * An event as it was read from a delivery, before any rule is applied.
  *
- * @param attributes those with a legal name, in the producer's order: a String, Integer or Boolean, or the
- *     {@link Problem} that leaves the attribute without a value
+ * @param attributes the attributes that have a legal name, in the producer's order. Each value is a String, an Integer,
+ *     a Boolean, or the {@link Problem} that made the value unreadable
  * @param illegalName an attribute name that the specification forbids; null if there is none
  * @param contentType the {@code Content-Type} of a delivery in binary mode
  * @param data as received; null where the event has none. In binary mode there is always a body, perhaps an empty one

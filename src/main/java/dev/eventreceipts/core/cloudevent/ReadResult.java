@@ -5,7 +5,7 @@ import java.util.List;
 /** The result of reading a delivery: its events, or why it is rejected as a whole. */
 public sealed interface ReadResult {
 
-    /** Empty if the delivery is invalid. */
+    /** The valid events; empty if the delivery is invalid. */
     default List<Item> events() {
         return List.of();
     }
@@ -41,7 +41,7 @@ public sealed interface ReadResult {
     record Item(ValidEvent event, Delivery delivery) {}
 
     /**
-     * The delivery is invalid, so no contract is asked.
+     * The delivery is invalid, so it is rejected before any contract is applied.
      *
      * @param violations at least one, in the validation order
      * @param event the attributes that could be read; of a batch, those of the first invalid event

@@ -60,12 +60,14 @@ public enum Reason {
         return matcher.matches() && matcher.groupCount() > 0 ? matcher.group(1) : "";
     }
 
-    /** The code of a reason that names nothing. */
+    /** The code of a reason that has no placeholder, such as {@code malformed-event}. */
     public String code() {
         return code;
     }
 
-    /** The code of a reason that names an attribute, a field or the boundary. */
+    /**
+     * The code with the name of an attribute, a field or the boundary in its placeholder, such as {@code missing-id}.
+     */
     public String code(String name) {
         return PLACEHOLDER.matcher(code).replaceFirst(Matcher.quoteReplacement(name));
     }

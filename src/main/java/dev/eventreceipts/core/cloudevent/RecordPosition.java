@@ -4,8 +4,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where in Kafka a delivery was read. A {@link Delivery} carries it as three headers, so that it is stored with a
- * rejection. No request can have these headers, because HTTP forbids a colon in their names.
+ * The position of the Kafka record that carried a delivery. A {@link Delivery} holds it as three headers, so that it is
+ * stored with a rejection. No HTTP request can have these headers, because their names contain a colon, which HTTP
+ * forbids.
  */
 public record RecordPosition(String topic, int partition, long offset) {
 

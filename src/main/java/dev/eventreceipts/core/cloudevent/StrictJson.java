@@ -30,7 +30,7 @@ public final class StrictJson {
     static final String RULES = " in UTF-8, without duplicate members and with nothing after it. It may have "
             + MAX_DEPTH + " levels at most.";
 
-    /** The same for a CloudEvent. */
+    /** Like {@link #RULES}, but also states the token limit of a CloudEvent. */
     static final String RULES_OF_CLOUD_EVENTS =
             RULES + " A CloudEvent may have " + MAX_TOKENS + " names, values and brackets.";
 
@@ -47,8 +47,8 @@ public final class StrictJson {
     /** A mapper that is safe for JSON whose member names a sender chooses. */
     public static JsonMapper mapper(StreamReadConstraints limits) {
         return JsonMapper.builder(JsonFactory.builder()
-                        // one 39 KB body of colliding names would make Jackson reject valid documents until the next
-                        // restart
+                        // Jackson's shared table of names is disabled, because one 39 KB body of colliding names would
+                        // make it reject valid documents until the next restart.
                         .disable(TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
                         .disable(TokenStreamFactory.Feature.INTERN_PROPERTY_NAMES)
                         .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -91,7 +91,8 @@ public final class StrictJson {
             T value = parser.nextToken() == null ? null : reader.apply(parser, text);
             return parser.nextToken() == null ? value : null;
         } catch (RuntimeException e) {
-            // not only a JacksonException: an exponent beyond BigDecimal is a NumberFormatException
+            // Catching JacksonException is not enough: an exponent that is too large for BigDecimal causes a
+            // NumberFormatException.
             return null;
         }
     }
@@ -127,7 +128,8 @@ public final class StrictJson {
     /** The text, or null if the bytes are not valid UTF-8. */
     public static @Nullable String decodeUtf8(byte[] bytes) {
         String text = new String(bytes, StandardCharsets.UTF_8);
-        // a replacement character stands for an invalid sequence, unless it was sent
+        // Java decodes invalid bytes as U+FFFD. If the text contains that character, encoding it again shows whether
+        // the sender really sent it.
         return text.indexOf('\uFFFD') < 0 || Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8)) ? text : null;
     }
 }

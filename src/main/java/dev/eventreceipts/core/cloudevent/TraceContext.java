@@ -16,7 +16,10 @@ public record TraceContext(String traceparent, @Nullable String tracestate) {
     private static final Pattern VALID_PARENT =
             Pattern.compile("(?!ff)[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}");
 
-    /** Vendors need to pass on only 512 characters (W3C Trace Context section 3.3.1.5). */
+    /**
+     * Matches a {@code tracestate} of up to 512 characters, which is all that vendors need to propagate (W3C Trace
+     * Context section 3.3.1.5).
+     */
     private static final Pattern VALID_STATE = Pattern.compile("[ -~]{1,512}");
 
     /**

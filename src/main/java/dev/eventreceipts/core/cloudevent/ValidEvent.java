@@ -12,10 +12,11 @@ import tools.jackson.databind.node.LongNode;
  * An event that has passed validation. No contract has been applied yet. All strings are as the producer wrote them.
  *
  * @param subject null if the event has none
- * @param time RFC 3339
+ * @param time an RFC 3339 timestamp
  * @param dataschema an absolute URI
  * @param datacontenttype a media type; in binary mode the {@code Content-Type}
- * @param extensions String, Integer or Boolean by name, in the producer's order
+ * @param extensions the extension attributes by name, in the producer's order. Each value is a String, an Integer or a
+ *     Boolean
  * @param data the bytes of the data as received; null where the event has none
  * @param json the data as JSON; a missing node where it is not JSON or absent
  * @param schemaVersion the schema version that the event names: an integer, or any other value as a string. Null if it

@@ -8,7 +8,7 @@
  *   <li>The required attributes are present.
  *   <li>{@code specversion} is {@code 1.0}.
  *   <li>All attributes are well-formed.
- *   <li>{@code source} is inside the boundary.
+ *   <li>{@code source} is one of {@code event-receipts.boundary.sources}.
  *   <li>The data is readable. With {@code require-schema-version}, it is JSON that names an integer version.
  * </ol>
  *

@@ -39,7 +39,10 @@ public record AcceptedVersion(
         @Nullable Integer avroId,
         List<Adapter> adapt) {
 
-    /** The integer of a version that has only a name. Several may have it, and no number in an event matches them. */
+    /**
+     * The {@code version} of a schema version that has only a name. Several such versions may share this value, and a
+     * version number in an event never matches it.
+     */
     public static final long NO_NUMBER = 0;
 
     /**
@@ -84,7 +87,7 @@ public record AcceptedVersion(
                     .orElse(null);
         }
 
-        /** The values that {@link #map} knows: {@code one of ["PAID", 7]}. */
+        /** Describes the values that {@link #map} accepts for an error message, such as {@code one of ["PAID", 7]}. */
         String expectation() {
             return "one of " + values.stream().map(Mapping::from).toList();
         }
@@ -107,7 +110,10 @@ public record AcceptedVersion(
         ContractChecks.distinct("/adapt", adapt, "/field", Adapter::field);
     }
 
-    /** The versions for a list of numbers, names and patterns. Their order does not change what receipts store. */
+    /**
+     * Creates the versions for a list of numbers, names and patterns. The order of the list does not affect the
+     * integers that receipts store.
+     */
     public static List<AcceptedVersion> fromNames(List<String> names) {
         return names.stream()
                 .map(name -> ValidEvent.isVersionNumber(name)
@@ -204,7 +210,7 @@ public record AcceptedVersion(
         return data.isMissingNode() && event.data() != null;
     }
 
-    /** How a field is read from this version; empty if as declared. */
+    /** The adapter for a field; empty if this version does not adapt the field. */
     public Optional<Adapter> adapter(String field) {
         return adapt.isEmpty()
                 ? Optional.empty()
@@ -213,7 +219,7 @@ public record AcceptedVersion(
                         .findFirst();
     }
 
-    /** For messages: {@code 2 (2026-05-01)}. */
+    /** The version as error messages show it, such as {@code 2 (2026-05-01)}. */
     String label() {
         if (name == null) {
             return Long.toString(version);

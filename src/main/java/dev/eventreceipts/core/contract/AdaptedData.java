@@ -16,7 +16,10 @@ import tools.jackson.databind.node.ObjectNode;
 /** Writes the values that a contract reads into an event's data, each at the pointer of its field. */
 public final class AdaptedData {
 
-    /** A larger number in a pointer is the name of a member, such as an id. */
+    /**
+     * The size up to which a list is created or extended. A larger number in a pointer is treated as the name of an
+     * object member, such as an id.
+     */
     private static final int MAX_INDEX = 1_000;
 
     /** Escapes surrogates, because UTF-8 has no form for a lone one. */
@@ -30,8 +33,8 @@ public final class AdaptedData {
      * already in place, or if the data is not JSON.
      *
      * @param contract the active contract. If it no longer accepts the event, the values of the receipt are used
-     * @param projection of the receipt
-     * @param adaptations of the receipt
+     * @param projection the projection that is stored in the receipt
+     * @param adaptations the defaults and adapters that are stored in the receipt
      */
     public static ValidEvent adapt(
             ValidEvent event, ConsumerContract contract, String projection, @Nullable String adaptations) {
@@ -67,12 +70,18 @@ public final class AdaptedData {
         return data.equals(event.json()) ? event : event.withData(JSON.writeValueAsBytes(data), data);
     }
 
-    /** Null does not differ from an absent value: {@code default: null} only says that a field is optional. */
+    /**
+     * Whether a projected value differs from the value in the data. Null counts as equal to an absent value, because
+     * {@code default: null} only says that a field is optional.
+     */
     private static boolean differs(JsonNode value, JsonNode given) {
         return !value.isMissingNode() && !(value.isNull() && given.isMissingNode()) && !JsonValues.same(value, given);
     }
 
-    /** A default replaces no value, and adds no item to a list. */
+    /**
+     * Whether a default may be written at this location. A default must neither replace a value other than null nor add
+     * an item to a list.
+     */
     private static boolean canInsertDefault(JsonNode data, JsonPointer place) {
         JsonPointer existing = place;
         while (data.at(existing).isMissingNode()) {

@@ -43,14 +43,14 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The schema that producers write the Avro data of a version with. The data is read as the JSON that a person would
- * write: decimals are exact numbers, dates and times are strings as in ISO 8601, bytes are Base64, and a field that is
- * null is left out.
+ * The Avro writer schema of one schema version. Avro data is decoded to the JSON that a person would write: decimals
+ * are exact numbers, dates and times are ISO 8601 strings, bytes are Base64, and a field that is null is left out.
  *
  * @param location as the contract names it: a path relative to the contracts, or a list of paths. Each file may use the
  *     types of those before it, and the last is the schema
  * @param texts the documents as they were written
- * @param schema a {@link Schema}. No signature names a type of Avro: Jackson inspects this record without Avro, too
+ * @param schema the parsed {@link Schema}. It is declared as {@code Object}, because Jackson inspects this record even
+ *     if Avro is not on the class path
  */
 public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Object schema) {
 
@@ -80,7 +80,7 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
                 .map(path -> files.apply(path.asString("")))
                 .toList();
         ContractChecks.require(!texts.isEmpty(), "", "must name a file");
-        // as lenient as Avro's reader of files: neither names nor defaults change what the bytes mean
+        // Names and defaults are not validated, as in Avro's own file reader, because neither affects decoding.
         Schema.Parser parser = new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
         try {
             texts.subList(0, texts.size() - 1).forEach(parser::parse);
@@ -93,7 +93,10 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
         }
     }
 
-    /** Reads data in Avro's binary encoding; null if it does not match the schema, or is far larger than its bytes. */
+    /**
+     * Decodes data in Avro's binary encoding. Returns null if the data does not match the schema, is nested too deeply,
+     * or expands to far more values than it has bytes.
+     */
     @Nullable
     JsonNode read(byte[] data, int from) {
         try {
@@ -126,7 +129,10 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
 
     private static final class Reader {
 
-        /** Asks for the shortest digits, as a person writes them. Java 17 writes 2e23 as 1.9999999999999998E23. */
+        /**
+         * Makes Jackson print a floating-point number with the fewest digits. Java 17 itself prints 2e23 as
+         * 1.9999999999999998E23.
+         */
         private static final boolean SHORTEST = true;
 
         private final BinaryDecoder decoder;
@@ -199,7 +205,9 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
                     .toString();
         }
 
-        /** JSON has no number for infinity and NaN. */
+        /**
+         * Converts a printed float or double. Infinity and NaN become strings, because JSON has no numbers for them.
+         */
         private static JsonNode toJson(String number) {
             return NOT_FINITE.matcher(number).matches()
                     ? JSON.stringNode(number)
@@ -207,8 +215,8 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
         }
 
         /**
-         * Null unless it is a decimal. Avro drops the logical type if the precision does not fit, as in Oracle's
-         * NUMBER(2,5).
+         * The scale of a decimal; null for other types. It is read from the schema's raw properties, because Avro drops
+         * the logical type if the precision does not fit, as in Oracle's NUMBER(2,5).
          */
         private static @Nullable Integer decimalScale(Schema schema) {
             String scale = Objects.toString(schema.getObjectProp("scale"), "0");
@@ -268,7 +276,10 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
             return JSON.numberNode(number);
         }
 
-        /** The logical type of each number, by its place; the type itself where there is none. */
+        /**
+         * Collects the logical type of each int, long, bytes and fixed value, by its path. A value without a logical
+         * type is listed with its Avro type.
+         */
         private static void collect(Schema schema, String place, Map<String, String> types, Set<String> seen) {
             if (schema.getType() == Schema.Type.RECORD && !seen.add(schema.getFullName())) { // it may contain itself
                 return;

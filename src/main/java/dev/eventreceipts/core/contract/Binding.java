@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
 public interface Binding {
 
     /**
-     * @param fields by the name of each field of the contract
+     * @param fields the value of each field of the contract, by the field's name
      * @param data the event's whole data
      */
     Result bind(Map<String, Found> fields, JsonNode data);

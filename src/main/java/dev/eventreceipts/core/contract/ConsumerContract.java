@@ -39,7 +39,7 @@ import tools.jackson.databind.node.StringNode;
  * @param order how the events of a key reach the target; null if they may overtake each other
  * @param deliverTo the name of the target that gets each recorded event; null if there is none
  * @param binding builds the record of a listener; null for other consumers
- * @param readsBody whether a listener takes the whole body, whatever fields it declares
+ * @param readsBody whether a listener reads the whole body, in addition to any fields that it declares
  * @param parts the contract of each method of a listener that has several; otherwise empty
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -239,7 +239,7 @@ public record ConsumerContract(
                 id, from, types, when, resultVersion, versions, reads, order, deliverTo, binding, readsBody, parts);
     }
 
-    /** This contract, for a listener that takes the whole body. */
+    /** A copy of this contract for a listener that reads the whole body. */
     public ConsumerContract withReadsBody() {
         return new ConsumerContract(
                 id, from, types, when, resultVersion, accepts, reads, order, deliverTo, binding, true, parts);
@@ -293,7 +293,10 @@ public record ConsumerContract(
         return false;
     }
 
-    /** Whether this contract forwards its only producer. Its types then say nothing about other producers' events. */
+    /**
+     * Whether this contract implements {@code forward-to} for its only producer. If so, its types say nothing about
+     * other producers' events.
+     */
     public boolean forwards() {
         return from.size() == 1 && (FORWARD_PREFIX + from.get(0)).equals(deliverTo);
     }
@@ -325,8 +328,8 @@ public record ConsumerContract(
         if (ofType.size() == 1 || findVersion(event) != null) {
             return partFor(event).verdict(event);
         }
-        // Any of the methods could become the model for the new version, so the event is filtered only if all of them
-        // filter it.
+        // No method accepts this version. Support for it could later be based on any of the methods, so the event is
+        // filtered only if the conditions of all of them filter it.
         List<Verdict> filtered = ofType.stream()
                 .flatMap(part -> part.filterUnknownVersion(event, part.when).stream())
                 .toList();
@@ -383,7 +386,10 @@ public record ConsumerContract(
         return AvroData.isAvro(event.datacontenttype()) && accepted.avro() == null && readsData();
     }
 
-    /** In an unknown version, an absent value may have moved. So only a value that is present can filter the event. */
+    /**
+     * Applies the conditions to an event whose version is not accepted, and returns a verdict if one of them filters
+     * it. A condition whose value is absent is skipped, because the value may have moved in that version.
+     */
     private Optional<Verdict> filterUnknownVersion(ValidEvent event, List<Condition> conditions) {
         return conditions.stream()
                 .filter(condition -> condition.findValue(event, event.json()) != null)
@@ -423,7 +429,10 @@ public record ConsumerContract(
         return new Violation(Reason.DATASCHEMA_MISMATCH, detail);
     }
 
-    /** See {@link Binding#findIncompatibility}. No change of this contract can make such an event readable. */
+    /**
+     * Why the listener's code cannot read an event, however this contract is changed; null if there is no such reason.
+     * See {@link Binding#findIncompatibility}.
+     */
     public @Nullable Violation findIncompatibility(ValidEvent event) {
         Binding ofPart = partFor(event).binding;
         return ofPart == null ? null : ofPart.findIncompatibility(event.json());
@@ -449,7 +458,7 @@ public record ConsumerContract(
         return new Verdict.Accepted(id, version, resultVersion, "{}", null, null, null, unmet.toString(), null, null);
     }
 
-    /** The version of an event if it is a number. */
+    /** The event's schema version if it is a number, or else the given fallback. */
     private long numberOf(ValidEvent event, long otherwise) {
         JsonNode version = identifyVersion(event);
         return version.isNumber() && version.canConvertToLong() ? version.longValue() : otherwise;
@@ -513,7 +522,7 @@ public record ConsumerContract(
         return found.size() == 1 ? found.get(0) : null;
     }
 
-    /** The documents of the JSON and Avro schemas that it names, by these names. */
+    /** The text of each JSON or Avro schema that this contract refers to, by its location. */
     public Map<String, String> schemas() {
         Map<String, String> texts = new TreeMap<>();
         for (AcceptedVersion version : accepts) {

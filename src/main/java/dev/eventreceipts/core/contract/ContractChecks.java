@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that several parts of a contract share. They throw {@link InvalidContractException}. */
+/** Validation helpers for the records that make up a contract. They throw {@link InvalidContractException}. */
 final class ContractChecks {
 
     private ContractChecks() {}
@@ -20,7 +20,7 @@ final class ContractChecks {
         }
     }
 
-    /** Names become part of reasons, keys and URLs, so they must be visible text that can be stored. */
+    /** Requires a name to be non-blank text that can be stored, because names become part of reasons, keys and URLs. */
     static void name(String place, String name) {
         require(name != null && !name.isBlank(), place, "is missing");
         require(

@@ -14,8 +14,9 @@ import java.util.function.BiPredicate;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The keywords of JSON Schema that compare values (Core section 4.2.2). The library compares nested numbers by their
- * Java type, so that 1 differs from 1.0, and from the 1 in Avro data.
+ * Replaces the library's implementation of the JSON Schema keywords that compare values (Core section 4.2.2). The
+ * library compares nested numbers by their Java type, so it treats 1 as different from 1.0, and from the 1 in Avro
+ * data.
  */
 final class EqualityKeyword extends AbstractKeyword {
 

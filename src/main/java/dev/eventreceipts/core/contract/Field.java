@@ -48,7 +48,7 @@ public record Field(
         ARRAY,
         ANY;
 
-        /** Nothing is coerced: {@code "1"} is not a number, and null is of no type. */
+        /** Whether a value has this type. Nothing is coerced: {@code "1"} is not a number, and null has no type. */
         public boolean includes(JsonNode value) {
             return switch (this) {
                 case STRING -> value.isString();
@@ -61,7 +61,7 @@ public record Field(
             };
         }
 
-        /** As contracts write it. */
+        /** The name as it is written in a contract, such as {@code string}. */
         @Override
         public String toString() {
             return name().toLowerCase(Locale.ROOT);
@@ -146,7 +146,7 @@ public record Field(
         return values.isEmpty() || values.stream().anyMatch(allowed -> JsonValues.same(allowed, value));
     }
 
-    /** What {@link #allows} asks for: {@code a string, one of ["EUR", "USD"], or null}. */
+    /** Describes the allowed values for an error message, such as {@code a string, one of ["EUR", "USD"], or null}. */
     String expectation(long version) {
         if (values.isEmpty()) {
             return withArticle(type) + (allowsNull(version) ? " or null" : "");

@@ -7,7 +7,8 @@ public class InvalidContractException extends RuntimeException {
     final String problem;
 
     /**
-     * @param place a JSON Pointer into the contract; once the place in its text is known, file, line and column
+     * @param place where the error is: a JSON Pointer into the contract or, once they are known, the file, line and
+     *     column
      * @param problem what is wrong and what is allowed
      */
     public InvalidContractException(String place, String problem) {

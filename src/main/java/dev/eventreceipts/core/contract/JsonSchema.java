@@ -37,7 +37,10 @@ public record JsonSchema(@JsonValue String location, String text, Validator sche
         return new JsonSchema(location, text, new NetworkntValidator(text));
     }
 
-    /** Version 1 lacks this class, and version 2 validates the nodes of Jackson 2. */
+    /**
+     * Whether version 3 of json-schema-validator is on the class path. Version 1 lacks the class {@code Schema}, and
+     * version 2 validates the nodes of Jackson 2.
+     */
     private static boolean isValidatorPresent() {
         String name = "com.networknt.schema.Schema";
         ClassLoader loader = JsonSchema.class.getClassLoader();
@@ -46,7 +49,7 @@ public record JsonSchema(@JsonValue String location, String text, Validator sche
     }
 
     /**
-     * The first places where the data violates this schema.
+     * Validates the data against this schema, and returns a limited number of violations.
      *
      * @param data a missing node where the event has none, or none that is JSON
      */
@@ -54,7 +57,7 @@ public record JsonSchema(@JsonValue String location, String text, Validator sche
         return schema.violations(data, consumer, version);
     }
 
-    /** A {@link Validator} equals only itself. */
+    /** Compares only the location and the text, because a {@link Validator} is equal only to itself. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof JsonSchema that && location.equals(that.location) && text.equals(that.text);

@@ -10,7 +10,10 @@ import tools.jackson.databind.json.JsonMapper;
 /** Compares JSON values by content: numbers by decimal value, object members by name. */
 public final class JsonValues {
 
-    /** A number that was received with up to 1,000 digits may be stored with a longer exponent. */
+    /**
+     * Allows longer numbers than Jackson's default, because a number that was received with up to 1,000 digits may be
+     * stored with a longer exponent.
+     */
     private static final JsonMapper MAPPER = StrictJson.mapper(
             StreamReadConstraints.builder().maxNumberLength(2_000).build());
 

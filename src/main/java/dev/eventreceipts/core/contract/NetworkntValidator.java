@@ -28,7 +28,10 @@ final class NetworkntValidator implements JsonSchema.Validator {
     /** Longer locations are omitted, because the producer controls their length. */
     private static final int MAX_LOCATION_LENGTH = 200;
 
-    /** The most digits before or after the point. {@code multipleOf} would expand {@code 1e999999999} to a billion. */
+    /**
+     * The most digits that a number may have before or after the decimal point. Without this limit, {@code multipleOf}
+     * would expand {@code 1e999999999} to a billion digits.
+     */
     private static final int MAX_DIGITS = 1_000;
 
     private static final Schema METASCHEMA =
@@ -70,7 +73,8 @@ final class NetworkntValidator implements JsonSchema.Validator {
     }
 
     /**
-     * Matches in linear time. It has no look-around or back-references, which can take {@code java.util.regex} hours.
+     * Compiles a pattern with RE2/J, which matches in linear time. RE2/J supports neither look-around nor
+     * back-references, with which {@code java.util.regex} can take hours.
      */
     private static RegularExpression linearTimePattern(String regex) {
         Pattern pattern = Pattern.compile(regex);

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The {@code order} of a contract.
+ * The {@code order} of a contract: how events with the same key, such as a customer's id, are ordered for delivery.
  *
  * @param key a field that the consumer reads; or else {@code subject}, or the name of an extension
- * @param by an integer field that replaces the event's time; null if there is none
+ * @param by an integer field by which events are sorted instead of by their time; null if there is none
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Ordering(
@@ -87,7 +87,9 @@ public record Ordering(
         return new Key(this, value, count.value().longValue());
     }
 
-    /** The numbers 7 and 7.0 are the same key. */
+    /**
+     * Converts a string or a number to a key, so that 7 and 7.0 are the same key; null if the value cannot be a key.
+     */
     private static @Nullable String asText(JsonNode value) {
         return value.isNumber() && value.canConvertToLong()
                 ? Long.toString(value.longValue())

@@ -17,7 +17,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Reads the fields of one event. Nothing is guessed: no similar names, no coercion, no default that is not declared.
+ * Builds the projection of one event from the fields that a contract reads. It never guesses: it does not match similar
+ * names, coerce types or apply undeclared defaults.
  */
 final class ProjectionBuilder {
 
@@ -75,7 +76,10 @@ final class ProjectionBuilder {
                 result.value());
     }
 
-    /** Null if the contract has no order, or if there are violations, because a key may need any of the fields. */
+    /**
+     * Reads the event's ordering key. Returns null if the contract has no order, or if there are violations, because
+     * the key may depend on a field that could not be read.
+     */
     private Ordering.@Nullable Key readKey(ValidEvent event) {
         Ordering order = contract.order();
         if (order == null || !violations.isEmpty()) {
@@ -118,12 +122,15 @@ final class ProjectionBuilder {
         noteAdapter(field, pointer).set("from", given);
     }
 
-    /** A binding stores only the parts that its record reads, and checks these itself. */
+    /**
+     * Whether a value can be stored. This is always true with a binding, which stores only the parts that its record
+     * reads and checks those itself.
+     */
     private boolean isStorable(JsonNode value) {
         return contract.binding() != null || JsonValues.isStorable(value);
     }
 
-    /** Returns the new entry of the receipt's adaptations. */
+    /** Records in the receipt's adaptations that an adapter was applied to a field, and returns the new entry. */
     private ObjectNode noteAdapter(Field field, JsonPointer pointer) {
         return adapters.addObject().put("field", field.name()).put("pointer", pointer.toString());
     }
@@ -133,7 +140,10 @@ final class ProjectionBuilder {
         reject(Reason.INVALID_DATA_FIELD, field, pointer, "must be " + expectation + hint);
     }
 
-    /** A default must not replace a value that the producer may have sent with the wrong media type. */
+    /**
+     * Reports a field as missing because the data is not JSON. The field's default is not used, because the producer
+     * may have sent the value with the wrong media type.
+     */
     private void rejectAsNotJson(Field field) {
         reject(
                 Reason.MISSING_DATA_FIELD,

@@ -48,7 +48,8 @@ public sealed interface Verdict {
      * All that a consumer can read of an event's data.
      *
      * @param values the projection, or the whole data
-     * @param isWholeData whether the consumer declares no fields, or takes the body
+     * @param isWholeData whether the values are the whole data, because the consumer declares no fields or reads the
+     *     body itself
      */
     record ReadValues(JsonNode values, boolean isWholeData) {}
 

@@ -10,7 +10,8 @@ public enum IncidentKind {
     EVENTS_MISSING(true),
 
     /**
-     * Several wrong signatures came over a minute, and no valid request between them. Open until nothing is missing.
+     * Several requests over at least a minute had a wrong signature or token, with no valid request between them. The
+     * incident stays open until the missed events are known to be redelivered.
      */
     SECRET_MISMATCH(false),
 

@@ -31,7 +31,7 @@ public sealed interface Candidate {
     /** The verdict of each consumer that subscribes to the event; empty for an invalid delivery. */
     List<Verdict> verdicts();
 
-    /** This candidate with the trace context that is stored with it; null keeps the one of its delivery. */
+    /** Returns a copy with the trace context to store. If {@code trace} is null, the delivery's own is kept. */
     Candidate withTrace(@Nullable TraceContext trace);
 
     /** If a tombstone with any of these ids exists, the candidate was erased and must not be stored again. */
@@ -44,7 +44,7 @@ public sealed interface Candidate {
      * A valid event.
      *
      * @param verdicts the verdict of each consumer that subscribes to the event's type; empty if none does
-     * @param contracts the snapshot that has given the verdicts
+     * @param contracts the snapshot of the contracts from which the verdicts come
      * @param provider the definition of the event's producer; null unless that is a provider
      * @param receiptIds for each verdict, the id that its consumer's receipt has or would have
      * @param fingerprints see {@link DuplicateRule}
@@ -105,7 +105,10 @@ public sealed interface Candidate {
                     arrivedAt);
         }
 
-        /** This event for a replay. A consumer that orders events by arrival sorts it by its first delivery. */
+        /**
+         * Returns a copy for a replay, with the time of the event's first delivery. A consumer that orders events by
+         * arrival sorts by that time.
+         */
         public Valid withArrival(Instant firstDelivered) {
             return new Valid(
                     event,
@@ -156,8 +159,8 @@ public sealed interface Candidate {
         }
 
         /**
-         * A replay checks only the content's tombstone. If an erasure of the same source and id has not removed this
-         * stored input, the input did not match, so it belongs to another person.
+         * The tombstones that a replay checks: only that of the content. If the same source and id were erased and this
+         * stored input remains, the input did not match the erasure, so it belongs to another person.
          */
         List<UUID> tombstoneIdsForReplay() {
             return List.of(contentId);
@@ -233,7 +236,10 @@ public sealed interface Candidate {
             return new Invalid(delivery.withTrace(trace), result, rejectionId);
         }
 
-        /** An invalid batch carries the source and id of one event, whose tombstone must not suppress the others. */
+        /**
+         * Omits the tombstone of the source and id if the body may be a batch. An invalid batch is stored under the
+         * source and id of one event, and erasing that event must not suppress the other events.
+         */
         @Override
         public List<UUID> tombstoneIds() {
             String source = result.event().source();

@@ -36,7 +36,7 @@ final class DuplicateRule {
      */
     record Fingerprints(@Nullable Long ofWebhook, Map<String, Long> byConsumer) {
 
-        /** Null if only the content hash can show that the event is a duplicate for this consumer. */
+        /** The fingerprint for a consumer; null if it has none, so that only the content hash is compared. */
         @Nullable
         Long of(String consumer) {
             return ofWebhook != null ? ofWebhook : byConsumer.get(consumer);
@@ -91,7 +91,7 @@ final class DuplicateRule {
         if (!provider.sameIdInAllVersions() || !isSameEvent || !isOtherVersion) {
             return false;
         }
-        // A filtered copy must not silently suppress one that the consumer wants.
+        // If the consumer filtered the recorded copy but wants this one, this one is not a duplicate.
         return !receipt.isFiltered() || !meetsConditions(webhook, recorded.consumer());
     }
 
@@ -101,7 +101,10 @@ final class DuplicateRule {
                 .anyMatch(DuplicateRule::hasPassedConditions);
     }
 
-    /** A contract checks the version first, then its conditions, and then everything else. */
+    /**
+     * Whether the event has met the contract's {@code when}. A contract checks the version first and {@code when}
+     * second, so an event that is rejected for anything but its version has met it.
+     */
     private static boolean hasPassedConditions(Verdict verdict) {
         if (verdict instanceof Verdict.Rejected rejected) {
             return rejected.violations().get(0).kind() != Reason.SCHEMA_VERSION_NOT_ACCEPTED;

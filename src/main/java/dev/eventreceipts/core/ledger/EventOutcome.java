@@ -25,7 +25,7 @@ public enum EventOutcome {
     REJECTED,
     /** Its last attempt has failed, and another one follows. */
     RETRYING,
-    /** It is on its way, and no attempt has failed since it was recorded or an operator retried it. */
+    /** It waits to be sent or is being sent, and no attempt has failed since it was recorded or retried by hand. */
     PENDING,
     /** It is never delivered, because of an operator's decision or an erasure. */
     DISMISSED,
@@ -70,7 +70,10 @@ public enum EventOutcome {
         return this != RECORDED && this != FILTERED && !isOfRejections();
     }
 
-    /** The ranges of the index {@code rejection_by_filter} that have the rejections with this outcome. */
+    /**
+     * The conditions that together select the rejections with this outcome. Each matches one range of the index
+     * {@code rejection_by_filter}.
+     */
     public List<Specification<Rejection>> rejections() {
         Specification<Rejection> isOpen = Conditions.equal("resolution", Resolution.OPEN);
         Specification<Rejection> isResolved = Conditions.equal("resolution", Resolution.RESOLVED);

@@ -30,14 +30,15 @@ final class GroupCommit implements AutoCloseable {
 
     private static final int MAX_WAITING_DELIVERIES = 4_096;
 
-    /** A group is closed when it reaches one of these limits. The events of one delivery always stay together. */
+    /** The most events in a group. A group also ends at {@link #MAX_BYTES}. A delivery is never split. */
     private static final int MAX_EVENTS = 256;
 
     private static final int MAX_BYTES = 1 << 20;
 
     /**
-     * On a busy machine, a writer may wait several milliseconds for a core, and a second writer would only halve the
-     * groups. But this is also how long deliveries may wait behind a locked row or a distant database.
+     * How long a group may take before another writer begins the next one, and so how long deliveries may wait behind a
+     * locked row or a distant database. It is not shorter because a writer on a busy machine may wait several
+     * milliseconds for a CPU core, and a second writer would then only halve the size of the groups.
      */
     private static final Duration HELD_UP_AFTER = Duration.ofMillis(15);
 

@@ -50,15 +50,16 @@ final class GroupRecorder {
     private final TrafficCounter traffic;
 
     /**
-     * The candidate whose claim has won, by receipt id. This outlives a failed call, whose claims may have been
-     * committed: when {@link GroupWriter} records the same candidate again, it is still the first delivery.
+     * The candidate that has inserted each receipt, by receipt id. The map is kept after a failed call, because its
+     * claims may have been committed. When {@link GroupWriter} then records the same candidate again, the candidate
+     * still counts as the first delivery.
      */
     private final Map<UUID, Candidate.Valid> winners = new HashMap<>();
 
-    /** The kind under which each new receipt is counted as traffic, by receipt id. */
+    /** The {@link ReceiptKind} under which the traffic statistics count each new receipt, by receipt id. */
     private final Map<UUID, RegisteredKind> kinds = new HashMap<>();
 
-    /** See {@link #timeOf}. Like the winners, the times outlive a failed call. */
+    /** The times that {@link #timeOf} has assigned. Like {@link #winners}, they are kept after a failed call. */
     private final Map<UUID, Instant> times = new HashMap<>();
 
     GroupRecorder(
@@ -97,7 +98,10 @@ final class GroupRecorder {
         return events.stream().map(decisions::decide).toList();
     }
 
-    /** Predicts the result of {@link #recordReplay}, and writes nothing. Only a stored receipt makes a duplicate. */
+    /**
+     * Predicts the result of {@link #recordReplay}, and writes nothing. An event counts as a duplicate only if its
+     * receipt is already in the database.
+     */
     List<RecordingResult> dryRun(List<Candidate.Valid> events) {
         KnownReceipts known = findForReplay(events);
         Map<UUID, NewReceipt> missing = proposeForReplay(events, known);
@@ -160,7 +164,10 @@ final class GroupRecorder {
         }
     }
 
-    /** One round is enough, unless retention removes a receipt between the lost claim and the search for it. */
+    /**
+     * Claims each proposed receipt, or loads the existing receipt if the claim loses. It tries again if retention has
+     * removed that receipt between the claim and the query.
+     */
     private void claimOrFind(Map<UUID, NewReceipt> proposed, KnownReceipts known) {
         for (int round = 0; !proposed.isEmpty(); round++) {
             if (round == MAX_CLAIM_ROUNDS) {
@@ -289,12 +296,18 @@ final class GroupRecorder {
         return proposed;
     }
 
-    /** A replay {@linkplain ReceiptTable#pauseRetention pauses retention}, so it can share an event row of any age. */
+    /**
+     * Proposes the missing receipts of a replay. They may share an event row of any age, because a replay
+     * {@linkplain ReceiptTable#pauseRetention pauses retention}.
+     */
     private Map<UUID, NewReceipt> proposeForReplay(List<Candidate.Valid> events, KnownReceipts known) {
         return proposeReceipts(events, known, Instant.MIN);
     }
 
-    /** Proposes a receipt for each consumer that accepts an event and has no known receipt. The first event wins. */
+    /**
+     * Proposes a receipt for each consumer that accepts an event and has no known receipt. If several events have the
+     * same source and id, the first one gets the receipt.
+     */
     private Map<UUID, NewReceipt> proposeReceipts(
             List<Candidate.Valid> events, KnownReceipts known, Instant shareAfter) {
         Map<UUID, NewReceipt> proposed = new LinkedHashMap<>();
@@ -335,8 +348,9 @@ final class GroupRecorder {
     }
 
     /**
-     * All consumers share one row of a producer's event. If another consumer has stored the event after
-     * {@code shareAfter}, this returns the key of that row, and the claim inserts no second one.
+     * Returns the key of the event row to which the new receipts will refer. Consumers share one row of a producer's
+     * event: if another consumer has stored the event after {@code shareAfter}, this is the key of that row, and the
+     * claim inserts no second one.
      */
     private UUID chooseEventKey(Candidate.Valid event, KnownReceipts known, Instant shareAfter) {
         for (KnownReceipt other : known.withContentOf(event)) {

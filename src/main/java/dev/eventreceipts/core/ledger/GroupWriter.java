@@ -102,7 +102,8 @@ final class GroupWriter {
     }
 
     /**
-     * If the event itself causes the failure, it is rejected, because the producer's retry would fail in the same way.
+     * Records one candidate in its own transaction. If the event itself causes a failure, the event is stored as a
+     * rejection, because the producer's retry would fail in the same way.
      */
     private RecordingResult writeAlone(Candidate candidate, GroupRecorder recorder) {
         try {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param extensions the event's extensions as JSON; null if it has none
  * @param hasRequest whether the event's row has the request for {@code forward-to}
  * @param dataRemoved whether retention or an erasure has removed the event's data
- * @param projectionRemoved whether they have removed the receipt's projection
+ * @param projectionRemoved whether retention or an erasure has removed the receipt's projection
  * @param fingerprint see {@link DuplicateRule}; null if the receipt has none
  */
 record KnownReceipt(

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KnownReceipts {
 
-    /** The group's events, by {@link Ids#lowest(UUID)}. */
+    /** The group's events, by the {@linkplain Ids#lowest(UUID) lowest id} for their source and id. */
     private final Map<UUID, List<Candidate.Valid>> events;
 
     private final Set<UUID> ids = new HashSet<>();
@@ -41,7 +41,10 @@ final class KnownReceipts {
         this.events = events.stream().collect(Collectors.groupingBy(event -> Ids.lowest(event.contentId())));
     }
 
-    /** An erased candidate is a duplicate of every receipt of its event. Call this before adding those receipts. */
+    /**
+     * Marks a candidate as erased, which makes it a duplicate of every receipt of its event. Call this before adding
+     * those receipts.
+     */
     void addErased(Candidate candidate) {
         erased.add(candidate);
     }

@@ -35,8 +35,8 @@ public class Ledger implements AutoCloseable {
     public static final Duration TIMEOUT = Duration.ofSeconds(4);
 
     /**
-     * How far apart the times of events are that arrive together. The microsecond between two of them is for a
-     * rejection that a replay dates just before its event.
+     * The interval between the timestamps of events that arrive together. It leaves one microsecond free between two
+     * events, so that a replay can date a rejection just before its event.
      */
     public static final Duration EVENT_SPACING = Duration.ofNanos(2_000);
 
@@ -127,7 +127,10 @@ public class Ledger implements AutoCloseable {
         return outcomes;
     }
 
-    /** Predicts the result of {@link #replay}, and writes nothing. Only stored receipts make duplicates. */
+    /**
+     * Predicts the result of {@link #replay}, and writes nothing. An event counts as a duplicate only if its receipt is
+     * already in the database.
+     */
     public List<RecordingResult> dryRun(List<Candidate.Valid> events) {
         return newRecorder(database.shared()).dryRun(events);
     }

@@ -15,8 +15,8 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
 /**
- * Searches events for an erasure, and adds tombstones. Searches descend from an event key, so the newest events come
- * first. {@link LedgerRetention#eraseData} removes the data.
+ * Finds the events that an erasure may concern, and adds tombstones. Searches page backwards from an event key, so the
+ * newest events come first. {@link LedgerRetention#eraseData} removes the data.
  */
 @Component
 public class LedgerErasure {
@@ -53,7 +53,10 @@ public class LedgerErasure {
         this.jdbc = JdbcClient.create(writer.jdbc());
     }
 
-    /** Returns fewer events if their data reach the {@linkplain Sized#MAX_PAYLOAD_BYTES limit for payloads}. */
+    /**
+     * Returns up to {@code limit} events before a key, newest first. It returns fewer if their data reaches the
+     * {@linkplain Sized#MAX_PAYLOAD_BYTES limit for payloads}.
+     */
     public List<StoredEvent> findEventsBefore(UUID eventKey, int limit) {
         String select = """
                 select %s, data from (
@@ -67,7 +70,10 @@ public class LedgerErasure {
                 .list();
     }
 
-    /** Does not load the data. PostgreSQL has an index for the beginning of the subject, H2 for all of it. */
+    /**
+     * Returns the events of a subject before a key, without their data. The query compares the subject twice, because
+     * PostgreSQL indexes its first 200 characters and H2 indexes all of it.
+     */
     public List<StoredEvent> findEventsOfSubjectBefore(String subject, UUID eventKey, int limit) {
         String condition = "subject = ? and left(subject, 200) = left(?, 200) and id < ? order by id desc limit ?";
         return findEvents("cast(null as bytea)", condition, subject, subject, eventKey, limit);

@@ -99,7 +99,10 @@ public class LedgerRetention {
                 .toList();
     }
 
-    /** Includes the receipts of corrections, which have the same source and id, but rows of their own. */
+    /**
+     * The ids of all receipts with the same source and id as these. They include the receipts of corrected events,
+     * which have event rows of their own.
+     */
     private List<UUID> findReceiptsOfSameEvents(List<OldReceipt> some) {
         return receipts.findReceiptIdsOfEvents(
                 writer, some.stream().map(OldReceipt::id).toList());
@@ -168,7 +171,10 @@ public class LedgerRetention {
                 .list();
     }
 
-    /** Returns the earliest last delivery among those of the receipts that {@link #lockExpired} would accept. */
+    /**
+     * Among the given receipts that {@link #lockExpired} would accept, finds the one whose last delivery is the oldest,
+     * and returns the time of that delivery.
+     */
     public Optional<Instant> findOldestExpired(List<OldReceipt> some, Instant lastDeliveryBefore) {
         String sql = """
                 select coalesce(last_duplicate_at, recorded_at) as delivered_at from event_receipts_receipt

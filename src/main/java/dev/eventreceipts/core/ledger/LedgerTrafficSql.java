@@ -8,8 +8,8 @@ import org.springframework.stereotype.Component;
 class LedgerTrafficSql implements KindUsage {
 
     /**
-     * {@code order by} and {@code limit} make the database use the index, however many receipts it expects the kind to
-     * have.
+     * Looks for the first receipt of the kind. {@code order by} and {@code limit} force the database to use the index,
+     * however many receipts it expects the kind to have.
      */
     @Override
     public String hasReceiptsSql(String kindIdColumn) {

@@ -15,8 +15,8 @@ import java.util.UUID;
 public interface MessageTable {
 
     /**
-     * The name of the {@link EventOutcome} of the message {@code m}. It is a constant, so that an annotation can use
-     * it.
+     * An SQL expression for the name of the {@link EventOutcome} of the message with the alias {@code m}. It is a
+     * constant, so that an annotation can use it.
      */
     String OUTCOME_SQL = """
             case when m.state = 'confirmed' then 'delivered'
@@ -39,7 +39,10 @@ public interface MessageTable {
         }
     }
 
-    /** The rows that the claim inserts for messages in the order of their arrival. Their keys are the receipts' ids. */
+    /**
+     * Converts messages, given in order of arrival, to the rows that are inserted together with their receipts. A row's
+     * key is the id of its receipt.
+     */
     Rows<?> toRows(List<NewMessage> messages);
 
     /** Inserts the messages that do not exist yet, in the caller's transaction. They become due in the given order. */

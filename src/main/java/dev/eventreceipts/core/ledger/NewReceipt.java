@@ -17,7 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param candidate the first delivery, if the claim wins
  * @param eventKey the key of the event's row, which may exist already
  * @param producer who delivered the event first; null where no producers are configured
- * @param trace the trace that attempts to send the event continue; null if the event has none
+ * @param trace the trace context that each attempt to send the event continues; null if the event has none
  * @param message null if the contract names no target, and in a replay
  */
 record NewReceipt(
@@ -29,7 +29,7 @@ record NewReceipt(
         @Nullable TraceContext trace,
         @Nullable NewMessage message) {
 
-    /** PostgreSQL stores neither NUL nor lone surrogates. */
+    /** Matches the characters that PostgreSQL cannot store as text: NUL and lone surrogates. */
     private static final Pattern NOT_STORABLE = Pattern.compile("[\\x00\\p{Cs}]");
 
     NewReceipt(Candidate.Valid candidate, Verdict.Accepted verdict, UUID eventKey, @Nullable String producer) {

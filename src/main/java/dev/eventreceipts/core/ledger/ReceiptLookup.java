@@ -37,7 +37,10 @@ public class ReceiptLookup {
         return findBetween(id, id).stream().findFirst();
     }
 
-    /** The receipts of an event have adjacent ids. Very rarely, those of another event lie between them. */
+    /**
+     * Finds all consumers' receipts of an event. They have adjacent ids, but the result is filtered, because very
+     * rarely another event's receipts lie in the same range.
+     */
     public List<Receipt> findByEvent(String source, String eventId) {
         return findBetween(Ids.lowest(source, eventId), Ids.highest(source, eventId)).stream()
                 .filter(receipt ->

@@ -19,7 +19,7 @@ import org.springframework.stereotype.Component;
 @Component
 public class ReceiptQueries {
 
-    /** How many receipts one statement reads where no index serves the filter. */
+    /** How many receipts one statement scans if no index supports the search's filter. */
     private static final int SLICE = 10_000;
 
     /** A subject with this many events is too common to narrow a search. */
@@ -31,7 +31,7 @@ public class ReceiptQueries {
         this.jdbc = jdbc;
     }
 
-    /** Slices of 10,000 receipts, for a search that no index serves. */
+    /** Divides a search that no index supports into {@linkplain Slice time ranges} of 10,000 receipts each. */
     public Slice.Finder slices() {
         return slices(SLICE);
     }
@@ -41,7 +41,7 @@ public class ReceiptQueries {
     }
 
     /**
-     * The newest receipts of one kind before a position, newest first.
+     * The positions of the newest receipts of one {@code ReceiptKind} before a position, newest first.
      *
      * @param kind the id of a row of the traffic table
      * @param from the earliest time; null for any
@@ -56,7 +56,7 @@ public class ReceiptQueries {
                 .list();
     }
 
-    /** The oldest receipts of one kind after a position, oldest first. */
+    /** The positions of the oldest receipts of one {@code ReceiptKind} after a position, oldest first. */
     public List<Position> findOldestOfKind(long kind, Position after, int limit) {
         String range = "recorded_at >= :time and (recorded_at > :time or id > :id) order by kind, recorded_at, id";
         return selectOfKind(kind, range, after, limit)
@@ -64,7 +64,10 @@ public class ReceiptQueries {
                 .list();
     }
 
-    /** Because the kind is in an array, PostgreSQL must sort by it too, and so cannot choose the index by time. */
+    /**
+     * Builds the query for the receipts of one kind. The kind is passed in an array so that PostgreSQL must sort by it
+     * too, and therefore uses the index on the kind instead of the index on the time.
+     */
     private JdbcClient.StatementSpec selectOfKind(long kind, String range, Position start, int limit) {
         String select = """
                 select recorded_at, id from event_receipts_receipt

@@ -30,7 +30,7 @@ import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
-/** The SQL that writes and finds receipts and their events. Each statement serves a whole group. */
+/** The SQL that writes and finds receipts and their events. Each statement handles a whole group of deliveries. */
 @Component
 class ReceiptTable {
 

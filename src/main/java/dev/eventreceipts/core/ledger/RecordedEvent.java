@@ -37,7 +37,9 @@ import tools.jackson.databind.node.MissingNode;
 @Table(name = "event_receipts_event")
 public class RecordedEvent implements Sized {
 
-    /** Not for parsing: producers could make the names of members collide in its symbol table. */
+    /**
+     * Converts parsed JSON. Do not parse with it: a producer could send member names that collide in its symbol table.
+     */
     private static final JsonMapper JSON = JsonMapper.shared();
 
     @Id
@@ -64,7 +66,7 @@ public class RecordedEvent implements Sized {
     private @Nullable String tracestate;
     private byte @Nullable [] recordKey;
 
-    /** PostgreSQL knows the length without reading the data. */
+    /** The size of the data. PostgreSQL knows it without reading the data. */
     @Formula("coalesce(octet_length({alias}.data), 0)")
     private long dataBytes;
 
@@ -72,7 +74,7 @@ public class RecordedEvent implements Sized {
     @JoinColumn(name = "id", insertable = false, updatable = false)
     private Data content;
 
-    /** A separate entity, so that a list of receipts does not load megabytes of data. */
+    /** The event's data and request. They are a separate entity, so that a list of receipts does not load megabytes. */
     @Entity(name = "EventData")
     @Immutable
     @Table(name = "event_receipts_event")
@@ -100,7 +102,10 @@ public class RecordedEvent implements Sized {
     @SuppressWarnings("NullAway.Init")
     protected RecordedEvent() {}
 
-    /** A hash of source, id and content. Two instances that record an event at the same moment may each store it. */
+    /**
+     * A hash of source, id and content. Several rows can have the same hash, because two instances that record an event
+     * at the same moment may each store it.
+     */
     public long contentHash() {
         return Ids.contentHash(id);
     }
@@ -216,7 +221,7 @@ public class RecordedEvent implements Sized {
         return producer;
     }
 
-    /** The trace that attempts to send the event continue; null if the event has none. */
+    /** The trace context that each attempt to send the event continues; null if the event has none. */
     public @Nullable TraceContext trace() {
         return traceparent == null ? null : new TraceContext(traceparent, tracestate);
     }

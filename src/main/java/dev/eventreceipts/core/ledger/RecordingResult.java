@@ -70,7 +70,7 @@ public record RecordingResult(
         return receipts.stream().anyMatch(entry -> !entry.duplicate());
     }
 
-    /** Returns an application event for each stored rejection of this outcome, which must be the candidate's. */
+    /** Returns an application event for each stored rejection. Pass the candidate to which this result belongs. */
     public List<RejectionStored> storedRejections(Candidate candidate) {
         List<RejectionStored> stored = new ArrayList<>();
         for (RejectionDetails details : rejections) {
@@ -102,7 +102,7 @@ public record RecordingResult(
                 .anyMatch(receipt -> receipt.id().equals(id) && receipt.filteredBy() == null);
     }
 
-    /** This outcome, in which exactly these receipts are first deliveries and all others are duplicates. */
+    /** Returns a copy in which exactly these receipts are first deliveries, and all others are duplicates. */
     RecordingResult withNewReceipts(Set<UUID> ids) {
         List<Entry> entries = receipts.stream()
                 .map(entry ->

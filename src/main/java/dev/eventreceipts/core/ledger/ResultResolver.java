@@ -108,13 +108,19 @@ final class ResultResolver {
         return known.isDuplicate(event, receipt) && !isNowRejected(event, receipt, verdict);
     }
 
-    /** If a replay finds that a contract rejects what it has filtered before, the event needs a rejection. */
+    /**
+     * Whether a replay finds that the contract now rejects an event that it filtered before. Such an event gets a
+     * rejection, although it has a receipt.
+     */
     private boolean isNowRejected(Candidate.Valid event, KnownReceipt receipt, Verdict verdict) {
         boolean isReplay = deliveredAt == null;
         return isReplay && receipt.hasFiltered(event) && verdict instanceof Verdict.Rejected;
     }
 
-    /** A recorded event stays a duplicate, even if no consumer subscribes to its type any more. */
+    /**
+     * Decides an event to whose type no consumer subscribes. It is a duplicate if it was recorded earlier, and is
+     * rejected otherwise.
+     */
     private RecordingResult decideWithoutConsumers(Candidate.Valid event) {
         List<Entry> entries = duplicateForAllConsumers(event);
         if (!entries.isEmpty()) {

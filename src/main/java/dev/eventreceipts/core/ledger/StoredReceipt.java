@@ -45,7 +45,8 @@ public class StoredReceipt implements Sized {
     private boolean projectionRemoved;
 
     /**
-     * The outcome of the message. An annotation cannot ask {@link MessageTable#outcomeSql}, so this names the table.
+     * The outcome of the receipt's message; null without one. The formula names the outbox table itself, because an
+     * annotation cannot call {@link MessageTable#outcomeSql}.
      */
     @Formula("(select " + MessageTable.OUTCOME_SQL + " from event_receipts_outbox m where m.receipt = id)")
     private @Nullable String messageOutcome;
@@ -87,7 +88,7 @@ public class StoredReceipt implements Sized {
         return consumer;
     }
 
-    /** The id of its row in the traffic table. */
+    /** The id of the {@code ReceiptKind} under which the traffic statistics count this receipt. */
     public long kind() {
         return kind;
     }

@@ -113,8 +113,8 @@ public class ProducerRegistry {
     }
 
     /**
-     * The default sources of all providers are reserved, because another instance may have a provider that this one
-     * lacks.
+     * Whether a source belongs to a provider or to the receiver itself. Every source with the providers' default prefix
+     * counts, because another instance may have a provider that this instance lacks.
      */
     private boolean belongsToProviderOrReceiver(String source) {
         return source.startsWith(Provider.SOURCE_PREFIX)

@@ -23,7 +23,10 @@ import org.springframework.util.Assert;
 @Component
 public class ProviderSecretResolver {
 
-    /** The application's {@link TenantSecrets} bean has failed. Its exception is logged, and is not the cause. */
+    /**
+     * Thrown if the application's {@link TenantSecrets} bean fails. The bean's exception is logged, and is not attached
+     * as the cause.
+     */
     public static final class UnavailableException extends RuntimeException {
 
         private static final long serialVersionUID = 1L;
@@ -33,7 +36,7 @@ public class ProviderSecretResolver {
         }
     }
 
-    /** These names need no encoding in a URL or a source. */
+    /** Matches valid tenant names, which need no encoding in a URL or a source. */
     private static final Pattern TENANT_NAME = Pattern.compile("\\w[\\w.-]{0,99}");
 
     private static final Logger log = LoggerFactory.getLogger(ProviderSecretResolver.class);
@@ -58,7 +61,8 @@ public class ProviderSecretResolver {
     }
 
     /**
-     * Call this method outside a transaction, because it may call the application.
+     * Returns the valid secrets of a provider or of one of its tenants. Call this method outside a transaction, because
+     * it may call the application.
      *
      * @param tenant null for the provider's own secrets
      * @return empty if the tenant is unknown, or has no valid secret
@@ -93,7 +97,10 @@ public class ProviderSecretResolver {
         }
     }
 
-    /** A tenant's secret must pass the checks of a configured one. The tenant's other secrets remain valid. */
+    /**
+     * Whether a tenant's secret passes the same checks as a configured secret. An invalid secret is logged and ignored,
+     * and the tenant's other secrets remain valid.
+     */
     private boolean isValid(Provider provider, String tenant, String secret) {
         try {
             Assert.hasLength(secret, "the secret is null or empty");
@@ -111,7 +118,7 @@ public class ProviderSecretResolver {
         }
     }
 
-    /** Unauthenticated requests cause these log entries, and must not flood the log. */
+    /** Creates a rate limit for log entries, so that unauthenticated requests cannot flood the log. */
     private static Bucket oncePerMinute() {
         return Buckets.refilledGradually(1, 1);
     }

@@ -31,7 +31,7 @@ public record Shard(int number, int count) {
         return new Shard(Integer.parseInt(parts.group(1)), Integer.parseInt(parts.group(2)));
     }
 
-    /** This shard's partitions in a topic that has this many. */
+    /** The partitions that belong to this shard, given the topic's total number of partitions. */
     public List<Integer> partitions(int total) {
         return IntStream.range(0, total)
                 .filter(partition -> partition % count == number - 1)

@@ -15,10 +15,13 @@ final class ByteStrings {
 
     static final Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");
 
-    /** Stands for bytes that are not UTF-8. No attribute may contain it, so two such ids never become the same id. */
+    /**
+     * The result of decoding bytes that are not UTF-8. No attribute may contain this lone surrogate, so two different
+     * invalid ids are rejected instead of being recorded as the same id.
+     */
     private static final String INVALID_TEXT = "\uD800";
 
-    /** Stands for a string with a lone surrogate. UTF-8 never contains this byte. */
+    /** The result of encoding a string with a lone surrogate. Valid UTF-8 never contains this byte. */
     private static final String INVALID_BYTES = "\u00FF";
 
     private ByteStrings() {}

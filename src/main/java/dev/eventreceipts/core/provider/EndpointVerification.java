@@ -21,9 +21,10 @@ import tools.jackson.databind.node.StringNode;
  * answered and not recorded. These are the settings below {@code verification}.
  *
  * @param method {@code POST} or {@code GET}; a {@code GET} is never signed
- * @param when has a value only in verification requests
- * @param secret its value must be the producer's verify token or, if there is none, one of its secrets
- * @param content its HMAC is {@code {hex}} in the answer
+ * @param when identifies verification requests: a request is one if this template can be filled from it
+ * @param secret where the request has a value that must equal the producer's verify token or, if there is none, one of
+ *     its secrets
+ * @param content the text whose HMAC replaces {@code {hex}} in the answer
  * @param answer the body of the response, as text or as a JSON object
  */
 public record EndpointVerification(

@@ -43,7 +43,10 @@ final class FormConverter {
         return fields;
     }
 
-    /** Slack and GitHub put their JSON into the only field of a form. Returns null for any other form. */
+    /**
+     * Returns the JSON object or array in a form's only field, which is how Slack and GitHub send JSON. Returns null
+     * for any other form.
+     */
     private static byte @Nullable [] findEmbeddedJson(byte[] form) {
         List<String> values = fields(ByteStrings.of(form)).values().stream()
                 .flatMap(List::stream)

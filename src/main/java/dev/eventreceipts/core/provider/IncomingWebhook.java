@@ -33,7 +33,10 @@ import tools.jackson.databind.node.ObjectNode;
 /** A webhook request as received, or one of its events. It supplies the values for templates. Not thread-safe. */
 public final class IncomingWebhook {
 
-    /** Each event of a list gets a copy of a <code>{../pointer}</code> value, so a longer value counts as missing. */
+    /**
+     * The maximum length of a <code>{../pointer}</code> value; a longer value counts as missing. It is limited because
+     * each event of a list gets a copy.
+     */
     private static final int MAX_OUTER_LENGTH = 256;
 
     private static final Pattern HEADER_PART_SEPARATOR = Pattern.compile("[,; ]");
@@ -48,7 +51,9 @@ public final class IncomingWebhook {
     /** See {@link WebhookContext#outerValues}. */
     private final Map<String, String> outerValues;
 
-    /** Null until it is needed, because most signatures are verified without parsing the body. */
+    /**
+     * The parsed body. It is null until it is needed, because most signatures are verified without parsing the body.
+     */
     private @Nullable JsonNode json;
 
     /** The body as received or, once {@link #json()} has converted a form, that JSON. */
@@ -132,7 +137,8 @@ public final class IncomingWebhook {
     }
 
     /**
-     * Like {@link #json()}, but tolerates {@link LenientListReader} in this list, and in the lists nested in its items.
+     * Like {@link #json()}, but tolerates items that are not strict JSON in this list, and in the lists nested in its
+     * items. See {@link LenientListReader}.
      */
     JsonNode jsonWithList(JsonPointer list, List<String> nested) {
         if (json().isMissingNode()) {
@@ -141,7 +147,10 @@ public final class IncomingWebhook {
         return json();
     }
 
-    /** Reads the outer values among these references, so that they are still known after the request is split. */
+    /**
+     * Returns a copy that holds the {@linkplain WebhookContext#outerValues outer values} of these references, so that
+     * they are still known after the request is split.
+     */
     IncomingWebhook withOuterValues(List<Reference> references) {
         Map<String, String> values = new HashMap<>();
         references.stream()
@@ -231,8 +240,8 @@ public final class IncomingWebhook {
     }
 
     /**
-     * Like {@link #time}, but also reads seconds with a fraction, and {@link ProviderTimeParser}. A signed time must
-     * not have these forms, because a dot or a space could be mistaken for a separator.
+     * Like {@link #time}, but also reads seconds with a fraction, and the formats that {@link ProviderTimeParser}
+     * converts. A signed time must not have these forms, because a dot or a space could be mistaken for a separator.
      */
     @Nullable
     String eventTime(@Nullable Template template) {

@@ -26,9 +26,10 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.BinaryNode;
 
 /**
- * Reads a list of events that {@link StrictJson} rejects as a whole, because one item is odd: it has a duplicate
- * member, too many levels, or bytes that are not UTF-8. A lenient parser finds where the items are, and each item is
- * then parsed separately, so that only the odd item is rejected.
+ * Reads a list of events that {@link StrictJson} rejects as a whole because of an <em>odd item</em>. An odd item is an
+ * item that is not strict JSON: for example, it has a duplicate member, too many levels, or bytes that are not UTF-8. A
+ * lenient parser finds where the items are, and each item is then parsed separately, so that only the odd item is
+ * rejected.
  */
 final class LenientListReader {
 

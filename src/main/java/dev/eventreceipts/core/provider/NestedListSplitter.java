@@ -41,7 +41,10 @@ final class NestedListSplitter {
         return parts;
     }
 
-    /** If the parent has several of these lists, each copy contains only one of them. */
+    /**
+     * Splits one event at the named lists of one parent object. If the parent has several of these lists, each copy
+     * contains only one of them.
+     */
     private List<JsonNode> split(JsonNode event, JsonPointer parent, List<String> names) {
         JsonNode holder = event.at(parent);
         List<String> lists =

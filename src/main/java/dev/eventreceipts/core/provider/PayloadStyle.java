@@ -55,7 +55,10 @@ public record PayloadStyle(
             };
         }
 
-        /** The last of several capitals may begin a word, as in {@code threeDSecure}, but not in {@code userIDs}. */
+        /**
+         * Converts a camel-case name to lower-case words with a separator. The last of several capitals may begin a
+         * word, as in {@code threeDSecure}, but not in {@code userIDs}.
+         */
         private static String separate(String javaName, String separator) {
             return WORD_BOUNDARY.matcher(javaName).replaceAll(separator).toLowerCase(Locale.ROOT);
         }

@@ -4,7 +4,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads the times that providers write almost as RFC 3339 says, and that are still unambiguous. */
+/** Converts timestamps that deviate slightly from RFC 3339, but are still unambiguous, to RFC 3339. */
 public final class ProviderTimeParser {
 
     private static final Pattern WITH_OFFSET = Pattern.compile(

@@ -12,7 +12,7 @@ import org.springframework.util.StringUtils;
 /** Selects parameters of a webhook's query. They keep their order and their spelling. */
 final class QueryStrings {
 
-    /** With their default limits, nginx and Tomcat accept no longer query. */
+    /** The maximum length of a stored query. With their default limits, nginx and Tomcat reject longer queries. */
     private static final int MAX_STORED_LENGTH = 8192;
 
     /** Matches names that suggest a credential, but not {@code author} or {@code credit}. */
@@ -58,7 +58,10 @@ final class QueryStrings {
                                 || METHOD_OVERRIDE.matcher(name).lookingAt()));
     }
 
-    /** ASP.NET ignores case, PHP changes punctuation and stops at NUL, and Rails reads brackets as nesting. */
+    /**
+     * Normalizes a parameter name, so that names that some server treats as the same are equal. ASP.NET ignores case,
+     * PHP changes punctuation and stops at NUL, and Rails reads brackets as nesting.
+     */
     private static String normalize(String name) {
         return IGNORED_IN_NAME.matcher(name.toLowerCase(Locale.ROOT)).replaceAll("");
     }

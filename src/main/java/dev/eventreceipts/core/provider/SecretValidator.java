@@ -3,7 +3,10 @@ package dev.eventreceipts.core.provider;
 import java.util.regex.Pattern;
 import org.springframework.util.Assert;
 
-/** Rejects configured secrets that an attacker could guess. Messages begin with the key, and never quote the secret. */
+/**
+ * Rejects configured secrets that an attacker could guess. Error messages begin with the name of the setting, and never
+ * quote the secret.
+ */
 public final class SecretValidator {
 
     private static final int MIN_LENGTH = 8;

@@ -31,7 +31,8 @@ import org.springframework.util.Assert;
  * @param value the signature's format: text around {@code {hex}}, {@code {base64}} or {@code {base64url}}; for the
  *     secret itself, {@code {secret}} or, in Base64, {@code {basic}}
  * @param content what is signed
- * @param freeText the one placeholder of {@code content} whose value may contain the text between the placeholders
+ * @param freeText the only placeholder of {@code content} whose value may contain the separators between placeholders,
+ *     such as the dots in {@code {id}.{time}.{body}}
  * @param outsideEvents whether a signature in the body is outside the {@code events}, and not in each of them
  * @param timestamp where the time of signing is
  * @param timestampFormat how the receiver writes that time when it signs

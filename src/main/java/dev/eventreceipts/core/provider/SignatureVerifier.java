@@ -28,8 +28,8 @@ public final class SignatureVerifier {
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
 
     /**
-     * A header has several signatures while the provider rotates its secret. Their number is limited, because with a
-     * public key, each costs a pass over the whole body.
+     * The most signatures that are tried in one header. A header has several while the provider rotates its secret, and
+     * with a public key each one costs a pass over the whole body.
      */
     private static final int MAX_SIGNATURES = 10;
 
@@ -95,9 +95,11 @@ public final class SignatureVerifier {
     }
 
     /**
-     * The request is split in the same way as for recording, so that exactly what is recorded is verified. An empty
-     * list has no signature: it is verified as a whole, and fails. So does a list with {@link LenientListReader}, which
-     * have no readable signature and are expensive to find.
+     * Returns the parts of a request that each need a valid signature: its events if the scheme signs each event, or
+     * else the whole request. The request is split in the same way as for recording, so that exactly what is recorded
+     * is verified. An empty list has no signature, so it is verified as a whole and fails. The same applies to a list
+     * with {@linkplain LenientListReader items that are not strict JSON}, because such items have no readable signature
+     * and are expensive to find.
      */
     private Stream<IncomingWebhook> signedParts(SignatureScheme scheme, IncomingWebhook request) {
         if (!scheme.signsEachEvent()) {
@@ -108,8 +110,9 @@ public final class SignatureVerifier {
     }
 
     /**
-     * Adyen signs either the fields of each event or the whole body, with the same secret. An attacker must not be able
-     * to present one kind of signed text as the other kind.
+     * Verifies one signed part, and checks that its signature was made for this scheme. Adyen signs either the fields
+     * of each event or the whole body, with the same secret. An attacker must not be able to present signed fields as a
+     * signed body, or the reverse.
      */
     private @Nullable Failure verifyPart(
             SignatureScheme scheme, IncomingWebhook request, IncomingWebhook part, List<Key> candidates, Instant now) {
@@ -175,7 +178,10 @@ public final class SignatureVerifier {
                 .anyMatch(signature -> isSignature(scheme, key, signature, signed, hmac));
     }
 
-    /** An authentication scheme is case-insensitive, and several spaces may follow it (RFC 9110 section 11). */
+    /**
+     * Normalizes an {@code Authorization} header for comparison. Its scheme, such as {@code Bearer}, is
+     * case-insensitive and may be followed by several spaces (RFC 9110 section 11).
+     */
     private static byte[] normalize(SignatureScheme scheme, String credentials) {
         String[] nameAndRest = SPACES.split(credentials, 2);
         return "Authorization".equalsIgnoreCase(scheme.header()) && nameAndRest.length == 2
@@ -207,7 +213,10 @@ public final class SignatureVerifier {
         }
     }
 
-    /** Accepts the formats of an event's time, an HTTP date (Metronome), and UTC without a zone (Orb). */
+    /**
+     * Parses the time of signing: RFC 3339, seconds or milliseconds since 1970, an HTTP date (Metronome), or UTC
+     * without a zone (Orb).
+     */
     private static Instant signedAt(SignatureScheme scheme, IncomingWebhook request) {
         String text = String.valueOf(request.text(scheme.timestamp()));
         return text.endsWith(" GMT")

@@ -66,13 +66,19 @@ final class SignedText {
                 && value.text().equals(scheme.timestamp().toString());
     }
 
-    /** An object or a list is signed as an empty string, so anybody could change its content. */
+    /**
+     * Whether a placeholder points to a JSON object or array. Such a value is signed as an empty string, so anybody
+     * could change its content.
+     */
     private static boolean isContainer(Placeholder value, IncomingWebhook request) {
         return Reference.pointers(value.alternatives())
                 .anyMatch(pointer -> request.json().at(pointer).isContainer());
     }
 
-    /** The sender chooses the query. Its end is certain only if a bracket begins the body, and the URL has none. */
+    /**
+     * Whether text could have moved between the URL's query, which the sender chooses, and the body that follows it.
+     * The end of the query is certain only if the body begins with a bracket and the URL contains none.
+     */
     private static boolean mayShareQuery(IncomingWebhook request) {
         String url = Objects.toString(request.text(URL), "");
         String body = Objects.toString(request.text(BODY), "");

@@ -13,7 +13,10 @@ public final class SigningKey {
 
     private static final int SECRET_BYTES = 32;
 
-    /** Providers publish an Ed25519 key as its 32 bytes alone, which end the X.509 form. */
+    /**
+     * The length of a raw Ed25519 public key. Providers publish only these bytes, which are the end of the X.509
+     * encoding.
+     */
     private static final int ED25519_BYTES = 32;
 
     private static final SecureRandom RANDOM = new SecureRandom();

@@ -48,8 +48,8 @@ public final class SigningKeyFactory {
     }
 
     /**
-     * Returns null if the secret is not for this scheme. A public key of one scheme must never serve as the HMAC secret
-     * of the other scheme, because everybody knows it.
+     * Converts a secret to a key; null if the secret is not for this scheme. A public key of one scheme must never
+     * serve as the HMAC secret of the other scheme, because everybody knows it.
      */
     @Nullable
     Key parse(SignatureScheme scheme, String secret) {
@@ -86,7 +86,10 @@ public final class SigningKeyFactory {
                                 .map(key -> new SigningKey(scheme, key, secret))));
     }
 
-    /** Such a secret is never sent as a token, because whoever reads it could sign. */
+    /**
+     * Whether a secret is also a key of a scheme that signs. Such a secret is never sent as a token, because whoever
+     * reads it could forge signatures.
+     */
     private boolean canMakeSignatures(String secret) {
         return schemes.stream().anyMatch(scheme -> !scheme.sendsSecret() && scheme.parseKey(secret) != null);
     }

@@ -32,7 +32,8 @@ public final class ValueFormat {
     }
 
     /**
-     * Spring's {@code Binder} calls this method. An invalid text has no encoding; {@link SignatureScheme} reports it.
+     * Parses a format; Spring's {@code Binder} calls this method. An invalid text yields a format without an encoding,
+     * which {@link SignatureScheme} reports.
      */
     public static ValueFormat valueOf(String text) {
         return new ValueFormat(text);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param schemaVersion see {@link Rejection#schemaVersion}
  * @param offeredTo the consumers that subscribe to the event's type; each gets a receipt or a rejection of its own
- * @param firstSeenAt determines its position in a replay
+ * @param firstSeenAt when the input was first delivered, which determines its position in a replay
  */
 public record NewRejection(
         UUID id,
@@ -48,7 +48,7 @@ public record NewRejection(
                 provider.stableExtensionsBesideData());
     }
 
-    /** The time of this delivery, which must not be before the first delivery. */
+    /** The value for {@code last_seen_at}: {@code now}, but never earlier than {@link #firstSeenAt}. */
     Instant lastSeenAt(Instant now) {
         return firstSeenAt.isAfter(now) ? firstSeenAt : now;
     }

@@ -115,7 +115,7 @@ public class Rejection implements Sized {
     @SuppressWarnings("NullAway.Init")
     protected Rejection() {}
 
-    /** A hash that an index holds instead of strings that may be too long for it. Null counts as an empty string. */
+    /** Hashes strings that may be too long for an index, which holds the hash instead. Null counts as empty. */
     public static long hash(@Nullable String... values) {
         String all = Stream.of(values).map(value -> Objects.toString(value, "")).collect(Collectors.joining("\n"));
         return ByteBuffer.wrap(DigestUtils.md5Digest(all.getBytes(StandardCharsets.UTF_8)))

@@ -19,7 +19,10 @@ public record RejectionCause(
         type = nullIfEmpty(type);
     }
 
-    /** A new schema version is one incident of its consumer, however many types it affects. */
+    /**
+     * Whether rejections of other event types belong to the same incident. That is so for a schema version that the
+     * consumer does not accept, because one new version usually affects many types.
+     */
     public boolean sharesIncidentWithOtherTypes() {
         return reason.equals(Reason.SCHEMA_VERSION_NOT_ACCEPTED.code());
     }

@@ -27,10 +27,10 @@ import org.springframework.stereotype.Component;
 @Component
 public class RejectionQueries {
 
-    /** Senders choose types and versions, so they can create any number of causes. */
+    /** The most causes that a query returns. Senders choose types and versions, so they can create any number. */
     public static final int MAX_CAUSES = 10_000;
 
-    /** How many rejections one statement reads where no index serves the filter. From the disk, that took 0.35 s. */
+    /** How many rejections one statement scans if no index supports the filter. Reading them from disk took 0.35 s. */
     private static final int SLICE = 50_000;
 
     private final JdbcClient jdbc;
@@ -41,7 +41,7 @@ public class RejectionQueries {
         this.entities = entities;
     }
 
-    /** Slices of 50,000 rejections, for a search that no index serves. */
+    /** Divides a search that no index supports into {@linkplain Slice time ranges} of 50,000 rejections each. */
     public Slice.Finder slices() {
         return slices(SLICE);
     }
@@ -50,7 +50,10 @@ public class RejectionQueries {
         return Slice.byTime(jdbc, "event_receipts_rejection", "first_seen_at", rejections);
     }
 
-    /** Counts without reading ids. Spring Data counts ids, and the index for filters does not have them. */
+    /**
+     * Counts the matching rejections with {@code count(1)}. Spring Data would count their ids, which the index for
+     * filters does not contain.
+     */
     public long count(Specification<Rejection> which) {
         var criteria = entities.getCriteriaBuilder();
         var query = criteria.createQuery(Long.class).select(criteria.count(criteria.literal(1)));
@@ -59,7 +62,7 @@ public class RejectionQueries {
     }
 
     /**
-     * How many events consumers have open rejections for. An event that several consumers reject counts once.
+     * Counts the events that have an open rejection by a consumer. An event that several consumers reject counts once.
      *
      * @return empty if there are {@link CappedCount#LIMIT} such rejections or more
      */
@@ -108,7 +111,7 @@ public class RejectionQueries {
                 .isPresent();
     }
 
-    /** The first open rejections with this cause after this time: when each was first seen, by its id. */
+    /** Finds the oldest open rejections with this cause after a time. Maps each id to when it was first seen. */
     public Map<UUID, Instant> findOpenAfter(RejectionCause cause, Instant time, int limit) {
         Map<UUID, Instant> found = new LinkedHashMap<>();
         jdbc.sql("""
@@ -131,8 +134,8 @@ public class RejectionQueries {
     }
 
     /**
-     * Counts the open rejections of up to {@link #MAX_CAUSES} causes, without unhandled events. Those of consumers come
-     * first, and types without a subscriber come last. Within each part, the largest comes first.
+     * Counts the open rejections of up to {@link #MAX_CAUSES} causes, without unhandled events. Rejections by consumers
+     * come first, then invalid events, then types without a subscriber. Within each part, the highest count is first.
      */
     public Map<RejectionCause, Long> countOpenByCause() {
         return countByCause(false);

@@ -17,7 +17,7 @@ public interface RejectionRepository extends Repository<Rejection, UUID>, JpaSpe
     @EntityGraph(attributePaths = "input")
     Optional<Rejection> findById(UUID id);
 
-    /** The same, without beginning a transaction, which is impossible inside a transaction of the application. */
+    /** Like {@link #findById}, but begins no transaction, so that it works inside a transaction of the application. */
     @EntityGraph(attributePaths = "input")
     Optional<Rejection> findWithInputById(UUID id);
 

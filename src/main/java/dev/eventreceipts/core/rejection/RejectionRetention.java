@@ -63,7 +63,9 @@ public class RejectionRetention {
         return writer.deleteOldest("event_receipts_rejection", "closed_at", before, limit);
     }
 
-    /** Deletes the oldest events of {@link UnhandledTypePolicy} that arrived before a time, and returns how many. */
+    /**
+     * Deletes the oldest {@linkplain UnhandledTypePolicy unhandled} events from before a time, and returns how many.
+     */
     public int removeUnhandled(Instant before, int limit) {
         String lock = """
                 select id from event_receipts_rejection where unhandled = true and first_seen_at < ?

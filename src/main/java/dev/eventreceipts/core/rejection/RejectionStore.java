@@ -32,7 +32,10 @@ public class RejectionStore {
 
     private static final String TABLE = "event_receipts_rejection";
 
-    /** A retry never makes an open rejection unhandled, because that rejection waits for a person's decision. */
+    /**
+     * Counts one more delivery of a rejected input, and reopens the rejection. An open rejection never becomes
+     * unhandled here, because it is waiting for a person's decision.
+     */
     private static final String COUNT_DELIVERY = """
             update event_receipts_rejection set seen = seen + 1, last_seen_at = ?, offered_to = ?,
                 unhandled = (? and (unhandled or resolution <> 'open')),
@@ -41,7 +44,10 @@ public class RejectionStore {
 
     private static final String SELECT_IDS = "select id from event_receipts_rejection where id = any(?)";
 
-    /** An index entry is limited to 2,700 bytes. The stored input still has the whole value. */
+    /**
+     * Indexed values are cut to this length, because an index entry is limited to 2,700 bytes. The stored input still
+     * has the whole value.
+     */
     private static final int MAX_INDEXED_LENGTH = 250;
 
     private final UnhandledTypePolicy unhandled;
@@ -67,7 +73,10 @@ public class RejectionStore {
         return findIds(database.shared(), SELECT_IDS + " and resolution <> 'resolved'", rejections);
     }
 
-    /** Finds the ids of all rejections of these events. Each event is given by any id about it; see {@link Ids}. */
+    /**
+     * Finds the ids of all rejections of these events. An event is given by any id that is derived from its source and
+     * id, such as a receipt id; see {@link Ids}.
+     */
     public List<UUID> findIdsOfEvents(Collection<UUID> events) {
         List<KeyRange> ranges = events.stream()
                 .map(id -> new KeyRange(Ids.lowest(id), Ids.highest(id)))
@@ -124,7 +133,7 @@ public class RejectionStore {
     private Rows<NewRejection> toRows(List<NewRejection> rejections, Instant now) {
         return new Rows<>(TABLE, rejections, "id", NewRejection::id)
                 .column("first_seen_at", OffsetDateTime.class, each -> SqlValues.timestamp(each.firstSeenAt()))
-                // Already final, so that COUNT_DELIVERY changes no index.
+                // Inserted with its final value, so that the following COUNT_DELIVERY changes no index.
                 .column("last_seen_at", OffsetDateTime.class, each -> SqlValues.timestamp(each.lastSeenAt(now)))
                 // Why it was rejected
                 .column("state", String.class, each -> each.details().state().text())
@@ -174,7 +183,7 @@ public class RejectionStore {
         return storable(JsonMapper.shared().writeValueAsString(value));
     }
 
-    /** An invalid event may contain characters that PostgreSQL cannot store as text: NUL and lone surrogates. */
+    /** Replaces NUL and lone surrogates, which an invalid event may contain and PostgreSQL cannot store as text. */
     private static @Nullable String storable(@Nullable String text) {
         return text == null
                 ? null

@@ -34,7 +34,10 @@ public class UnhandledTypePolicy implements SmartInitializingSingleton {
     private final Database database;
     private final DatabaseClock clock;
 
-    /** A copy of the table, so that deliveries need no query. While it is outdated, events still open an incident. */
+    /**
+     * When each type's incident was last dismissed. The table is cached so that deliveries need no query. Until the
+     * cache has a new dismissal, events of that type still open an incident.
+     */
     private volatile Map<ProviderType, Instant> dismissedAt = Map.of();
 
     private record ProviderType(@Nullable String producer, String type) {}
@@ -60,7 +63,10 @@ public class UnhandledTypePolicy implements SmartInitializingSingleton {
         return hadNoSubscriber(cause) && !isSubscribedSinceDismissal(cause);
     }
 
-    /** Notes that a person has dismissed an incident. If its type has lost its subscribers, it is unhandled now. */
+    /**
+     * Records that a person has dismissed an incident. If the incident is about a provider's type that has lost its
+     * subscribers, later events of that type are unhandled.
+     */
     public void noteDismissal(RejectionCause cause) {
         if (hadNoSubscriber(cause) && !contains(cause)) {
             @Nullable Object[] row = {cause.producer(), typeOf(cause), SqlValues.timestamp(clock.instant())};

@@ -36,7 +36,7 @@ public class ContractRegistry {
     }
 
     /**
-     * The snapshot that is known to be active. Use it for verdicts that are recorded.
+     * The active contracts, guaranteed to be up to date. Use this method for verdicts that are recorded.
      *
      * @throws DatabaseUnavailableException if this instance cannot reach the database, so that its snapshot may be
      *     outdated
@@ -75,12 +75,12 @@ public class ContractRegistry {
     }
 
     /**
-     * The other consumers that stopped getting some of a consumer's events at about the time when this consumer began
-     * to get them. It may be one of them under a new id. This never queries the database.
+     * Finds the consumers that this consumer may have replaced under a new id: those that stopped getting some of its
+     * events at about the time when it began to get them. This never queries the database.
      */
     public List<String> findPredecessors(String consumer, Instant now) {
         ActiveRevisions known = shared.cached();
-        // During a rollout, the old consumer is still active, so the new release goes by its own declarations.
+        // During a rollout, the old consumer is still active, so the new release uses its own declarations.
         Contracts present = own.declarations().containsKey(consumer) ? own.current() : known.snapshot;
         ConsumerContract contract = present.find(consumer).orElse(null);
         if (contract == null) {
@@ -122,7 +122,7 @@ public class ContractRegistry {
                 .findFirst();
     }
 
-    /** Whether this instance has the consumer as a listener, while another instance's declaration is active. */
+    /** Whether this instance declares the consumer as a listener, but a different declaration is active. */
     public boolean hasOtherListener(String consumer) {
         Declaration declared = own.declarations().get(consumer);
         return declared != null

@@ -14,7 +14,7 @@ import java.util.List;
  * @param text the contract in YAML, with its author's comments
  * @param origin where it is declared, such as the path of a file
  * @param isListener whether methods declare it. The origin then {@linkplain #methodsIn lists them}
- * @param hash of the contract and its schemas, but not of a file's comments. Instances compare contracts by it
+ * @param hash a hash of the contract and its schemas, without a file's comments. Instances compare contracts by it
  */
 public record Declaration(ConsumerContract contract, String text, String origin, boolean isListener, String hash) {
 

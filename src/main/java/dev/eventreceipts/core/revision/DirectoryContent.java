@@ -88,7 +88,7 @@ record DirectoryContent(Path directory, Map<Path, Optional<String>> texts) {
     }
 
     /**
-     * The contract's target is not checked: during a rollout, it may be deployed later.
+     * Parses a contract and checks its producers. Its target is not checked, because a rollout may deploy that later.
      *
      * @throws InvalidContractException if the contract is invalid, or names an unknown schema or producer
      */
@@ -107,7 +107,10 @@ record DirectoryContent(Path directory, Map<Path, Optional<String>> texts) {
                 .orElseThrow(() -> new InvalidContractException(file.toString(), "must be readable text in UTF-8"));
     }
 
-    /** Finds only files in this directory, so that a contract that is submitted for a check cannot read other files. */
+    /**
+     * Returns the text of a schema. It finds only files in this directory, so that a contract that is submitted for a
+     * check cannot read other files.
+     */
     String schema(String location) {
         return texts.getOrDefault(directory.resolve(location).normalize(), Optional.empty())
                 .orElseThrow(() ->

@@ -32,8 +32,8 @@ class FileContractSource implements ContractSource {
     private final Path directory;
 
     /**
-     * What is declared until the first file appears: the sample contract in the program, and nothing in an application
-     * or with {@code forward-to}. Null if files are required.
+     * The declarations that apply until the first file appears: the sample contract in the standalone program, and none
+     * in an application or with {@code forward-to}. Null if files are required.
      */
     private volatile @Nullable List<Declaration> withoutFiles;
 

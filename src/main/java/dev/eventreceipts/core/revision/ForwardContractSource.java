@@ -80,8 +80,9 @@ public class ForwardContractSource implements ContractSource {
     }
 
     /**
-     * Whether whole batches could change what a consumer gets from this producer. A provider's types are not known in
-     * advance, so any type counts, except the receiver's own.
+     * Whether a consumer would miss events if the producer's batches were kept whole, instead of being split into
+     * single events. A provider's types are not known in advance, so a subscription to any type counts, except the
+     * batch type and the receiver's own types.
      */
     public static boolean needsSingleEvents(ConsumerContract contract, String producer) {
         if (forwards(contract, producer) && contract.types().contains("*")) {

@@ -129,12 +129,15 @@ public class InstanceTable {
                                 row.getBoolean("wants_change")));
     }
 
-    /** Makes other callers, and all heartbeats, wait until the caller's write transaction ends. */
+    /** Locks all instances' rows, so that other callers and all heartbeats wait until the caller's transaction ends. */
     public void lock() {
         database.shared().jdbc().queryForList("select id from event_receipts_instance order by id for update");
     }
 
-    /** Uses the connection pool for deliveries, so that slow queries cannot delay the heartbeat. */
+    /**
+     * Updates or inserts this instance's row. It uses the connection pool for deliveries, so that slow queries cannot
+     * delay the heartbeat.
+     */
     void sendHeartbeat(Map<String, String> declarations, boolean usesCache, boolean wantsChange) {
         var own = new Metadata(
                 host,

@@ -8,8 +8,8 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.stereotype.Component;
 
 /**
- * Fails startup if the method of an active listener has got another id. Old and new instances would both call it for
- * each event, and the new id has no receipts by which to recognize a retry.
+ * Fails startup if a method of an active listener now has a different listener id. Old and new instances would both
+ * call the method for each event, and the new id has no receipts by which to recognize a retry.
  *
  * <p>Methods are compared by class and name, so a renamed record does not hide a changed id.
  */
@@ -26,7 +26,7 @@ class ListenerIdCheck implements SmartInitializingSingleton {
         this.database = database;
     }
 
-    /** Fails before the application's runners can change anything. */
+    /** Runs the check early, so that startup fails before the application's runners can change anything. */
     @Override
     public void afterSingletonsInstantiated() {
         check();
@@ -50,7 +50,8 @@ class ListenerIdCheck implements SmartInitializingSingleton {
     }
 
     /**
-     * Both maps have the origin of each listener id. Overloaded methods have the same name, and may have several ids.
+     * Fails if a declared method is active under another listener id. Both maps go from a listener id to its origin,
+     * which lists its methods. Overloaded methods have the same name, so one name may have several ids.
      */
     static void compare(Map<String, String> declared, Map<String, String> active) {
         declared.forEach(
@@ -81,7 +82,10 @@ class ListenerIdCheck implements SmartInitializingSingleton {
         }
     }
 
-    /** A renamed method makes no new revision, but later releases must be compared with its present name. */
+    /**
+     * Updates the method names in the stored revisions. Renaming a method adds no revision, but later releases must be
+     * compared with the current name.
+     */
     void storeRenamedMethods(ActiveRevisions known) {
         own.declarations()
                 .forEach((id, declaration) -> known.history(id)

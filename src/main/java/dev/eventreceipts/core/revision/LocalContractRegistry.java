@@ -37,7 +37,7 @@ class LocalContractRegistry implements MeterBinder {
         read();
     }
 
-    /** By the id of their consumer. */
+    /** The declarations of this instance, by consumer id. */
     Map<String, Declaration> declarations() {
         return declarations;
     }

@@ -33,7 +33,7 @@ public record Revision(
      *
      * @param declaration see {@link Declaration#hash}; empty if the consumer ends here
      * @param origin a file, or a class and method
-     * @param host of the instance that has declared it
+     * @param host the host of the instance that has declared it
      */
     public record Source(
             String declaration,

@@ -37,7 +37,10 @@ import org.springframework.transaction.TransactionException;
 @Component
 class RevisionCoordinator implements SmartLifecycle {
 
-    /** How long a delivery waits for this instance to join. GitHub gives up after ten seconds, and never retries. */
+    /**
+     * How long a delivery waits for this instance to join. It is short because GitHub gives up after ten seconds, and
+     * never retries.
+     */
     private static final Duration MAX_WAIT_FOR_JOIN = Duration.ofSeconds(5);
 
     private static final Logger log = LoggerFactory.getLogger(RevisionCoordinator.class);
@@ -89,8 +92,9 @@ class RevisionCoordinator implements SmartLifecycle {
     }
 
     /**
-     * The web server starts before the application is ready. An early delivery may be meant for a declaration that does
-     * not count yet, so it is validated only if all of this instance's declarations are already active.
+     * Returns the active revisions for validating a delivery. The web server starts before the application is ready, so
+     * an early delivery may be meant for a contract that is not active yet. If this instance declares such a contract,
+     * the delivery waits until the instance has joined.
      *
      * @see ContractRegistry#confirmed
      */
@@ -150,7 +154,10 @@ class RevisionCoordinator implements SmartLifecycle {
         return cache;
     }
 
-    /** Callers that wait at the same moment share one query. */
+    /**
+     * Refreshes the cache, unless a refresh has begun after the time {@code asked}. Callers that wait at the same
+     * moment therefore share one query.
+     */
     private void loadSince(long asked) {
         try {
             if (!loading.tryLock(2, TimeUnit.SECONDS)) {
@@ -183,7 +190,8 @@ class RevisionCoordinator implements SmartLifecycle {
     }
 
     /**
-     * Returns when this instance's declarations are active, or a new heartbeat shows that a newer instance is alive.
+     * Joins the running instances. Returns when this instance's declarations are active, or when new heartbeats show
+     * that the instance with a newer declaration is still alive.
      */
     @Override
     public synchronized void start() {
@@ -218,7 +226,7 @@ class RevisionCoordinator implements SmartLifecycle {
                         .isEmpty());
     }
 
-    /** Does not wait for the next poll to confirm changed files, see {@link FileContractSource#refresh}. */
+    /** Applies changed files immediately, by running both scans that {@link FileContractSource#refresh} requires. */
     synchronized void reloadNow() {
         own.reloadIfChanged(); // This scan finds the change, and the next one accepts it.
         reloadIfChanged();
@@ -284,8 +292,9 @@ class RevisionCoordinator implements SmartLifecycle {
     }
 
     /**
-     * After a gap in this instance's heartbeats, the others may have been disconnected too, so they get time to return.
-     * Their last heartbeats may be up to a second older than this instance's.
+     * Detects a long pause in this instance's heartbeats. The other instances may have been disconnected too, so they
+     * get one instance timeout to return before they count as stopped. The threshold is a second below the timeout,
+     * because their last heartbeats may be up to a second older than this instance's.
      */
     private void detectOutage() {
         if (System.nanoTime() - lastHeartbeatAt > timeoutNanos - TimeUnit.SECONDS.toNanos(1)) {
@@ -334,7 +343,10 @@ class RevisionCoordinator implements SmartLifecycle {
         return new DatabaseUnavailableException(false, cause);
     }
 
-    /** Deliveries continue during the web server's graceful shutdown, without a lease. */
+    /**
+     * Releases the lease and deregisters this instance. Deliveries continue during the web server's graceful shutdown,
+     * and check the table of revisions instead.
+     */
     @Override
     public synchronized void stop() {
         isRunning = false;

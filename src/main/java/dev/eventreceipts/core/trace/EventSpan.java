@@ -97,7 +97,7 @@ public final class EventSpan {
         MDC.put("eventSource", printable(event.source()));
         MDC.put("consumer", consumer);
         if (parent != null) {
-            MDC.put("traceId", parent.traceId()); // as a tracer would
+            MDC.put("traceId", parent.traceId()); // A tracer would set the same key.
         }
         try {
             observation.scoped(work);
@@ -131,7 +131,10 @@ public final class EventSpan {
         return parent == null ? new HashMap<>() : parent.toHeaders();
     }
 
-    /** A sender may have made an attribute very long, or have put line breaks into an attribute of an invalid event. */
+    /**
+     * Truncates an attribute and replaces its control characters. A sender may have made it very long, or may have put
+     * line breaks into an attribute of an invalid event.
+     */
     private static String printable(@Nullable String attribute) {
         String text = StringUtils.truncate(Objects.toString(attribute, ""), 200);
         return text.chars().anyMatch(Character::isISOControl) ? text.replaceAll("\\p{Cc}", " ") : text;

@@ -5,8 +5,8 @@ import java.time.Instant;
 
 /**
  * A period in which deliveries of a producer were not stored, because its secret was wrong, because they got an error
- * that it may not retry, or because they could not be redelivered automatically. It is an incident until somebody says
- * that its events have been redelivered.
+ * that the producer might not retry, or because they could not be redelivered automatically. A gap is an open incident
+ * until somebody confirms that its events have been redelivered.
  *
  * @param deliveries how many deliveries were turned away, including retries
  */

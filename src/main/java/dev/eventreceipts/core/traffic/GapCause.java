@@ -1,6 +1,6 @@
 package dev.eventreceipts.core.traffic;
 
-/** Why deliveries were not stored, although their producer may not send them again. */
+/** The reason for a {@link Gap}: why deliveries that the producer might not retry were not stored. */
 public enum GapCause {
     DATABASE_UNAVAILABLE("The database was unavailable or too slow (503)."),
     OVERLOADED("The receiver had no memory for more requests (503)."),

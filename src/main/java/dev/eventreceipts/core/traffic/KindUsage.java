@@ -3,6 +3,6 @@ package dev.eventreceipts.core.traffic;
 /** What this package needs from the receipt table. The ledger owns that table, and supplies the SQL. */
 public interface KindUsage {
 
-    /** A condition that is true if a receipt has the kind whose id is in this column, and false otherwise. */
+    /** Returns an SQL condition: whether any receipt has the {@link ReceiptKind} whose id is in this column. */
     String hasReceiptsSql(String kindIdColumn);
 }

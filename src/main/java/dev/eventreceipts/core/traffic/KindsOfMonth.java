@@ -6,10 +6,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kinds of one month, and the limits on their number. Producers can send any number of different sources, types and
- * field names. Beyond the first limit, new kinds lose their shape, and beyond the second their source. Beyond the
- * third, they count as overflow. Each producer has its own third limit, so that it cannot hide the types and versions
- * of other producers. Not thread-safe.
+ * Holds the {@linkplain ReceiptKind kinds} of one month and limits their number, because producers can send any number
+ * of different sources, types and field names. As the limits are reached, new receipts are counted under less specific
+ * kinds: first without the shape, then without the source, and finally under an
+ * {@linkplain ReceiptKind#isOverflow overflow} kind. The last limit applies per producer, so that one producer cannot
+ * hide the types and versions of the others. Not thread-safe.
  */
 final class KindsOfMonth {
 
@@ -17,8 +18,7 @@ final class KindsOfMonth {
     static final int MAX_SHAPES = 100;
 
     /**
-     * How many kinds a month may have before new ones lose their source. Beyond half of them, new kinds lose their
-     * shape.
+     * How many kinds a month may have before new kinds omit the source. From half this number on, they omit the shape.
      */
     static final int MAX_KINDS = 4_000;
 
@@ -38,7 +38,7 @@ final class KindsOfMonth {
         stored.forEach(this::add);
     }
 
-    /** Returns the kind under which such a receipt is counted: this one, or a coarser one. */
+    /** Returns the kind under which a receipt is counted: the given kind, or a less specific one beyond the limits. */
     RegisteredKind admit(ReceiptKind kind) {
         RegisteredKind registered = known.get(kind);
         return registered != null ? registered : add(withinLimits(kind));

@@ -8,7 +8,7 @@ import java.util.UUID;
 /** The count and a sample of one kind's new receipts, until they are flushed to the traffic table. Not thread-safe. */
 final class PendingCount {
 
-    /** Ids come from SHA-256, so the smallest ones are a random sample. */
+    /** How many receipt ids the sample keeps. Ids come from SHA-256, so the smallest ones are a random sample. */
     private static final int SAMPLE_SIZE = 100;
 
     private final RegisteredKind kind;

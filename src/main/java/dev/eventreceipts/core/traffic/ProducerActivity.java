@@ -25,8 +25,8 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
 /**
- * Tracks each producer's valid and failed requests, for the {@link ProducerDetector}. A delivery only makes a note in
- * memory. Every second, each instance adds its notes to the database, where all instances see them.
+ * Tracks each producer's valid and failed requests, for the {@link ProducerDetector}. A delivery updates only counters
+ * in memory. Every second, each instance adds its counters to the database, where all instances see them.
  */
 @Component
 public class ProducerActivity implements AutoCloseable {
@@ -35,12 +35,15 @@ public class ProducerActivity implements AutoCloseable {
     private static final Duration LEASE = Duration.ofSeconds(30);
 
     /**
-     * Stands for all producers of CloudEvents if there are several, because wrong credentials do not say whose they
-     * are.
+     * The name under which wrong credentials are counted if several producers of CloudEvents have credentials, because
+     * such a request does not reveal its producer.
      */
     static final String ANY_CLOUD_EVENTS_PRODUCER = "a producer of CloudEvents";
 
-    /** Before the name of a topic, it stands for that topic's sender. No producer's name contains a space. */
+    /**
+     * The prefix that turns a Kafka topic's name into a name in the producer table. It cannot collide with a real
+     * producer, because no producer's name contains a space.
+     */
     public static final String TOPIC_PREFIX = "the topic ";
 
     private final ProducerRegistry producers;
@@ -50,7 +53,7 @@ public class ProducerActivity implements AutoCloseable {
     private final String cloudEventsSender;
     private final Map<String, Duration> expected = new HashMap<>();
 
-    // What is not written yet, by producer.
+    // The activity that is not written to the database yet, by producer.
     private final Map<String, Instant> events = new ConcurrentHashMap<>();
     private final Map<String, Requests> unauthorized = new ConcurrentHashMap<>();
     private final Map<String, Dropped> dropped = new ConcurrentHashMap<>();
@@ -94,7 +97,9 @@ public class ProducerActivity implements AutoCloseable {
         traffic.add(Measure.UNAUTHORIZED, producer, 1);
     }
 
-    /** Notes a delivery that was not stored, and whose request has lasted from one time until another. */
+    /**
+     * Notes a delivery that was not stored. {@code from} and {@code until} are the start and the end of its request.
+     */
     public void noteMissing(String producer, GapCause cause, Instant from, Instant until) {
         dropped.merge(producer, new Dropped(new Requests(1, from, until), Set.of(cause)), Dropped::plus);
     }
@@ -118,7 +123,7 @@ public class ProducerActivity implements AutoCloseable {
                 .collect(Collectors.toMap(ProducerState::name, ProducerState::lastEventAt));
     }
 
-    /** The periods whose events the producer must redeliver, at most one of each kind. */
+    /** The periods whose events the producer must redeliver, at most one for each kind of incident. */
     public List<Gap> findGaps(String producer) {
         return select("where name = ?", producer).stream()
                 .flatMap(state -> state.gaps().stream())
@@ -169,7 +174,7 @@ public class ProducerActivity implements AutoCloseable {
         run();
     }
 
-    /** If the database is unavailable, what was noted is put back for the next run. */
+    /** Adds a producer's noted activity to its row. If that fails, the activity is kept for the next run. */
     private void write(String producer) {
         Instant event = events.get(producer);
         Requests failures = Objects.requireNonNullElse(unauthorized.remove(producer), Requests.NONE);
@@ -192,7 +197,7 @@ public class ProducerActivity implements AutoCloseable {
         }
     }
 
-    /** Adds the producer's row if it has none. */
+    /** Locks and returns the producer's row, and inserts it first if it is missing. */
     private ProducerState lock(String producer) {
         List<ProducerState> found = select("where name = ? for update", producer);
         if (!found.isEmpty()) {

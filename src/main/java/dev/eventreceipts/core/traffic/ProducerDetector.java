@@ -26,7 +26,10 @@ import org.springframework.stereotype.Component;
 @Component
 class ProducerDetector implements IncidentDetector {
 
-    /** A producer dates an event before it sends it, and by its own clock. */
+    /**
+     * How much earlier the suggested period for redelivery begins, because a producer timestamps an event before it
+     * sends it, and by its own clock.
+     */
     private static final Duration MARGIN = Duration.ofMinutes(1);
 
     private final ProducerActivity activity;
@@ -95,7 +98,10 @@ class ProducerDetector implements IncidentDetector {
                 wrong.first());
     }
 
-    /** Nobody knows when the records that Kafka has removed were sent, so their incident names no period. */
+    /**
+     * Describes deliveries that were not stored. If Kafka has removed records, the text names no period, because nobody
+     * knows when they were sent.
+     */
     private static Finding describeGap(String producer, Dropped gap) {
         Requests requests = gap.requests();
         String causes =

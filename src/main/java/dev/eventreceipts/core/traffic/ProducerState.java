@@ -34,15 +34,18 @@ record ProducerState(
     private static final int FAILURES_UNTIL_WRONG = 3;
     private static final Duration TIME_UNTIL_WRONG = Duration.ofMinutes(1);
 
-    /** After this time without a failure, a valid request shows that no rolling restart is changing the secret. */
+    /**
+     * How long no request must have failed before a valid request clears an unconfirmed {@link Mismatch}. Earlier, a
+     * rolling restart may still be changing the secret.
+     */
     private static final Duration TIME_UNTIL_RIGHT = Duration.ofHours(1);
 
     /**
      * A series of requests with wrong credentials. A valid request does not end it, because instances have different
      * secrets during a rolling restart.
      *
-     * @param after the last event before the series. An instance that is killed loses its latest notes, so there may
-     *     have been failures between this time and the first known one
+     * @param after the time of the last event before the series. A killed instance loses the failures that it has not
+     *     written yet, so there may have been failures between this time and the first known one
      * @param isConfirmed whether the secret has been wrong during the series, which then lasts until it is closed
      */
     record Mismatch(Requests requests, Instant after, boolean isConfirmed) {
@@ -120,7 +123,10 @@ record ProducerState(
         return lastEventAt.isAfter(Instant.EPOCH) ? lastEventAt : createdAt;
     }
 
-    /** A scanner's requests come in a burst or between valid ones. A producer with another secret keeps failing. */
+    /**
+     * Whether at least three requests have failed authentication since the last event, spread over a minute or more.
+     * That excludes scanners, whose requests come in a burst or between valid ones.
+     */
     boolean isSecretWrong() {
         return failures.count >= FAILURES_UNTIL_WRONG
                 && !failures.first.plus(TIME_UNTIL_WRONG).isAfter(failures.last);
@@ -131,7 +137,10 @@ record ProducerState(
         return mismatch.isConfirmed || isSecretWrong();
     }
 
-    /** Instances write up to a second late. Failures before the last event do not show that the secret is wrong now. */
+    /**
+     * Adds requests with wrong credentials. Instances write up to a second late, so these may precede the last event.
+     * They then count only in the {@link Mismatch}, because they do not show that the secret is wrong now.
+     */
     ProducerState withFailures(Requests more) {
         Instant after = mismatch.requests.count == 0 ? silentSince() : mismatch.after;
         return with(

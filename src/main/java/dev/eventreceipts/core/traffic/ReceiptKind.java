@@ -39,7 +39,7 @@ public record ReceiptKind(
     /** Stands for the sources that are too many or too long to count separately. No valid source has a space. */
     public static final String OTHER_SOURCES = "(other sources)";
 
-    /** Limits source, type and version together, because a month's kinds are in memory. */
+    /** The most bytes that source, type and version may have together, because a month's kinds are kept in memory. */
     private static final int MAX_NAME_BYTES = 1_000;
 
     static final String COLUMNS =
@@ -68,7 +68,7 @@ public record ReceiptKind(
                 period, OTHER_SOURCES, type, schemaVersion, versionName, producer, consumer, filtered, 0);
     }
 
-    /** The kind that counts all other events of its consumer and month. */
+    /** The kind that counts the events of this consumer and month that have no kind of their own. */
     ReceiptKind toOverflow() {
         return new ReceiptKind(period, "", "", 0, null, null, consumer, filtered, 0);
     }
@@ -94,7 +94,7 @@ public record ReceiptKind(
         return source.isEmpty();
     }
 
-    /** What the receipts of all consumers for the same events have in common. */
+    /** This kind without its consumer-specific values, so that it is equal for all consumers of the same events. */
     public ReceiptKind withoutConsumer() {
         return new ReceiptKind(
                 period, source, type, versionName == null ? schemaVersion : 0, versionName, producer, "", false, shape);
@@ -117,7 +117,7 @@ public record ReceiptKind(
         return source.substring(0, source.lastIndexOf('/') + 1) + "*";
     }
 
-    /** Whether all its events have the source that it names. */
+    /** Whether {@link #source} is the actual source of all events of this kind, and not a placeholder. */
     boolean hasOneSource() {
         return !isOverflow() && !source.equals(OTHER_SOURCES) && !source.endsWith("/*");
     }

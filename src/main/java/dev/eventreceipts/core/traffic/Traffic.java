@@ -21,8 +21,8 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
 /**
- * Answers queries about what producers have sent. The counts of other instances are a few seconds old, but no kind is
- * ever missing.
+ * Answers queries about what producers have sent. The counts of other instances are a few seconds old, but the
+ * {@link ReceiptKind} of every receipt is always present.
  */
 @Component
 public class Traffic {
@@ -67,8 +67,8 @@ public class Traffic {
     }
 
     /**
-     * About how many events these rows stand for. Each consumer counts the same events in rows of its own, so only the
-     * highest count is used.
+     * Estimates how many distinct events these rows count. Each consumer counts the same events in rows of its own, so
+     * only the highest count among the consumers is used.
      */
     public static long countEvents(List<Row> rows) {
         Map<ReceiptKind, Map<String, Long>> counts = new HashMap<>();

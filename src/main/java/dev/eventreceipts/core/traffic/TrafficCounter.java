@@ -39,13 +39,14 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Counts in memory, and flushes the counts to the tables every few seconds. If the process is killed, the counts of
- * those seconds are lost. No kind is lost, because a kind's row is written before its first receipt.
+ * Counts traffic in memory, and flushes the counts to the tables every few seconds. If the process is killed, the
+ * counts of those seconds are lost. No {@link ReceiptKind} is lost, because its row is written before its first
+ * receipt.
  */
 @Component
 public class TrafficCounter implements AutoCloseable {
 
-    /** Another instance may hang while it has locked the rows, and readers wait for a flush. */
+    /** Limits a flush's waits, because readers wait for the flush, and a hanging instance may have locked the rows. */
     private static final int FLUSH_TIMEOUT_SECONDS = 2;
 
     private static final String INSERT_KIND = """
@@ -61,7 +62,7 @@ public class TrafficCounter implements AutoCloseable {
     private final DatabaseClock clock;
     private final Lock flushing = new ReentrantLock();
 
-    /** What is not flushed yet. Request threads add to it, so it does not depend on this object's monitor. */
+    /** The totals per minute that are not flushed yet. Request threads add to them without this object's monitor. */
     private final Map<Minute, Long> minutes = new ConcurrentHashMap<>();
 
     // This object's monitor guards the fields below.
@@ -72,7 +73,7 @@ public class TrafficCounter implements AutoCloseable {
     /** The ids of the kinds whose rows are known to be committed. */
     private final Set<Long> committedKinds = new HashSet<>();
 
-    /** What is not flushed yet, by the id of its row. All instances lock the rows in this order. */
+    /** The receipt counts that are not flushed yet, by the id of their kind. All instances lock rows in this order. */
     private final NavigableMap<Long, PendingCount> pendingCounts = new TreeMap<>();
 
     /** The key of a row in the table of minutes. */
@@ -93,12 +94,12 @@ public class TrafficCounter implements AutoCloseable {
     }
 
     /**
-     * Makes sure that the table has a row for each receipt that is about to be written. This needs the database only
-     * for a kind that is new to this instance.
+     * Makes sure that the traffic table has a row for the kind of each receipt that is about to be written. This needs
+     * the database only for a kind that is new to this instance.
      *
      * @param writer the writer that will insert the receipts
      * @param kinds by the id of the receipt
-     * @return for each receipt, the kind that it counts as; beyond the limits, that is a coarser one
+     * @return for each receipt, the kind under which it is counted; a less specific one beyond the month's limits
      */
     public Map<UUID, RegisteredKind> register(SqlWriter writer, Map<UUID, ReceiptKind> kinds, Instant now) {
         Map<UUID, RegisteredKind> registered = new HashMap<>();
@@ -115,9 +116,9 @@ public class TrafficCounter implements AutoCloseable {
     }
 
     /**
-     * Counts what has been committed.
+     * Counts committed receipts, in memory.
      *
-     * @param receipts the new ones, as {@link #register} has returned them
+     * @param receipts the kind of each new receipt by its id, as {@link #register} has returned it
      */
     public synchronized void count(Map<UUID, RegisteredKind> receipts, Instant now) {
         receipts.forEach((receipt, kind) -> {
@@ -129,7 +130,7 @@ public class TrafficCounter implements AutoCloseable {
     }
 
     /**
-     * Adds to the current minute, in memory.
+     * Adds an amount to a measure's total for the current minute, in memory.
      *
      * @param name a configured producer or consumer, and never text from a request, because each name adds rows
      */
@@ -227,7 +228,10 @@ public class TrafficCounter implements AutoCloseable {
         takenMinutes.forEach((minute, amount) -> minutes.merge(minute, amount, Long::sum));
     }
 
-    /** Looks for the rows first, because an insert would wait for an instance that is flushing its counts to them. */
+    /**
+     * Inserts the rows of kinds that have none. It selects first, because inserting an existing row would wait for an
+     * instance that is flushing its counts to that row.
+     */
     private void insertMissingKinds(JdbcTemplate connection, Collection<PendingCount> wanted) {
         if (wanted.isEmpty()) {
             return;

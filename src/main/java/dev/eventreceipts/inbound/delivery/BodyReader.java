@@ -38,7 +38,7 @@ final class BodyReader {
     /** Heap bytes per body byte while a body of many short JSON tokens is processed (measured). */
     private static final int JSON_FACTOR = 20;
 
-    /** The same for Avro, where a single byte can stand for a whole record with its field names. */
+    /** Heap bytes per body byte for Avro, where a single byte can stand for a whole record with its field names. */
     private static final int AVRO_FACTOR = 250;
 
     /** Heap bytes per body byte for the copies of a webhook. */
@@ -53,13 +53,13 @@ final class BodyReader {
     /** Each event of a list counts as at least this many bytes against the size limit. */
     private static final int MIN_EVENT_BYTES = 64;
 
-    /** More than any provider sends at once. */
+    /** The most events that one request may contain. No provider sends that many at once. */
     private static final int MAX_EVENTS = 20_000;
 
     private static final int KILOBYTE = 1024;
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** For the whole body. The web server limits only the pause between two reads. */
+    /** The time limit for reading the whole body. The web server limits only the pause between two reads. */
     private static final Duration DEADLINE = Duration.ofSeconds(30);
 
     private static final Logger log = LoggerFactory.getLogger(BodyReader.class);
@@ -111,8 +111,8 @@ final class BodyReader {
     }
 
     /**
-     * Counts the characters that can begin a node in JSON or a form. It does not parse, because the sender is not yet
-     * authenticated.
+     * Estimates the heap bytes that a webhook needs, by counting the characters that can begin a node in JSON or a
+     * form. The body is not parsed, because the sender is not yet authenticated.
      */
     private static long estimateMemory(byte[] webhook) {
         long bytes = (long) WEBHOOK_FACTOR * webhook.length;
@@ -137,7 +137,10 @@ final class BodyReader {
         }
     }
 
-    /** Memory is used only as the bytes arrive, because a client can announce a length and send nothing. */
+    /**
+     * Reads the body in chunks. Memory is allocated only as the bytes arrive, because a client can announce a length
+     * and send nothing.
+     */
     private byte[] receive(HttpServletRequest request, long limit, Upload upload) {
         long length = request.getContentLengthLong(); // -1 if unknown
         checkSize(length, limit);
@@ -168,7 +171,10 @@ final class BodyReader {
         }
     }
 
-    /** Unlike {@code readNBytes}, it checks the deadline between two reads, each of which may return a single byte. */
+    /**
+     * Reads the next chunk. Unlike {@code readNBytes}, this method checks the deadline between two reads, each of which
+     * may return a single byte.
+     */
     private byte[] readChunk(ServletInputStream stream, long remaining, Instant deadline) throws IOException {
         byte[] chunk = new byte[(int) Math.min(remaining, CHUNK_SIZE)];
         for (int size = 0; size < chunk.length; ) {
@@ -215,7 +221,8 @@ final class BodyReader {
     }
 
     /**
-     * A list of tiny items needs far more memory than its bytes, because each becomes a delivery.
+     * Limits the number of events in one request. Each event becomes a delivery, so a list of tiny events needs far
+     * more memory than its size suggests.
      *
      * @throws ProblemException with 413 if the request has more events than the size limit allows for
      */
@@ -303,7 +310,10 @@ final class BodyReader {
             this.free = new Semaphore(total);
         }
 
-        /** Returns what must be released. A huge body reserves two thirds, so that only one is admitted at a time. */
+        /**
+         * Reserves memory, and returns the kilobytes to pass to {@link #release}. A reservation is capped at two thirds
+         * of the budget, so that huge bodies are admitted, but only one at a time.
+         */
         int reserve(long bytes) {
             int wanted = (int) Math.min(bytes / KILOBYTE, 2L * total / 3);
             try {

@@ -6,10 +6,14 @@ import java.util.function.Function;
 import org.springframework.dao.DataAccessException;
 import org.springframework.transaction.TransactionException;
 
-/** How a delivery waits for the steps that need the database. */
+/** The timeout and retry policy for those steps of a delivery that need the database. */
 interface DatabaseWait {
 
-    /** @param step gets the time that it may take */
+    /**
+     * Runs a step, and returns its result.
+     *
+     * @param step receives its timeout as the argument
+     */
     <T> T run(Function<Duration, T> step);
 
     /** Attempts each step once, and leaves retries to the sender. */
@@ -29,7 +33,7 @@ interface DatabaseWait {
 
         private static final Duration PAUSE = Duration.ofMillis(200);
 
-        /** A step gets this time even if the previous step has succeeded only at the deadline. */
+        /** The minimum timeout of a step, which applies even if earlier steps have used up the time. */
         private static final Duration MIN_TIMEOUT = Duration.ofMillis(500);
 
         private final long deadline;
@@ -56,7 +60,10 @@ interface DatabaseWait {
             return deadline - System.nanoTime();
         }
 
-        /** A retry would make an overload worse, and would only repeat a failure that is not the database's. */
+        /**
+         * Whether the database itself has failed. An overload is not retried, because that would make it worse, and any
+         * other failure would only happen again.
+         */
         private static boolean isWorthRetrying(DatabaseUnavailableException failure) {
             Throwable cause = failure.getCause();
             return !failure.isOverloaded()

@@ -33,7 +33,10 @@ class DeliveryConfiguration {
         return new CloudEventReader(isSample ? rulesOfSample(rules, Binder.get(environment)) : rules, webhooks);
     }
 
-    /** The sample has stricter defaults, so that it can show each kind of rejection. Settings still override them. */
+    /**
+     * Returns the rules for the sample contracts. Their defaults are stricter, so that the sample can demonstrate each
+     * kind of rejection. Settings still override these defaults.
+     */
     private static EventRules rulesOfSample(EventRules rules, Binder settings) {
         String name =
                 settings.bind("event-receipts.boundary.name", String.class).orElseGet(() -> "orders");

@@ -129,8 +129,9 @@ class DeliveryController {
     }
 
     /**
-     * Answers 405, because Dapr drops an event after a 404. It is a route, because a {@code @PostMapping} would hide
-     * the redirect from {@code GET /} to the console.
+     * Answers {@code POST /} with 405 and the correct URLs. The status is not 404, because Dapr drops an event after a
+     * 404. This is a router function, because a {@code @PostMapping} would hide the redirect from {@code GET /} to the
+     * console.
      */
     @Bean
     static RouterFunction<ServerResponse> explainPostToRoot() {
@@ -145,7 +146,10 @@ class DeliveryController {
                 });
     }
 
-    /** {@code WebHook-Request-Callback} is neither called nor logged, because anybody can send this request. */
+    /**
+     * Answers the validation handshake of CloudEvents webhooks. The URL in {@code WebHook-Request-Callback} is neither
+     * called nor logged, because anybody can send this request.
+     */
     @Operation(summary = "Tells a sender whether it may deliver")
     @RequestMapping(path = "/events", method = RequestMethod.OPTIONS)
     ResponseEntity<Void> validate(

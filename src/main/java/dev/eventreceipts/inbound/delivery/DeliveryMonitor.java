@@ -62,12 +62,12 @@ class DeliveryMonitor {
         this.observations = host.observations();
     }
 
-    /** The time that a caller remembers as the arrival of a request. */
+    /** Returns the current time, which callers use as the arrival time of a request. */
     Instant now() {
         return clock.instant();
     }
 
-    /** Notes that the producer is not silent, whatever becomes of its delivery. */
+    /** Records that the producer has sent something, so that it does not count as silent even if the delivery fails. */
     void noteReceived(Delivery delivery) {
         activity.noteEvent(delivery.producer());
     }

@@ -25,12 +25,15 @@ public record DeliveryProperties(@Nullable DataSize maxEventSize) {
                 .toBytes();
     }
 
-    /** SendGrid fills its batches up to 768 KB, and Meta up to 3 MB. */
+    /** The size limit for webhooks. SendGrid fills its batches up to 768 KB, and Meta up to 3 MB. */
     long maxBytesOfWebhooks() {
         return Objects.requireNonNullElse(maxEventSize, DataSize.ofMegabytes(5)).toBytes();
     }
 
-    /** Parsing a hostile body costs about forty times as much processor time as hashing it (measured). */
+    /**
+     * The size limit for webhooks that must be parsed before their signature can be verified. It is lower, because
+     * parsing a hostile body costs about forty times as much processor time as hashing it (measured).
+     */
     long maxBytesParsedUnverified() {
         return Math.max(maxBytesOfWebhooks() / 40, DataSize.ofKilobytes(64).toBytes());
     }

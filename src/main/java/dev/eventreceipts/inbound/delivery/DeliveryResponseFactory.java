@@ -22,8 +22,8 @@ import org.springframework.http.ProblemDetail;
 import org.springframework.http.ResponseEntity;
 
 /**
- * The responses to deliveries and replays. The content type is set explicitly, so that no {@code Accept} header changes
- * it.
+ * Creates the responses to deliveries and replays. The content type is set explicitly, so that no {@code Accept} header
+ * changes it.
  */
 public final class DeliveryResponseFactory {
 
@@ -73,8 +73,8 @@ public final class DeliveryResponseFactory {
     }
 
     /**
-     * The status is always 200. Several events are listed as items, as in a batch, and {@code state} is the worst of
-     * their states.
+     * Creates the response to a webhook, whose status is always 200. Several events are listed as items, as in a batch,
+     * and {@code state} is the worst of their states.
      */
     static ResponseEntity<Object> respondToWebhook(List<RecordingResult> outcomes) {
         if (outcomes.size() == 1) {
@@ -124,7 +124,10 @@ public final class DeliveryResponseFactory {
         return new Response(200, null, body);
     }
 
-    /** 200 if every event is recorded, 207 if some are rejected, or their common status if all are. */
+    /**
+     * Creates the response to a batch. The status is 200 if every event is recorded, the events' common status if all
+     * are rejected with the same one, and 207 otherwise.
+     */
     private static Response batch(List<RecordingResult> outcomes) {
         List<Object> items = batchItems(outcomes);
         Set<Integer> statuses = items.stream()

@@ -29,7 +29,7 @@ import org.springframework.stereotype.Component;
 @Component
 class OversizedWebhookRecorder {
 
-    /** The limit of webhooks per provider and minute. Further webhooks are only counted in the metric. */
+    /** The most oversized webhooks that are recorded per provider and minute. The rest only count in the metric. */
     private static final int MAX_PER_MINUTE = 200;
 
     private static final Logger log = LoggerFactory.getLogger(OversizedWebhookRecorder.class);

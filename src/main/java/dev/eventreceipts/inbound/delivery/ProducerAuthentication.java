@@ -161,9 +161,9 @@ public class ProducerAuthentication {
     }
 
     /**
-     * The standalone program accepts deliveries from a tunnel on this machine, so that developers can try webhooks. It
-     * still rejects other machines, and browsers (which send {@code Origin}) behind a tunnel. An application may be
-     * public, so it accepts no tunnel.
+     * Rejects requests from other machines. The standalone program accepts deliveries through a tunnel on this machine,
+     * so that developers can try webhooks, unless they come from a browser (which sends {@code Origin}). An application
+     * that embeds the library may be public, so it accepts no tunnel.
      */
     private void requireLocalSender(HttpServletRequest request) {
         boolean allowsTunnel = host.isStandalone()
@@ -213,7 +213,8 @@ public class ProducerAuthentication {
     }
 
     /**
-     * Finds the secrets with which a provider signs the webhooks of a tenant or, for null, its own.
+     * Finds the secrets with which a provider signs a tenant's webhooks. If the tenant is null, returns the secrets
+     * that are configured for the provider itself.
      *
      * @throws ProblemException with 503 if the application's {@code TenantSecrets} bean fails
      */
@@ -295,7 +296,10 @@ public class ProducerAuthentication {
         return null;
     }
 
-    /** A valid token at the wrong URL needs other advice than a wrong token. Its sender already knows the producer. */
+    /**
+     * Throws a 401 that names the correct URL if the token belongs to a producer of another endpoint. Naming that
+     * producer reveals nothing, because the sender has its token.
+     */
     private void rejectTokenOfOtherEndpoint(HttpServletRequest request, List<? extends Producer> candidates) {
         List<Producer> others = producers.all().stream()
                 .filter(each -> !candidates.contains(each))
@@ -328,7 +332,7 @@ public class ProducerAuthentication {
         return identityTokens != null && identityTokens.accepts(token);
     }
 
-    /** A token is in the query (CloudEvents webhooks 1.0.2 section 3) or in the {@code Authorization} header. */
+    /** Reads the tokens from the query (CloudEvents webhooks 1.0.2 section 3) and the {@code Authorization} header. */
     private static List<String> readTokens(HttpServletRequest request) {
         List<String> tokens = new ArrayList<>(2);
         Matcher parameter = TOKEN_IN_QUERY.matcher(Objects.toString(request.getQueryString(), ""));

@@ -21,7 +21,7 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 @Component
 class ResponseTimer implements HandlerInterceptor, WebMvcConfigurer {
 
-    /** Slack and Zoom wait three seconds for the response, and GitHub waits ten. */
+    /** The histogram's buckets. Slack and Zoom wait three seconds for the response, and GitHub waits ten. */
     private static final Duration[] BUCKETS = LongStream.of(10, 25, 100, 250, 1_000, 3_000, 10_000)
             .mapToObj(Duration::ofMillis)
             .toArray(Duration[]::new);

@@ -16,7 +16,10 @@ final class UploadBuffer {
 
     private final long capacity;
 
-    /** The oldest comes first. This set is also the lock for all fields, including those of each upload. */
+    /**
+     * The uploads that are still arriving, oldest first. This set is also the lock for all fields, including those of
+     * each upload.
+     */
     private final Set<Upload> incomplete = new LinkedHashSet<>();
 
     private long used;

@@ -23,7 +23,7 @@ import org.springframework.util.StringUtils;
 @Component
 public class ValidationService {
 
-    /** No valid event is smaller in JSON. */
+    /** A lower bound for the size of a valid event in JSON. */
     private static final int MIN_EVENT_BYTES = 50;
 
     private final CloudEventReader reader;
@@ -42,8 +42,8 @@ public class ValidationService {
     }
 
     /**
-     * Validates the stored input of a rejection in the same way. If the producer has been removed since, a valid event
-     * keeps its source, because that was checked on arrival.
+     * Validates the stored input of a rejection like a new delivery. If the event was valid and its producer has been
+     * removed since, the source is not checked again, because it was checked on arrival.
      */
     public ReadResult validate(Rejection rejection) {
         boolean keepsSource =
@@ -52,8 +52,9 @@ public class ValidationService {
     }
 
     /**
-     * Splits an invalid batch that will be acknowledged. Its producer will not send it again, so one invalid event must
-     * not hold back the valid ones. A list of tiny objects stays whole, because each would become a rejection.
+     * Splits an invalid batch into single events if its producer has {@code acknowledge-rejected}. That producer will
+     * not send the batch again, so one invalid event must not hold back the valid ones. A list of objects that are too
+     * small to be events is not split, because each would become a rejection.
      *
      * @return empty if the delivery is to be processed as a whole
      */

@@ -147,7 +147,7 @@ class WebhookController {
                 body.admit();
                 return process(endpoint, request, webhook);
             } catch (ProblemException e) {
-                // Only now is the webhook known to be authentic, so that its loss may open an incident.
+                // The loss of a webhook may open an incident only here, after the webhook has been authenticated.
                 int status = e.getBody().getStatus();
                 if (status == ProblemType.OVERLOADED.status()) {
                     webhooks.noteNotStored(endpoint.provider(), GapCause.OVERLOADED, arrivedAt);

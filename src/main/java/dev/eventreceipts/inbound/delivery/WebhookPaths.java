@@ -61,7 +61,10 @@ public class WebhookPaths {
         return null;
     }
 
-    /** Other paths below the provider's remain the application's, as {@code /api/stripe/checkout} often is. */
+    /**
+     * Whether the path is the provider's own path, or that of one of its tenants. Other paths below it, such as
+     * {@code /api/stripe/checkout}, still belong to the application.
+     */
     private static boolean owns(Provider provider, String path) {
         String own = ownPath(provider);
         return path.startsWith(own)

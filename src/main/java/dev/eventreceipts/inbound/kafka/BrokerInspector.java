@@ -21,8 +21,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the brokers about topics and groups, with the consumers' credentials. A consumer cannot tell, because it waits
- * silently for a missing topic or an absent broker.
+ * Asks the brokers about topics and groups, with the consumers' credentials. A Kafka consumer cannot report a missing
+ * topic or an unreachable broker, because it silently waits for them.
  */
 final class BrokerInspector {
 
@@ -35,7 +35,7 @@ final class BrokerInspector {
         this.settings = settings;
     }
 
-    /** Sends one request for all topics, and returns a function from a topic's name to its coming description. */
+    /** Requests the descriptions of all topics at once, and returns a function from a topic's name to its future. */
     Function<String, CompletableFuture<TopicDescription>> describe(List<String> topics) {
         try {
             var results = connect()
@@ -64,7 +64,7 @@ final class BrokerInspector {
                 .join();
     }
 
-    /** The client is created on demand, because that fails while no broker's name resolves. */
+    /** Returns the admin client. It is created on demand, because creation fails while no broker's name resolves. */
     private synchronized Admin connect() {
         if (admin == null) {
             admin = Admin.create(settings);

@@ -21,7 +21,10 @@ import org.springframework.util.StringUtils;
 /** Derives the settings of the receiver's Kafka consumers from the application's {@code spring.kafka}. */
 final class ConsumerSettings {
 
-    /** The consumer holds one fetch while it requests the next. Kafka's default of 50 MB exhausts a small heap. */
+    /**
+     * The default size limit of a fetch. The consumer holds one fetch while it requests the next, so Kafka's default of
+     * 50 MB would exhaust a small heap.
+     */
     private static final int MAX_BYTES_PER_FETCH = 4 << 20;
 
     /** The name that the standalone program has unless its operator sets another. */
@@ -86,7 +89,7 @@ final class ConsumerSettings {
     ConsumerFactory<byte[], byte[]> createConsumerFactory(Topic topic, String group) {
         Map<String, Object> settings = new HashMap<>(common);
         settings.put("group.id", group);
-        settings.put("auto.offset.reset", "none"); // Offsets resets them instead, and reports what is skipped.
+        settings.put("auto.offset.reset", "none"); // OffsetManager resets offsets, and reports skipped records.
         if (topic.shard() != null) {
             if (letsBrokersAssignPartitions()) {
                 throw new InvalidSetupException(

@@ -47,8 +47,9 @@ final class OffsetManager implements ConsumerAwareRebalanceListener {
     }
 
     /**
-     * Commits the end of a poll whose records are stored. The end may lie behind the marker of a transaction, which
-     * would otherwise count as lag, and later as a removed record.
+     * Commits the offsets at which a poll has ended, after its records are stored. These offsets may be past a
+     * transaction marker that follows the last record. If the marker were left uncommitted, it would count as lag, and
+     * later as a removed record.
      */
     void commitEndOf(ConsumerRecords<?, ?> records, Consumer<?, ?> consumer) {
         Map<TopicPartition, Long> next = new HashMap<>();

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class RecordListener {
 
     /**
-     * The ledger gets a chunk once it reaches one of these limits. Its deliveries share one timeout, and are held in
-     * memory several times.
+     * A chunk is stored as soon as it reaches this limit or {@link #MAX_CHUNK_BYTES}. Chunks are limited because their
+     * deliveries share one timeout, and are held in memory several times.
      */
     private static final int MAX_CHUNK_DELIVERIES = 500;
 

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 
 /**
- * Makes sure that a key of a topic always reaches the same database. Another database would not recognize a repeated
- * event as a duplicate. So the database remembers how it has first read the topic, and reading stops if the shard or
- * the number of partitions has changed since, or if another database reads the same shard.
+ * Ensures that records with the same key always reach the same database, because another database would not recognize a
+ * repeated event as a duplicate. The database stores the shard and the number of partitions with which it first read
+ * the topic. Reading stops if either has changed since, or if another database reads the same shard.
  */
 final class ShardGuard {
 
@@ -56,13 +56,16 @@ final class ShardGuard {
         });
     }
 
-    /** Remembers that the whole topic is read. Returns why it must not be read; empty if it may. */
+    /**
+     * Checks a topic that has no shard, and stores that setting on first use. Returns the reason why the topic must not
+     * be read, or empty if it may be read.
+     */
     Optional<String> checkWithoutShard() {
         return compareSetting(find().orElseGet(() -> remember(0, "")));
     }
 
     /**
-     * Remembers the shard and the number of partitions.
+     * Checks that this database may read the shard, and stores the shard and the number of partitions on first use.
      *
      * @param committed the group's offsets
      * @return why the topic must not be read; empty if it may
@@ -130,7 +133,7 @@ final class ShardGuard {
                 .findFirst();
     }
 
-    /** Returns the stored row, which is another instance's if that was faster. */
+    /** Inserts the topic's row unless another instance has already done so, and returns the stored row. */
     private FirstRead remember(int partitions, String newOwner) {
         @Nullable Object[] row = {topic.name(), topic.shard(), partitions, newOwner};
         database.runInWriteTransaction(() -> database.shared()

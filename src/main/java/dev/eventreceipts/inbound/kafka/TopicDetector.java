@@ -11,8 +11,9 @@ import java.util.stream.Stream;
 import org.springframework.stereotype.Component;
 
 /**
- * Detects the topics that a running instance cannot read. Instances without topics have this detector too, because they
- * would otherwise close the incidents of the others. So it must not use Kafka's classes.
+ * Detects the topics that a running instance cannot read. Instances without topics run this detector too, because they
+ * would otherwise close the incidents that other instances have opened. This class must therefore not use Kafka's
+ * classes, which may be absent.
  */
 @Component
 class TopicDetector implements IncidentDetector {
@@ -37,7 +38,10 @@ class TopicDetector implements IncidentDetector {
                 .toList();
     }
 
-    /** A restart repairs nothing, so an incident stays open until the new instance has read the topic. */
+    /**
+     * Keeps a topic's incident open while any instance reports the topic as unreadable or unchecked. A restart
+     * therefore does not close the incident until the new instance has read the topic.
+     */
     @Override
     public boolean isUndecided(IncidentKind kind, String subject) {
         return kind == IncidentKind.TOPIC_UNREADABLE

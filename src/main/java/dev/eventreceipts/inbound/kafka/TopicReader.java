@@ -42,17 +42,18 @@ import org.springframework.kafka.support.Acknowledgment;
 import org.springframework.util.backoff.ExponentialBackOff;
 
 /**
- * Reads one topic, and knows why it cannot. Offsets are committed after the ledger has committed, so a crash causes
- * duplicates but never a loss. A batch that fails is retried until it succeeds, and blocks the topic until then.
+ * Reads one topic, and diagnoses the problem if the topic cannot be read. Offsets are committed after the ledger has
+ * committed, so a crash causes duplicates but never a loss. A batch that fails is retried until it succeeds, and blocks
+ * the topic until then.
  */
 final class TopicReader {
 
-    /** How long a problem that may pass by itself, such as the restart of a broker, is not an incident. */
+    /** How long a possibly transient problem, such as the restart of a broker, may last before it is an incident. */
     private static final Duration GRACE_PERIOD = Duration.ofMinutes(1);
 
     /**
-     * How long a failure of the consumer counts, unless records are stored earlier. A lasting failure returns within
-     * this time, at the next retry or restart.
+     * How long a failure of the consumer is reported as a problem, unless records are stored in the meantime. A
+     * persistent failure recurs within this time, at the next retry or restart.
      */
     private static final Duration FAILURE_COUNTS_FOR = Duration.ofSeconds(35);
 
@@ -76,7 +77,10 @@ final class TopicReader {
                 "No broker answers for it, for one of its partitions or for its consumer group. Check the brokers, their addresses and spring.kafka.bootstrap-servers.",
                 false);
 
-        /** The brokers reject a consumer only after its start, so the next check decides. */
+        /**
+         * The consumer was not running before this check. The brokers can reject it only after it has started, so only
+         * the next check shows whether it works.
+         */
         static final Problem JUST_STARTED = new Problem("Its consumer is starting again.", false);
 
         static Problem other(String cause) {
@@ -106,10 +110,10 @@ final class TopicReader {
     private final ShardGuard guard;
     private final ConcurrentMessageListenerContainer<byte[], byte[]> container;
 
-    /** Written by the consumer's thread; null once records have been stored. */
+    /** The latest failure, which the consumer's thread sets; null once records have been stored. */
     private final AtomicReference<@Nullable Failure> lastFailure = new AtomicReference<>();
 
-    /** The first of the checks in a row that have found a problem. */
+    /** When the current series of failed checks began; null if the last check found no problem. */
     private @Nullable Instant failingSince;
 
     private String lastLogged = "";
@@ -143,9 +147,9 @@ final class TopicReader {
         return topic.name();
     }
 
-    // On the consumer's thread
+    // The following code runs on the consumer's thread.
 
-    /** Gets the whole result of a poll, because only that knows the offsets at which the poll has ended. */
+    /** Receives the whole result of a poll, because a list of records lacks the offsets at which the poll ended. */
     private final class PollListener implements BatchConsumerAwareMessageListener<byte[], byte[]> {
 
         @Override
@@ -173,8 +177,11 @@ final class TopicReader {
     }
 
     /**
-     * @throws BatchListenerFailedException which makes the container seek back to the first record. After any other
-     *     exception it would retry the records from memory, and drop them if a poll failed meanwhile
+     * Stores the records of one poll.
+     *
+     * @throws BatchListenerFailedException if storing fails, so that the container seeks back to the first record.
+     *     After any other exception, the container would retry the records from memory, and drop them if a poll failed
+     *     meanwhile
      */
     private void store(ConsumerRecords<byte[], byte[]> records) {
         try {
@@ -228,13 +235,13 @@ final class TopicReader {
         lastFailure.set(new Failure(problem, null));
     }
 
-    // On one thread at a time
+    // The following methods are called by TopicReaderManager, on one thread at a time.
 
     /**
-     * Starts the consumer if it has stopped and may read, or stops it if it must not.
+     * Checks the topic. Starts a stopped consumer, or stops the consumer if {@link ShardGuard} reports a conflict.
      *
-     * @param description the brokers' coming answer about the topic
-     * @return empty if the topic is read
+     * @param description the pending result of {@link BrokerInspector#describe} for this topic
+     * @return the problem; empty if the topic is being read
      */
     Optional<UnreadableTopic> check(
             BrokerInspector brokers, CompletableFuture<TopicDescription> description, Instant now) {
@@ -255,7 +262,8 @@ final class TopicReader {
     }
 
     /**
-     * Asks everybody on whom the consumer depends: any broker, the group's coordinator, and the partitions' leaders.
+     * Looks for a problem by querying everything that the consumer depends on: any broker, the group's coordinator, and
+     * the partitions' leaders.
      */
     private Optional<Problem> findProblem(
             BrokerInspector brokers, CompletableFuture<TopicDescription> description, Instant now) {

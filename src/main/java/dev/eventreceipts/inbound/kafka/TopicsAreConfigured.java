@@ -6,7 +6,10 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Avoids loading Kafka's classes in an application that reads no topic, because it may not have them. */
+/**
+ * Matches if at least one topic is configured. Otherwise Kafka's classes must not be loaded, because the application
+ * may not have them.
+ */
 final class TopicsAreConfigured implements Condition {
 
     @Override

@@ -50,7 +50,10 @@ final class GitHubHook {
 
     private record Response(int status, byte[] body, String links, Duration pause) {}
 
-    /** The message is shown to operators, so it quotes nothing from a response. It has no cause for the same reason. */
+    /**
+     * A failed request to GitHub. The message is shown to operators, so it quotes nothing from a response. The
+     * exception has no cause for the same reason.
+     */
     @SuppressWarnings("serial")
     static final class Failure extends RuntimeException {
 
@@ -96,7 +99,10 @@ final class GitHubHook {
         }
     }
 
-    /** Returns how long to wait before the next request. If GitHub rejects only this delivery, that is no failure. */
+    /**
+     * Asks GitHub to redeliver a webhook, and returns how long to wait before the next request. The statuses 400 and
+     * 422 concern only this delivery, so they do not count as a failure.
+     */
     Duration redeliver(long deliveryId) {
         Response response = send(HttpMethod.POST, settings.url() + "/deliveries/" + deliveryId + "/attempts");
         if (response.status != 400 && response.status != 422) {
@@ -132,7 +138,10 @@ final class GitHubHook {
         }
     }
 
-    /** GitHub's rate limits last at most an hour. The end of one is compared with GitHub's clock, not with ours. */
+    /**
+     * Returns how long the rate limit forbids further requests, or zero. GitHub's rate limits last at most an hour. The
+     * reset time is compared with the response's {@code Date} header, not with the local clock.
+     */
     private static Duration readPause(HttpHeaders headers) {
         String retryAfter = Objects.toString(headers.getFirst(HttpHeaders.RETRY_AFTER), "");
         String reset = Objects.toString(headers.getFirst("X-RateLimit-Reset"), "");

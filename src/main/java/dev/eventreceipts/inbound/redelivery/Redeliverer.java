@@ -32,24 +32,34 @@ import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
-/** Takes the steps of the checks that the package documentation describes. */
+/**
+ * Finds the webhooks that GitHub has failed to deliver, and asks GitHub to redeliver them. The package documentation
+ * defines the terms <em>check</em>, <em>step</em> and <em>missed</em>.
+ */
 @Component
 class Redeliverer {
 
     static final Duration INTERVAL = Duration.ofMinutes(5);
 
     /**
-     * A stranger's wrong signatures can make the secret look wrong a minute after any valid request. The next check
-     * must begin before that, or it could again request only one delivery.
+     * The pause between checks while the secret appears to be wrong, when each check requests only one delivery. Forged
+     * signatures can make a correct secret appear wrong a minute after any valid request. The next check must begin
+     * within that minute, or it could again request only one delivery.
      */
     private static final Duration INTERVAL_WITH_WRONG_SECRET = Duration.ofSeconds(30);
 
-    /** GitHub may list a delivery some minutes late, and its clock may differ from ours. */
+    /**
+     * How far a listing reaches back into the period of the previous one. GitHub may list a delivery some minutes late,
+     * and its clock may differ from ours.
+     */
     private static final Duration OVERLAP = Duration.ofMinutes(15);
 
     private static final Duration KEPT_BY_GITHUB = Duration.ofDays(3);
 
-    /** A delivery is requested when it has been missing in this many earlier checks: five times in five hours. */
+    /**
+     * A missed delivery is requested when the number of earlier checks in which it was missing is in this set. That
+     * makes five requests in five hours.
+     */
     private static final Set<Integer> TRY_AFTER_CHECKS = Set.of(0, 1, 4, 16, 60);
 
     private static final int GIVE_UP_AFTER_CHECKS = 61;
@@ -74,7 +84,8 @@ class Redeliverer {
     private final DatabaseClock clock;
 
     /**
-     * GitHub has forgotten an older delivery, or we may have forgotten its receipt, so that its effect would repeat.
+     * The age after which a delivery is no longer requested. Either GitHub no longer has it, or retention may have
+     * deleted its receipt, so that a redelivery would repeat its effect.
      */
     private final Duration maxAge;
 
@@ -103,7 +114,10 @@ class Redeliverer {
                 receipts == null ? KEPT_BY_GITHUB : Collections.min(List.of(KEPT_BY_GITHUB, receipts.minus(OVERLAP)));
     }
 
-    /** GitHub asks clients to make one request at a time, and to wait a second between those that change something. */
+    /**
+     * Takes one step for each hook whose step is due. GitHub asks clients to make one request at a time, and to wait a
+     * second between requests that change something.
+     */
     @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS)
     synchronized void takeDueSteps() {
         for (Hook hook : hooks) {
@@ -111,7 +125,7 @@ class Redeliverer {
         }
     }
 
-    /** Returns how long to wait before the next step. */
+    /** Lists the next page or processes missed deliveries, and returns how long to wait before the next step. */
     private Duration takeStep(Hook hook, Check check) {
         try {
             return check.nextPage() == null ? requestNext(hook, check) : listPage(hook, check, check.nextPage());
@@ -153,7 +167,10 @@ class Redeliverer {
         return page.pause();
     }
 
-    /** Any revision since the delivery counts, because a release may have removed a consumer by mistake. */
+    /**
+     * Whether a consumer subscribes to the delivery's type. Any revision that has been active since the delivery
+     * counts, because a release may have removed a consumer by mistake.
+     */
     private boolean hasSubscriber(Hook hook, Item item) {
         return contracts.periods().stream()
                 .anyMatch(period -> period.to().isAfter(item.deliveredAt())
@@ -162,7 +179,10 @@ class Redeliverer {
                                 .anyMatch(type -> period.subscribesTo(type, hook.producer)));
     }
 
-    /** The list lacks the body, so the end of some types is unknown. Any subscribed type of that event may be it. */
+    /**
+     * Returns the event types that a delivery may have. GitHub's list lacks the body, from which the suffix of some
+     * types is derived. In that case, every type of the contract that starts with the event's name is possible.
+     */
     private static Stream<String> possibleTypes(Item item, ConsumerContract contract) {
         String type = "com.github." + item.event();
         return item.action() != null && !IRREGULAR_EVENTS.contains(item.event())
@@ -193,7 +213,8 @@ class Redeliverer {
                 }
                 tables.remove(check, missed);
             } else if (isSecretWrong) {
-                // One request for each check, which counts as no try, shows when the secret has been corrected.
+                // Request one delivery per check, to find out when the secret has been corrected. This request does not
+                // count towards the delivery's five tries.
                 Duration pause = request(hook, check, missed);
                 finish(check);
                 return Collections.max(List.of(pause, INTERVAL_WITH_WRONG_SECRET));
@@ -211,7 +232,10 @@ class Redeliverer {
         return Duration.ZERO;
     }
 
-    /** Marks the delivery first, so that the others get their turn even if the request for this one always fails. */
+    /**
+     * Asks GitHub to redeliver a missed delivery. The delivery is marked as checked first, so that a request that
+     * always fails does not block the other deliveries.
+     */
     private Duration request(Hook hook, Check check, Missed missed) {
         tables.markChecked(check, missed, missed.checks());
         log.info("Asking GitHub to redeliver the event {} of {}", missed.guid(), hook.producer);
@@ -223,7 +247,10 @@ class Redeliverer {
         activity.noteMissing(hook.producer, GapCause.NOT_REDELIVERED, missed.deliveredAt(), missed.deliveredAt());
     }
 
-    /** Closes the incident of a gap if its whole period was listed, and all its events have arrived. */
+    /**
+     * Completes a check, and closes the incidents of the gaps that are resolved. A gap is a period in which events may
+     * have been lost. It is resolved if the whole period was listed, and all its events have arrived.
+     */
     private void finish(Check check) {
         activity.findGaps(check.producer()).stream()
                 .filter(gap -> gap.kind() != IncidentKind.SECRET_MISMATCH || !activity.isSecretWrong(gap.producer()))

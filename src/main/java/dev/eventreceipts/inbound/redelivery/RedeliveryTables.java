@@ -27,7 +27,10 @@ class RedeliveryTables implements IncidentDetector {
     private static final Duration LEASE = Duration.ofMinutes(2);
     private static final int FAILURES_UNTIL_INCIDENT = 3;
 
-    /** The schema describes the columns. While an instance takes a step, {@code nextStepAt} is its lease. */
+    /**
+     * A row of {@code event_receipts_redelivery}, whose columns are described in the schema. While an instance takes a
+     * step, {@code nextStepAt} is the end of its lease.
+     */
     record Check(
             String producer,
             Instant firstUsedAt,
@@ -110,7 +113,7 @@ class RedeliveryTables implements IncidentDetector {
                         .map(item -> List.of(check.producer, item.guid(), item.id(), timestamp(item.deliveredAt()))));
     }
 
-    /** The next missed deliveries that this check has not looked at: first those that have waited longest for that. */
+    /** Finds up to 100 missed deliveries that this check has not examined yet, least recently examined first. */
     List<Missed> findUnchecked(Check check) {
         return jdbc.sql("""
                         select guid, delivery_id, delivered_at, checks from event_receipts_missed_delivery
@@ -143,7 +146,10 @@ class RedeliveryTables implements IncidentDetector {
                 .isEmpty();
     }
 
-    /** If a step is long overdue, no instance has the setting any more, and the incident closes. */
+    /**
+     * Reports the checks that keep failing. A check whose next step is long overdue is omitted, so that its incident
+     * closes, because no instance is configured to run it any more.
+     */
     @Override
     public List<Finding> detect() {
         return jdbc.sql("""

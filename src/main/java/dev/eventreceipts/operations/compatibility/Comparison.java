@@ -41,10 +41,10 @@ final class Comparison {
     /** How many events the current contract accepts and does not filter. */
     private long reaching;
 
-    /** How many of those would no longer have their effect, by what would happen to them. */
+    /** How many of the {@link #reaching} events would lose their effect, by reason, such as "would be filtered". */
     private final Map<String, Long> lost = new TreeMap<>();
 
-    /** How many other events the candidate would reject, which other consumers or the current filter accept. */
+    /** How many accepted events the candidate would reject that the consumer filters or does not subscribe to today. */
     private long othersRejected;
 
     /** @param current null for a new consumer */

@@ -148,8 +148,8 @@ class CompatibilityCheck {
     }
 
     /**
-     * Leaves out rejections of other types, which would use up the limit. The types are listed, because no index serves
-     * a contract's patterns.
+     * Matches the rejections of the types that the current or the candidate contract subscribes to, so that other
+     * rejections do not use up the limit. The query lists the types, because no index serves a contract's patterns.
      */
     private Specification<Rejection> ofRelevantTypes(Comparison comparison) {
         List<String> types = rejectionQueries.findOpenTypes(MAX_TYPES);

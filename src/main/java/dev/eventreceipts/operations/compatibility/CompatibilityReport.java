@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param newlyAccepted rejected now, and accepted by the candidate
  * @param stillRejected rejected now, and by the candidate too
  * @param newlyRejected accepted now, and rejected by the candidate
- * @param readDifferently accepted now, and but the candidate would read a different value, or omit one
+ * @param readDifferently accepted now, but the candidate would read a different value, or omit one
  * @param stillAccepted how many are accepted now, and by the candidate too
  * @param known how many accepted events there are; approximate if only a sample was tried
  * @param tried how many of them were tried
@@ -38,7 +38,7 @@ public record CompatibilityReport(
         long tried,
         boolean complete) {
 
-    /** If several results apply, the first one is reported. */
+    /** {@link #UNTESTED} takes precedence. If several other results apply, the first one is reported. */
     public enum Result {
         /** Accepted events would be rejected, or read differently without a higher {@code result-version}. */
         @JsonProperty("breaking")

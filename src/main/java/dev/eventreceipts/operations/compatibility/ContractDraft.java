@@ -49,10 +49,13 @@ public class ContractDraft {
 
     private static final int MAX_ITEMS = 10;
 
-    /** Trying a location means validating the whole event against a modified contract. */
+    /** Limits the locations that are tried, because each try validates the whole event against a modified contract. */
     private static final int MAX_LOCATIONS_TRIED = 100;
 
-    /** Stripe's monthly versions are compatible as long as they have the same name, as in 2025-03-31.basil. */
+    /**
+     * Matches the date in a Stripe API version such as {@code 2025-03-31.basil}. Stripe's monthly versions are
+     * compatible as long as they have the same name.
+     */
     private static final Pattern DATE_BEFORE_NAME = Pattern.compile("^\\d{4}-\\d\\d-\\d\\d(?=\\.[a-z]+$)");
 
     private final CloudEventReader reader;
@@ -83,7 +86,7 @@ public class ContractDraft {
         }
     }
 
-    /** {@code customerId} for {@code /customer/id}. */
+    /** Converts a pointer to a camel-case name, such as {@code /customer/id} to {@code customerId}. */
     private static String name(JsonPointer pointer) {
         StringBuilder name = new StringBuilder();
         for (JsonPointer rest = pointer; rest != null && !rest.matches(); rest = rest.tail()) {
@@ -129,7 +132,10 @@ public class ContractDraft {
         return samples.stream().noneMatch(event -> finds(with(contract, event, Map.of()), event, field));
     }
 
-    /** No sample has the field, although the last accepted event had it, or no such event is known. */
+    /**
+     * Whether a default value may hide that the field has moved: no sample has the field, and either the last accepted
+     * event had it or no accepted event is known.
+     */
     private static boolean mayDefaultHideMove(
             ConsumerContract contract, Field field, List<ValidEvent> samples, JsonNode before) {
         boolean wasAbsentBefore =
@@ -150,7 +156,9 @@ public class ContractDraft {
             return StringUtils.countOccurrencesOf(pointer.toString(), "/");
         }
 
-        /** The same for all items of a list. */
+        /**
+         * The pointer with {@code *} in place of each list index, so that all items of a list have the same pointer.
+         */
         String pointerWithoutIndexes() {
             return pointer.toString().replaceAll("/\\d+(?=/|$)", "/*");
         }
@@ -236,7 +244,10 @@ public class ContractDraft {
                 || rejected.violations().stream().noneMatch(violation -> isAbout(field, violation, event));
     }
 
-    /** A value that violates the application's own check has been found, so no other location is proposed for it. */
+    /**
+     * Whether a violation says that the field is missing or invalid. A value that exists but fails the application's
+     * own check does not count: the field has been found, so no other location is proposed for it.
+     */
     private static boolean isAbout(Field field, Violation violation, ValidEvent event) {
         String location = violation.location();
         boolean isCheckedValue = violation.comesFromApplication()
@@ -281,7 +292,10 @@ public class ContractDraft {
         return contract.withAccepts(accepts);
     }
 
-    /** A producer can send a name that no contract may contain, or that a contract would take for a pattern. */
+    /**
+     * Whether a contract can list this version name. A producer can send a name that is invalid in a contract, or that
+     * a contract would interpret as a pattern.
+     */
     static boolean canBeListed(@Nullable String versionName) {
         return versionName == null
                 || (!versionName.isBlank() && !versionName.contains("*") && AttributeSyntax.isText(versionName));

@@ -19,7 +19,10 @@ import tools.jackson.databind.JsonNode;
  */
 record FieldSimilarity(String field, JsonPointer oldPointer, JsonNode oldValue) {
 
-    /** A name such as {@code id} or {@code type} says little without the name of its object. */
+    /**
+     * A name of up to this length is compared together with the name of its parent object, because a short name such as
+     * {@code id} or {@code type} says little on its own.
+     */
     private static final int MAX_VAGUE_NAME = 4;
 
     /** The letters and digits of a string, without the prefix of an id such as {@code sub_1MhUT}. */
@@ -31,7 +34,10 @@ record FieldSimilarity(String field, JsonPointer oldPointer, JsonNode oldValue) 
         return 4 * byName + (isOldValue(value) ? 3 : hasOldForm(value) ? 2 : 0);
     }
 
-    /** Booleans and very short values do not count, because they are often equal by chance. */
+    /**
+     * Whether the value equals the field's old value. Booleans and very short values do not count, because they are
+     * often equal by chance.
+     */
     boolean isOldValue(JsonNode value) {
         return value.equals(oldValue) && !value.isBoolean() && value.toString().length() > "null".length();
     }
@@ -42,8 +48,8 @@ record FieldSimilarity(String field, JsonPointer oldPointer, JsonNode oldValue) 
     }
 
     /**
-     * The pattern of a value, such as {@code sub_*} or {@code *@*.*}. A number has a form, its length, only if it is
-     * long enough to be a timestamp or an id.
+     * The form of a value: for a string, a pattern such as {@code sub_*} or {@code *@*.*}, and for an object, its
+     * property names. The form of an integer is its length, but only if it is long enough to be a timestamp or an id.
      */
     private static String form(JsonNode value) {
         if (value.isIntegralNumber()) {

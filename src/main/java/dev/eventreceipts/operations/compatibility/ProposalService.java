@@ -33,7 +33,10 @@ import tools.jackson.databind.JsonNode;
 @Component
 public class ProposalService {
 
-    /** Names the package, because JetBrains' annotation of the same name is invisible at run time. */
+    /**
+     * The annotation as proposals spell it. The text includes the package, because JetBrains' annotation of the same
+     * name is invisible at run time.
+     */
     private static final String NULLABLE = "@Nullable (org.jspecify.annotations.Nullable)";
 
     private final ContractRegistry contracts;
@@ -67,7 +70,7 @@ public class ProposalService {
             return new JavaChange(annotation + " on " + component, annotation + " // on the component " + component);
         }
 
-        /** Advice that the developer must judge, and that is therefore a comment. */
+        /** Creates a change that is shown as a Java comment, because the developer must judge whether it applies. */
         static JavaChange ofAdvice(String advice) {
             return new JavaChange(advice, "// Write " + advice);
         }
@@ -145,7 +148,7 @@ public class ProposalService {
         return contract.readsBody() ? fix + " " + Declaration.BODY_WARNING : fix;
     }
 
-    /** Empty for version 1, which is the default. */
+    /** The {@code accepts} line of a new contract for this event; empty for version 1, which is the default. */
     private static Optional<String> acceptsOfNewConsumer(ValidEvent event) {
         JsonNode version = ContractDraft.proposeVersion(event);
         return version.equals(ValidEvent.FIRST_VERSION)
@@ -169,7 +172,10 @@ public class ProposalService {
         return ListenerCode.declareNew(event.type(), producer, isDefault ? List.of() : versions);
     }
 
-    /** A listener for such a provider must name its versions, even if the version is 1. */
+    /**
+     * Whether the producer is a provider whose webhooks carry an API version. A listener for such a provider must
+     * declare its versions, even if the version is 1.
+     */
     private boolean sendsApiVersion(@Nullable String producer) {
         return producers
                 .findProvider(producer)
@@ -231,7 +237,8 @@ public class ProposalService {
     }
 
     /**
-     * A new version gets its own method and record, because it may mean something else even if its fields are the same.
+     * Proposes a separate method and record for a new version, because the version may mean something else even if its
+     * fields are the same.
      *
      * @param sharedVersions the attribute with which the existing method would accept the event too; null if that is
      *     not enough
@@ -261,8 +268,9 @@ public class ProposalService {
     }
 
     /**
-     * The new method gets the types of an existing one and a pattern such as {@code *.basil}, unless it would then
-     * overlap another method.
+     * Renders the annotation of a new method for the event's version. The method gets the types of an existing method
+     * and a pattern such as {@code *.basil}. If it would then overlap another method, it gets only the event's exact
+     * type and version.
      */
     private static String declareMethod(ConsumerContract listener, ValidEvent event) {
         ConsumerContract existing = listener.partFor(event);
@@ -307,7 +315,10 @@ public class ProposalService {
                         .equals(ContractDraft.withoutStyle(field.name()));
     }
 
-    /** Empty for a violated constraint or constructor check, because the team has written it to reject such a value. */
+    /**
+     * Proposes how a record component could accept a null, missing or wrongly typed value. Returns empty for a violated
+     * constraint or constructor check, because the developers wrote that check to reject such a value.
+     */
     private static Optional<JavaChange> proposeForValue(Violation violation, JsonNode value) {
         String field = Reason.nameIn(violation.reason());
         boolean isAboutField =
@@ -352,7 +363,10 @@ public class ProposalService {
                 : List.of();
     }
 
-    /** Making such a field optional would not help: an event without it would still be rejected. */
+    /**
+     * Whether the contract uses the field to order events. Making such a field optional would not help, because an
+     * event without it would still be rejected.
+     */
     private static boolean ordersBy(ConsumerContract contract, String field) {
         Ordering order = contract.order();
         return order != null && (field.equals(order.key()) || field.equals(order.by()));
@@ -381,7 +395,10 @@ public class ProposalService {
         return changes;
     }
 
-    /** The new {@code accepts}. A location whose name is not similar would be a guess, so it becomes a comment. */
+    /**
+     * Renders the YAML to copy into the contract file, such as the new {@code accepts}. A location whose name is not
+     * similar to the field's is only a guess, so it is suggested in a YAML comment.
+     */
     private static List<String> linesInYaml(
             ConsumerContract contract, ValidEvent event, List<MissingField> missingFields) {
         List<String> lines = new ArrayList<>();
@@ -430,7 +447,10 @@ public class ProposalService {
         return lines;
     }
 
-    /** In that case, an adapter would reject the events of the same version that have the field at its old location. */
+    /**
+     * Whether the field is absent from its usual location in a version that is already accepted and has no adapter for
+     * it. Adding an adapter would reject the events of that version that have the field at its old location.
+     */
     private static boolean hasMovedWithinVersion(ConsumerContract contract, ValidEvent event, MissingField missing) {
         AcceptedVersion version = ContractDraft.findVersion(contract, event);
         Field field = missing.field();

@@ -16,12 +16,13 @@ import java.util.UUID;
 
 /**
  * Chooses the receipts of a period on which a {@link CompatibilityCheck} tries a contract: all of them if there are
- * few, and otherwise the newest and some random ones of each {@link Kind}. The check therefore covers every shape of
- * the data, even a shape that only one event has.
+ * few, and otherwise the newest and some random ones of each kind. A <em>kind</em> ({@link ReceiptKind}) groups the
+ * receipts with the same month, consumer, source, type, version and shape (JSON structure). The check therefore covers
+ * every shape of the data, even a shape that only one event has.
  */
 final class Sampler {
 
-    /** Each kind costs separate SQL statements. */
+    /** Limits the kinds that are sampled, because each kind needs its own SQL statements. */
     private static final int MAX_KINDS = 1_000;
 
     /** Must be at least twice {@link #MAX_KINDS}, so that each kind gets a newest and a random receipt. */
@@ -58,7 +59,7 @@ final class Sampler {
                 .orElseGet(() -> new Choice(sample(chosen), false));
     }
 
-    /** Puts one kind of each type, schema version and shape first. */
+    /** Reorders the kinds so that the list begins with one kind for each combination of type, version and shape. */
     private static List<Row> preferNewShapes(List<Row> kinds) {
         Set<List<Object>> shapes = new HashSet<>();
         List<Row> first = new ArrayList<>();

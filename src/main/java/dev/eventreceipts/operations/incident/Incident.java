@@ -91,7 +91,10 @@ public record Incident(
         return closedAt == null;
     }
 
-    /** Whether it is about deliveries that were not stored, so that there are no events to replay or to dismiss. */
+    /**
+     * Whether the incident is about a <em>gap</em>: a period in which deliveries were not stored, so that there are no
+     * events to replay or to dismiss.
+     */
     @JsonIgnore
     public boolean isAboutGap() {
         return kind == IncidentKind.SECRET_MISMATCH || (kind == IncidentKind.EVENTS_MISSING && cause.isEmpty());
@@ -167,7 +170,8 @@ public record Incident(
         if (haveEventsStopped) {
             return isCritical() ? this : with(now, notified, unsentEvent);
         }
-        // A corrected secret is a warning at once, so that a second wrong secret is notified as a rise.
+        // A secret mismatch drops to a warning as soon as the secret is corrected, so that a second wrong secret
+        // escalates it again and causes a new notification.
         boolean hasRecovered = isOpen()
                 && escalatedAt != null
                 && (kind == IncidentKind.SECRET_MISMATCH
@@ -177,7 +181,7 @@ public record Incident(
                 : this;
     }
 
-    /** What a notification would say now. */
+    /** The state that a notification would report now: opened, escalated or closed. */
     Notified news() {
         if (!isOpen()) {
             return Notified.CLOSED;

@@ -61,7 +61,10 @@ class IncidentLog {
 
     private final Map<List<Object>, Bucket> limits = new ConcurrentHashMap<>();
 
-    /** By cause, the first event of each unhandled type since the last run. Deliveries' threads only write this map. */
+    /**
+     * The id of the first rejection of each unhandled type since {@link #logUnhandled} last ran, by the hash of its
+     * cause. Delivery threads only add to this map, and leave the logging to that scheduled method.
+     */
     private final Map<Long, UUID> queued = new ConcurrentHashMap<>();
 
     private final Set<Long> loggedTypes = new HashSet<>();

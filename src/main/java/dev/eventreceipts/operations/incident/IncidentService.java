@@ -95,7 +95,10 @@ public class IncidentService {
         watcher.refresh();
     }
 
-    /** The open incidents as the last check has stored them, the most urgent first, and then those closed since. */
+    /**
+     * The open incidents as the last check has stored them, the most urgent first, followed by the incidents that have
+     * closed since the given time.
+     */
     public List<Incident> findOpenOrClosedSince(Instant time) {
         return Stream.concat(table.findOpen().stream().sorted(BY_URGENCY), findClosedSince(time).stream())
                 .toList();
@@ -125,7 +128,8 @@ public class IncidentService {
     }
 
     /**
-     * Closes the incident about a producer's gap, because a person says that no events are missing any more.
+     * Closes an incident about deliveries that were not stored (see {@link Incident#isAboutGap}), because an operator
+     * states that no events are missing any more.
      *
      * @param shownCount the incident's count when the person decided; null for any count
      * @return false if the incident has grown or closed since

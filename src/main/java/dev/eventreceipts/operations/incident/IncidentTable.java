@@ -77,7 +77,7 @@ class IncidentTable {
                 .list();
     }
 
-    /** How often incidents have been stored. */
+    /** Reads the optimistic-locking version, which each successful {@link #store} increments. */
     long readVersion() {
         return jdbc.sql("select version from event_receipts_watcher")
                 .query(Long.class)
@@ -142,7 +142,7 @@ class IncidentTable {
                 () -> database.shared().deleteOldest("event_receipts_incident", "closed_at", cutoff, BATCH_SIZE));
     }
 
-    /** Maps columns to the record's components by name. Only two types need help. */
+    /** Maps columns to the record's components by name, with custom conversions for the kind and for timestamps. */
     private static final class IncidentMapper extends DataClassRowMapper<Incident> {
 
         IncidentMapper() {

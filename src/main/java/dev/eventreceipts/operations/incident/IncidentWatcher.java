@@ -37,10 +37,10 @@ import org.springframework.stereotype.Component;
 @Component
 class IncidentWatcher {
 
-    /** Keeps the transaction short. The next checks store the rest. */
+    /** Limits the incidents that one check stores, to keep the transaction short. Later checks store the rest. */
     private static final int MAX_CHANGES = 500;
 
-    /** A closed incident is read for this long, because its notification may still be due. */
+    /** Checks still load an incident for this long after it has closed, because its notification may still be due. */
     private static final Duration NOTIFICATION_PERIOD = Duration.ofDays(1);
 
     private static final int MAX_CLOSED = 2_000;
@@ -96,7 +96,7 @@ class IncidentWatcher {
         long now = System.nanoTime();
         if (now - pausedUntil >= 0 && (now - quietUntil >= 0 || now - alertUntil < 0)) {
             run();
-            // A refresh sends no notifications, so it must not extend the pause.
+            // Only scheduled runs set the pause. A refresh sends no notifications, so it must not delay the next run.
             long end = System.nanoTime();
             pausedUntil = end + Math.min(PAUSE_FACTOR * (end - now), MAX_PAUSE.toNanos());
         }
@@ -131,7 +131,10 @@ class IncidentWatcher {
         }
     }
 
-    /** Callers that wait at the same time share one check. */
+    /**
+     * Runs a check, unless one has started since {@code requestedAt}. Callers that wait for the lock at the same time
+     * therefore share one check.
+     */
     private synchronized void check(long requestedAt) {
         if (lastStart - requestedAt > 0) {
             return;
@@ -193,7 +196,11 @@ class IncidentWatcher {
         return true;
     }
 
-    /** @param found loses the findings that belong to a stored incident */
+    /**
+     * Updates or closes the stored incidents, and opens an incident for each new finding.
+     *
+     * @param found the findings; this method removes those that belong to a stored incident
+     */
     private List<Incident> apply(
             Map<Incident.Key, Finding> found, Collection<Incident> stored, boolean mayClose, Instant now) {
         List<Incident> result = new ArrayList<>();

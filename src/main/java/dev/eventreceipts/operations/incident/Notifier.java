@@ -19,8 +19,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Makes a notification when an incident has opened, become critical or closed, and delivers it. A rise in severity has
- * the type {@link #OPENED} again, so that a pager needs only that type.
+ * Creates and delivers a notification when an incident opens, becomes critical or closes. An escalation to critical
+ * also has the type {@link #OPENED}, so that a pager needs to subscribe only to that type.
  *
  * <p>Each change causes one notification, however many instances run: the event is stored with the incident. Any
  * instance then delivers that event, and the ledger deduplicates further deliveries.
@@ -75,7 +75,10 @@ class Notifier {
         return result;
     }
 
-    /** Each severity has its own limit, so that a flood of warnings does not hold back a critical incident. */
+    /**
+     * The key under which an incident counts towards {@link #MAX_PER_SUBJECT}. The key includes the severity, so that a
+     * flood of warnings does not hold back a critical incident.
+     */
     private static List<Object> limitOf(Incident incident) {
         return List.of(incident.kind(), incident.subject(), incident.severity());
     }
@@ -121,7 +124,10 @@ class Notifier {
         return event.toString();
     }
 
-    /** Slack shows {@code text}. A workflow of Teams answers 202 to anything, but shows only an Adaptive Card. */
+    /**
+     * Adds the message as an Adaptive Card for Microsoft Teams. Slack shows the field {@code text}, but a Teams
+     * workflow shows only such a card, although it responds with 202 to any payload.
+     */
     private static void addCardForTeams(ObjectNode data, String markdown) {
         data.put("type", "message")
                 .putArray("attachments")

@@ -42,8 +42,8 @@ import org.springframework.stereotype.Service;
 public class RejectionGroupService implements IncidentDetector {
 
     /**
-     * Senders choose types and versions. A name that does not match is hidden unless a contract lists it, because it
-     * may be personal data, or chat markup.
+     * The type and version names that an incident may show. Any other name is hidden unless a contract lists it,
+     * because senders choose these names, which may contain personal data or chat markup.
      */
     private static final Pattern PLAIN_NAME = Pattern.compile("[\\w./-]{1,100}(:\\w{1,50})?");
 
@@ -142,8 +142,9 @@ public class RejectionGroupService implements IncidentDetector {
     }
 
     /**
-     * While two endpoints get each event in different versions, the copy that comes second may resolve the rejection of
-     * the first. Each endpoint has its own secret, so with only one secret there is no copy to wait for.
+     * Whether these rejections are so recent that a second copy of their events may still resolve them. A provider can
+     * send each event to two endpoints in different versions, and the consumer may accept the copy that arrives second.
+     * Each endpoint has its own secret, so with only one secret there is no copy to wait for.
      */
     private boolean mayBeResolvedByCopy(RejectionCause cause) {
         return cause.consumer() != null
@@ -205,7 +206,10 @@ public class RejectionGroupService implements IncidentDetector {
                         || contract.acceptedVersions().stream().anyMatch(version -> name.equals(version.name())));
     }
 
-    /** Any customer can be a tenant, and chats turn a name with a dot into a link. */
+    /**
+     * Whether the name comes from a provider with tenants and could be shown as a link. Chat tools turn a name with a
+     * dot into a link, and any customer can be a tenant, so the name is not trusted.
+     */
     private boolean mayBeLinkOfTenant(String name, @Nullable String producer) {
         return name.contains(".")
                 && producers.findProvider(producer).filter(Provider::hasTenants).isPresent();

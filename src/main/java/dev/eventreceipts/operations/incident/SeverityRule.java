@@ -38,16 +38,25 @@ class SeverityRule {
 
     private static final int FAILURES_IN_A_ROW = 5;
 
-    /** Gives the events that arrived between the failures time to succeed, and all instances time to count them. */
+    /**
+     * How old the first failure must be before an incident becomes critical. The delay gives the events that arrived
+     * between the failures time to succeed, and all instances time to count them.
+     */
     private static final Duration MIN_DURATION = Duration.ofSeconds(15);
 
-    /** Overdue messages have no failures to count. They have stopped if nothing has succeeded for this long. */
+    /**
+     * An incident about overdue messages becomes critical if nothing has succeeded for this long. It needs its own
+     * rule, because overdue messages have no failures to count.
+     */
     private static final Duration STANDSTILL = Duration.ofMinutes(1);
 
     /** Senders can create any number of causes, so only those of a consumer's newest incidents are read. */
     private static final int MAX_CAUSES = 20;
 
-    /** One event has several rejections if its deliveries differ. */
+    /**
+     * How many rejections are read per cause. This exceeds {@link #FAILURES_IN_A_ROW}, because one event has several
+     * rejections if its deliveries differ.
+     */
     private static final int MAX_REJECTIONS_PER_CAUSE = 100;
 
     private final ContractRegistry contracts;
@@ -114,8 +123,10 @@ class SeverityRule {
         }
 
         /**
-         * @param failures those since the last success
-         * @return the incident that has most of the first failures, so that one problem pages once
+         * Chooses the incident to escalate, if enough events have failed in a row for long enough.
+         *
+         * @param failures the failures since the last success
+         * @return the incident to which most of the earliest failures belong, so that one problem alerts only once
          */
         private Optional<Incident> judge(List<Failure> failures) {
             Set<UUID> events = new HashSet<>();
@@ -148,7 +159,10 @@ class SeverityRule {
             return failures;
         }
 
-        /** If a producer renames its types or sends unreadable events, the consumer that misses them is unknown. */
+        /**
+         * Finds the producer's rejections since its last receipt that name no consumer. They occur if a producer
+         * renames its types or sends unreadable events, so that the affected consumer is unknown.
+         */
         private List<Failure> findFailuresOfProducer(String producer) {
             return findRejections(
                     selectCauses(cause ->
@@ -168,7 +182,10 @@ class SeverityRule {
                                     findLastSuccess(consumer).plus(STANDSTILL).isBefore(now));
         }
 
-        /** Invalid events name no consumer, and neither do those of a type that a revision has dropped. */
+        /**
+         * Whether rejections with this cause concern the consumer. Rejections of invalid events, or of a type that a
+         * revision has dropped, name no consumer, so they are matched by the consumer's current and past subscriptions.
+         */
         private boolean isMeantFor(ConsumerContract consumer, RejectionCause cause) {
             String type = cause.type();
             if (cause.consumer() != null || type == null) {
@@ -184,7 +201,10 @@ class SeverityRule {
             return open.stream().filter(each -> each.key().equals(key)).findFirst();
         }
 
-        /** For a consumer without a target, the receipt is the effect. */
+        /**
+         * When the consumer last processed an event successfully. For a consumer without a target, an unfiltered
+         * receipt counts as a success.
+         */
         private Instant findLastSuccess(ConsumerContract consumer) {
             return consumer.deliverTo() == null
                     ? findLastReceipt(last -> last.consumer().equals(consumer.id()) && !last.filtered())

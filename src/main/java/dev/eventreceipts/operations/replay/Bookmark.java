@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 /** How far this instance has read a table by time, so that its next search reads only newer rows. */
 final class Bookmark {
 
-    /** A row gets its timestamp before its commit, so the newest rows are read again. */
+    /**
+     * How far the next search looks back. A row gets its timestamp before it is committed, so a search can miss the
+     * newest rows.
+     */
     private static final Duration OVERLAP = Duration.ofSeconds(10);
 
     private static final Duration TIME_LIMIT = Duration.ofSeconds(2);

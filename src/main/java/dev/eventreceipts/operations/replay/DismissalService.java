@@ -97,7 +97,8 @@ public class DismissalService implements JobKind<RejectionFilter> {
                 filter.producer(),
                 filter.schemaVersion(),
                 filter.type());
-        // Dismissing only old unhandled events is no decision about a subscriber that their type has lost since.
+        // Only the dismissal of an incident is reported to UnhandledTypePolicy. An operator who dismisses only old
+        // unhandled events has not agreed that their type may stay without a subscriber that it has lost since.
         boolean wasIncident = findIncidentsOfType(cause).findAny().isPresent();
         Job job = jobs.startNow(new JobRequest<>(this, filter, operator, reason));
         if (wasIncident && job.done() > 0) {
@@ -107,7 +108,8 @@ public class DismissalService implements JobKind<RejectionFilter> {
     }
 
     /**
-     * Each schema version of a type has its own incident. The type is unhandled only after all of them are dismissed.
+     * Reports the dismissal to the {@link UnhandledTypePolicy}, unless another schema version of the type still has an
+     * open incident. The type counts as unhandled only after the incidents of all its versions are dismissed.
      */
     private void noteDismissal(RejectionCause dismissed) {
         if (findIncidentsOfType(dismissed).allMatch(dismissed::equals)) {

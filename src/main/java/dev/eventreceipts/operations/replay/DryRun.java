@@ -51,7 +51,7 @@ public final class DryRun {
     /** The receipts of events that were sent again in a corrected form. */
     private final List<UUID> corrections = new ArrayList<>();
 
-    /** One for each valid event, without the rejections that were corrected. */
+    /** The ledger's result for each valid event, without the rejections that a later correction has made obsolete. */
     private final List<RecordingResult> outcomes = new ArrayList<>();
 
     /**
@@ -172,8 +172,8 @@ public final class DryRun {
     }
 
     /**
-     * The new rejection is dated just before this one, so that later replays preserve the order of arrival, and the
-     * replay that creates the rejection does not find it again.
+     * Creates the rejection of another consumer for the valid event at this index. It is dated just before this
+     * rejection, so that later replays preserve the order of arrival, and the current replay does not find it again.
      */
     private NewRejection toNewRejection(int index, RejectionDetails rejected) {
         Candidate.Valid event = input.validEvents().get(index);
@@ -184,7 +184,10 @@ public final class DryRun {
         return event.toRejection(rejected, firstSeenAt, event.delivery(), offeredTo);
     }
 
-    /** An identity conflict is never corrected: only a person can tell which of the two events is right. */
+    /**
+     * Removes from a result the rejections for which a corrected event was recorded later. An identity conflict is
+     * never removed, because only a person can tell which of the two events is right.
+     */
     private RecordingResult withoutCorrectedRejections(RecordingResult outcome) {
         List<RejectionDetails> rejections = new ArrayList<>();
         for (RejectionDetails rejected : outcome.rejections()) {

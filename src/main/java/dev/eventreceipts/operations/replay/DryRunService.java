@@ -36,7 +36,7 @@ import org.springframework.stereotype.Service;
 @Service
 public class DryRunService {
 
-    /** How many inputs share the statements of a dry run, unless they reach the limit for payloads first. */
+    /** The most inputs that one dry run processes together. It processes fewer if their payloads are large. */
     public static final int INPUTS_AT_ONCE = 10;
 
     private final ValidationService validation;
@@ -72,8 +72,8 @@ public class DryRunService {
     }
 
     /**
-     * A replay is for the consumer that has rejected the event, and for consumers that have subscribed to its type
-     * since.
+     * Reads the inputs with the verdicts of the consumers that a replay delivers to: the consumer that has rejected the
+     * event, and the consumers that have subscribed to its type since.
      */
     List<StoredInput> readForReplay(List<Rejection> rejections) {
         Contracts snapshot = contracts.confirmed();
@@ -82,7 +82,10 @@ public class DryRunService {
                 .toList();
     }
 
-    /** Without a replay, a rejection waits only for the consumer that has rejected the event. */
+    /**
+     * Reads each input with the verdict of only the consumer that has rejected it, or of all subscribers if it reached
+     * no consumer. Outside an operator's replay, no other consumer keeps a rejection open.
+     */
     List<StoredInput> readForOwnConsumer(List<Rejection> rejections) {
         Contracts snapshot = contracts.confirmed();
         return rejections.stream()
@@ -91,8 +94,8 @@ public class DryRunService {
     }
 
     /**
-     * Only one consumer gives its verdict. Another consumer's rejection is left out if its event was offered to this
-     * consumer too, which then got its own receipt or rejection.
+     * Reads the inputs with the verdict of the given consumer only. Another consumer's rejection is left out if its
+     * event was also offered to the given consumer, which then got its own receipt or rejection.
      */
     List<StoredInput> readForConsumer(List<Rejection> rejections, ConsumerContract consumer, Contracts snapshot) {
         Contracts alone = new Contracts(List.of(consumer));
@@ -146,7 +149,10 @@ public class DryRunService {
         return new StoredInput(rejection, whole, validEvents, invalidEvents);
     }
 
-    /** If the rejection's consumer is gone, the new consumers of the type are its successors. */
+    /**
+     * The verdicts of the rejection's consumer and of the subscribers to which the event has not been offered yet. If
+     * the rejection's consumer no longer exists, those new subscribers take its place.
+     */
     private static List<Verdict> verdictsInReplay(Rejection rejection, ValidEvent event, Contracts snapshot) {
         List<Verdict> all = snapshot.verdicts(event, rejection.producer());
         List<Verdict> due = all.stream()
@@ -156,7 +162,7 @@ public class DryRunService {
         return due.isEmpty() ? ownVerdicts(rejection, event, snapshot) : due;
     }
 
-    /** An input that reached no consumer is for all of them. */
+    /** The verdict of the rejection's consumer, or the verdicts of all subscribers if the input reached no consumer. */
     private static List<Verdict> ownVerdicts(Rejection rejection, ValidEvent event, Contracts snapshot) {
         String consumer = rejection.consumer();
         if (consumer == null) {

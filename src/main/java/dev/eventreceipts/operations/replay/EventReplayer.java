@@ -39,9 +39,10 @@ import java.util.stream.Stream;
 import org.springframework.stereotype.Service;
 
 /**
- * Replays {@link StoredEventReader} for one consumer, and for no other. It leaves out the events that the consumer has
- * processed, and those whose rejection by this consumer a person has dismissed. For {@code forward-to}, it also leaves
- * out events without a stored request, because their receipts would make the provider's redelivery a duplicate.
+ * Replays the events that {@link StoredEventReader} has read, for a single consumer. It skips the events that the
+ * consumer has processed, and those whose rejection by this consumer an operator has dismissed. For {@code forward-to},
+ * it also skips events without a stored request, because their receipts would make the provider's redelivery a
+ * duplicate.
  *
  * <p>The envelope of a recorded event is not validated again, so settings that have changed since do not affect it.
  */
@@ -86,7 +87,10 @@ class EventReplayer {
             return event.receiptIds().get(0);
         }
 
-        /** The copies that Stripe sends in two API versions count as one event. */
+        /**
+         * The key by which a replay counts distinct events. The accepted copies of an event that Stripe sends in two
+         * API versions have the same key.
+         */
         UUID countingKey() {
             return isRejected() ? event.contentId() : receiptId();
         }
@@ -108,7 +112,10 @@ class EventReplayer {
             return !outcome.rejections().isEmpty();
         }
 
-        /** This is also true of a duplicate if the consumer recorded the event before it had a target. */
+        /**
+         * Whether the consumer has a target, but the event's receipt has no outbox message. This is also true of a
+         * duplicate if the consumer recorded the event before it had a target.
+         */
         private boolean lacksMessage() {
             boolean hasTarget =
                     event.verdicts().get(0) instanceof Verdict.Accepted accepted && accepted.deliverTo() != null;
@@ -126,7 +133,7 @@ class EventReplayer {
      */
     List<Item> replay(MergedPage page, ConsumerContract consumer, Contracts snapshot) {
         List<Item> predicted = findUnprocessed(page, consumer, snapshot);
-        // The receipt of a corrected event resolves only a rejection that was stored before it.
+        // Store the rejections first, because the receipt of a corrected event resolves only an earlier rejection.
         storeRejections(predicted);
         Iterator<RecordingResult> outcomes =
                 ledger.replay(predicted.stream().map(Item::event).toList()).iterator();
@@ -183,9 +190,9 @@ class EventReplayer {
     }
 
     /**
-     * Whether a person has dismissed the event, or the consumer rejects it and has rejected it before. That rejection
-     * is either open, or was resolved by a correction. An identity conflict says nothing about the event that had the
-     * id first, and a rejection says nothing about an event of another type.
+     * Whether an earlier rejection makes it unnecessary to replay the event: an operator has dismissed the event, or
+     * the consumer still rejects it and already has a rejection for it (open, or resolved by a correction). Only
+     * rejections of the same type count, and an identity conflict does not cover the event that had the id first.
      */
     private boolean isCovered(Item item, Map<UUID, List<Rejection>> earlier) {
         UUID key = Ids.lowest(item.receiptId());
@@ -208,7 +215,10 @@ class EventReplayer {
                 .toList();
     }
 
-    /** The key of the provider's id, if the event was recorded as new for another consumer; otherwise its own key. */
+    /**
+     * The event's lookup key. If an operator has recorded the event under a new id for another consumer, the key is
+     * derived from the provider's original id.
+     */
     private UUID originalKey(Item item) {
         return Ids.lowest(item.event.withOriginalId().contentId());
     }
@@ -217,7 +227,7 @@ class EventReplayer {
         return reason.equals(Reason.IDENTITY_CONFLICT.code());
     }
 
-    /** Each event of the page once, in the order of arrival. */
+    /** Predicts the ledger's result for each distinct event of the page, in the order of arrival. */
     private List<Item> dryRun(MergedPage page, ConsumerContract consumer, Contracts snapshot) {
         List<StoredInput> inputs = dryRuns.readForConsumer(page.rejected(), consumer, snapshot).stream()
                 .filter(StoredInput::isValid)
@@ -268,7 +278,10 @@ class EventReplayer {
         return result;
     }
 
-    /** Recording needs neither the headers nor the body of a delivery, so they stay empty. */
+    /**
+     * Converts a recorded event into a candidate for this consumer. The headers and the body of its delivery stay
+     * empty, because recording needs neither.
+     */
     private Candidate.Valid toCandidate(RecordedEvent recorded, ConsumerContract consumer, Contracts snapshot) {
         ValidEvent event = recorded.toCloudEvent();
         Delivery empty = new Delivery(recorded.producer(), List.of(), new byte[0])
@@ -284,8 +297,9 @@ class EventReplayer {
     }
 
     /**
-     * The rejection counts as offered to all subscribers, so that its own replay reaches only this consumer. It is
-     * dated just before its event, so that this replay does not find it again.
+     * Creates the rejection for an event that the consumer rejects in this replay. The event is marked as offered to
+     * all subscribers, so that a later replay of the rejection reaches only this consumer. The rejection is dated just
+     * before its event, so that the current replay does not find it again.
      */
     private NewRejection toRejection(Item item) {
         Candidate.Valid rejected = item.event();

@@ -47,7 +47,7 @@ class ListenerRejectionReplayer {
 
     private Bookmark bookmark = new Bookmark();
 
-    /** By listener. A listener gets one entry per scan, however many events are replayed for it. */
+    /** The id of each listener's audit entry. A listener gets one entry per scan, however many events are replayed. */
     private final Map<String, UUID> auditEntries = new HashMap<>();
 
     /** The rejections whose replay has thrown an exception in this scan. */
@@ -111,8 +111,8 @@ class ListenerRejectionReplayer {
     }
 
     /**
-     * The first failure of a rejection may be the database's fault, so the scan waits there, which preserves the order.
-     * After a second failure, the scan moves on.
+     * Handles a failed replay. After the first failure, which the database may have caused, the scan stops at this
+     * rejection to preserve the order, and retries it in the next run. After a second failure, the scan skips it.
      */
     private PageResult retryOnceThenSkip(Rejection rejection, Throwable failure) {
         boolean isFirstFailure = failed.add(rejection.id());

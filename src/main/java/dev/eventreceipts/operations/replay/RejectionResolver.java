@@ -67,7 +67,7 @@ public class RejectionResolver {
         this.clock = clock;
     }
 
-    /** Checks the latest open rejections, and then the next of all others, for about a second at most. */
+    /** Checks the newest open rejections, and then continues the scan of all open ones for about a second at most. */
     @Scheduled(fixedDelay = 5, timeUnit = TimeUnit.SECONDS)
     public synchronized void run() {
         check(openRejections.findIdsSince(clock.instant().minus(TIME_FOR_COPY)));
@@ -84,7 +84,10 @@ public class RejectionResolver {
         }
     }
 
-    /** Returns whether the page had a candidate. */
+    /**
+     * Resolves the rejections of a page where possible. Returns whether the page had a candidate, which is a rejection
+     * whose event has a later receipt.
+     */
     private boolean check(List<UUID> page) {
         List<UUID> candidates = page.isEmpty() ? page : findWithLaterReceipt(page);
         for (int i = 0; i < candidates.size(); i += DryRunService.INPUTS_AT_ONCE) {
@@ -114,8 +117,9 @@ public class RejectionResolver {
     }
 
     /**
-     * A provider sends the copies of one event in two versions at the same moment. One copy can therefore be rejected
-     * after the other's receipt got its time, but before that receipt was committed.
+     * The time after which a receipt must have been recorded to resolve the rejection: normally, when the event was
+     * last rejected. There is no limit if the provider sends copies of one event in two versions at the same moment,
+     * because one copy can be rejected after the other's receipt got its timestamp, but before it was committed.
      */
     private Instant earliestResolvingTime(LastRejection last) {
         ProviderDefinition provider = producers.findDefinition(last.producer());

@@ -40,7 +40,10 @@ class ReplayJobKind implements JobKind<Selection> {
 
     private static final Duration COUNTING_TIME = Duration.ofSeconds(2);
 
-    /** This instance may load a new contract later than the instance that has started the replay. */
+    /**
+     * How long a job waits for an unknown consumer before it fails. This instance may load a new contract later than
+     * the instance that has started the replay.
+     */
     private static final Duration CONTRACT_DELAY = Duration.ofSeconds(10);
 
     private final RejectionRepository rejections;
@@ -121,7 +124,7 @@ class ReplayJobKind implements JobKind<Selection> {
     }
 
     /**
-     * Goes through the steps of a replay without writing.
+     * Predicts the results of a replay without writing anything.
      *
      * @throws ProblemException with 400 if no contract declares the consumer
      */
@@ -155,7 +158,8 @@ class ReplayJobKind implements JobKind<Selection> {
     }
 
     /**
-     * Warns if the consumer may be an earlier one under a new id. The earlier one's receipts do not count for it.
+     * Returns a warning if the consumer may be an earlier consumer under a new id. A replay ignores the earlier
+     * consumer's receipts, so it would process those events again.
      *
      * @return null if no consumer of the same events disappeared when this one began
      */
@@ -170,7 +174,10 @@ class ReplayJobKind implements JobKind<Selection> {
                 .formatted(consumer, String.join(" or ", predecessors));
     }
 
-    /** A step that does nothing and leaves the cursor unchanged. */
+    /**
+     * Returns a step that does nothing and leaves the cursor unchanged. Fails the job if the consumer's contract is
+     * still missing after {@link #CONTRACT_DELAY}.
+     */
     private Step waitForContract(Job job, EventFilter filter, Paging paging) {
         if (job.createdAt().plus(CONTRACT_DELAY).isBefore(clock.instant())) {
             job.fail("No contract declares the consumer any more.", clock.instant());

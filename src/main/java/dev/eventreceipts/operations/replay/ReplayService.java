@@ -62,7 +62,9 @@ public class ReplayService {
         this.clock = clock;
     }
 
-    /** Stored events do not run by themselves for a new subscription, so the log says how to run them. */
+    /**
+     * Logs how to replay stored events for a new or changed subscription, because that does not happen automatically.
+     */
     @EventListener
     void logHowToReplay(SubscriptionChanged change) {
         if (events.isEmpty()) {

@@ -101,8 +101,9 @@ public record Selection(
         }
 
         /**
-         * A recorded event stores the version that it names as JSON, in which a name is quoted. If it names none, it
-         * has the version for which the contract declares its {@code dataschema}, and otherwise the first one.
+         * Matches the recorded events with the filter's schema version. An event stores its version as JSON, so a name
+         * is in quotes. An event that names no version has the version for which the contract declares its
+         * {@code dataschema}, and otherwise version 1.
          */
         private Specification<RecordedEvent> hasVersion(ConsumerContract contract) {
             if (schemaVersion == null) {

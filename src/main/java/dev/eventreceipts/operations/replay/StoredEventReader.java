@@ -121,7 +121,8 @@ class StoredEventReader {
                 searchRecordedOnArrival(filter, consumer, until).read(byKey);
         Page<RecordedEvent> later = searchRecordedLater(filter, consumer, until).read(byTime);
 
-        // The page ends where the first search has stopped. The next page reads the further rows of the others again.
+        // The page ends at the earliest position at which one of the three searches has stopped. Rows beyond that
+        // position are dropped here, and read again for the next page.
         Position end = Stream.of(rejected.next(), onArrival.next(), later.next())
                 .filter(Objects::nonNull)
                 .map(Position::parse)
@@ -152,7 +153,10 @@ class StoredEventReader {
                 .before(events.findArrivalOfReplayedAfter(start.time(), SLICE).orElse(null));
     }
 
-    /** The event key at a position that may come from another search, whose ids do not begin with the time. */
+    /**
+     * Converts a cursor position to an event key. Event keys begin with a timestamp, but the position may come from
+     * another search, whose ids do not.
+     */
     private static UUID toEventKey(Position position) {
         UUID firstKey = Ids.eventKey(position.time(), 0);
         if (position.id().getMostSignificantBits() == firstKey.getMostSignificantBits()) {
@@ -176,7 +180,11 @@ class StoredEventReader {
                 .withPayloads("input");
     }
 
-    /** Another consumer's identity conflict is left out, because its id belongs to an earlier event. */
+    /**
+     * Matches the rejections whose events this consumer may get: its own, those that reached no consumer, and other
+     * consumers' rejections since {@link #oldestDeduplicated}. Another consumer's identity conflict is left out,
+     * because its id belongs to an earlier event.
+     */
     private Specification<Rejection> isAvailableTo(ConsumerContract consumer) {
         Specification<Rejection> isOwn = Conditions.equal("consumer", consumer.id());
         Specification<Rejection> reachedNoConsumer = Conditions.equal("consumer", "");
@@ -207,8 +215,9 @@ class StoredEventReader {
     }
 
     /**
-     * An older event can still be stored for another consumer. This consumer may have processed it and lost the receipt
-     * to retention, so a replay could repeat its effect.
+     * The start of the period for which receipts are retained; null if they never expire. An older event can still be
+     * stored for another consumer, but it is not replayed: this consumer may have processed it and lost the receipt to
+     * retention, so a replay could repeat its effect.
      */
     private @Nullable Instant oldestDeduplicated() {
         Duration period = retention.receipts();
@@ -223,8 +232,9 @@ class StoredEventReader {
     }
 
     /**
-     * Saves loading the payloads of most events, whose receipts have the time of their event. With {@code not exists}
-     * in place of the count, the database could choose a join that reads all receipts.
+     * Excludes the events that the consumer processed when they were recorded, so that their payloads are not loaded.
+     * That covers most events, because most receipts have the timestamp of their event. The subquery uses a count,
+     * because with {@code not exists} the database could choose a join that reads all receipts.
      */
     private static Specification<RecordedEvent> wasNotProcessedWhenRecorded(ConsumerContract consumer) {
         return (event, query, criteria) -> {

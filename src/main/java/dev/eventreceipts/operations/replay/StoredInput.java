@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 record StoredInput(
         Rejection rejection, ReadResult read, List<Candidate.Valid> validEvents, List<EventSummary> invalidEvents) {
 
-    /** A replay records nothing of an invalid input, just as its delivery did. */
+    /** Whether the whole input is valid. Like a delivery, a replay records no event of an invalid input. */
     boolean isValid() {
         return read instanceof ReadResult.Valid;
     }
@@ -32,7 +32,10 @@ record StoredInput(
                 .mapToObj(index -> validEvents.get(index).withArrival(arrivalOf(index)));
     }
 
-    /** The last valid event arrived when the input was first rejected, and the others of a batch just before it. */
+    /**
+     * The arrival time of the valid event at this index. The last event is dated when the input was first rejected, and
+     * the earlier events of a batch just before that, which preserves their order.
+     */
     Instant arrivalOf(int index) {
         return rejection.firstSeenAt().minus(Ledger.EVENT_SPACING.multipliedBy(validEvents.size() - 1L - index));
     }

@@ -39,7 +39,7 @@ class UnfitMessageRetrier {
     private final ContractRegistry contracts;
     private final DatabaseClock clock;
 
-    /** By listener. */
+    /** How far the failed messages of each listener have been searched, by the listener's id. */
     private final Map<String, Bookmark> bookmarks = new HashMap<>();
 
     UnfitMessageRetrier(

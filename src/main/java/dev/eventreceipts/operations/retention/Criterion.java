@@ -62,12 +62,18 @@ record Criterion(
         return isQuoted(subject != null ? subject : id, input);
     }
 
-    /** Whether this names the event of a receipt. The rejection that the receipt has resolved may have another id. */
+    /**
+     * Whether this criterion has the source and id of the receipt's event. This finds a rejection that the receipt has
+     * resolved, even if that rejection has another id.
+     */
     boolean namesEventOf(UUID receipt) {
         return source != null && id != null && Ids.lowest(source, id).equals(Ids.lowest(receipt));
     }
 
-    /** The server decodes a header as one character per byte, even if the header is UTF-8. */
+    /**
+     * Searches a header both as text and as raw bytes, because the server decodes a header as one character per byte,
+     * even if the header is UTF-8.
+     */
     private static boolean isInHeader(SearchText text, @Nullable String value) {
         return value != null && (text.isIn(value) || text.isIn(value.getBytes(ISO_8859_1)));
     }

@@ -45,7 +45,7 @@ class Eraser {
     /** A search begins below this key. */
     static final UUID HIGHEST_KEY = new UUID(-1, -1);
 
-    /** Events or rejections per statement, unless they reach the limit for payloads first. */
+    /** The most events or rejections that one query returns. It returns fewer if their payloads are large. */
     private static final int LARGE_ROWS = 25;
 
     private static final int SMALL_ROWS = 1_000;
@@ -163,8 +163,8 @@ class Eraser {
     }
 
     /**
-     * Searches the rows of a table whose erasure loses an effect, however old they are: the events of unfinished
-     * messages, and open rejections. Changes nothing.
+     * Searches the rows that have not reached their consumer yet, however old they are: the events of unfinished
+     * messages, and open rejections. Erasing such a row means that its event is never processed. Changes nothing.
      *
      * @return false if there are too many to search them all
      */
@@ -202,7 +202,7 @@ class Eraser {
     /** Removes the findings in the caller's transaction. */
     Counts erase(Findings found) {
         int open = rejectionRetention.remove(found.rejections.keySet());
-        // A replay may have recorded their events since the events were searched.
+        // Look up the rejected events again, because a replay may have recorded them since the search of the events.
         Set<UUID> withOtherContent = addEventsAbout(found.rejected, found);
         // No tombstone for an id that a corrected event, or another person's event, still uses.
         found.rejected.stream()
@@ -294,7 +294,8 @@ class Eraser {
     }
 
     private void addRejected(Rejection rejection, ReadResult read, EventSummary event, Findings found) {
-        // Otherwise a producer could cause tombstones that turn another producer's future events into duplicates.
+        // Skip an invalid event whose source the producer may not use. Otherwise a producer could cause tombstones that
+        // turn another producer's future events into duplicates.
         if (!rejection.isValidEvent() && !producers.maySend(rejection.producer(), event.source())) {
             return;
         }

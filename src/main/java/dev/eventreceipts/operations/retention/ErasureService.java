@@ -35,7 +35,7 @@ import org.springframework.util.Assert;
 @Service
 public class ErasureService implements JobKind<Criterion> {
 
-    /** On H2, deliveries wait while a step searches. */
+    /** How long one step of the job searches. The time is short, because on H2 deliveries wait during the search. */
     private static final Duration SEARCH_IN_STEP = Duration.ofMillis(100);
 
     private static final int MAX_FINDINGS_IN_PREVIEW = 10_000;
@@ -198,7 +198,10 @@ public class ErasureService implements JobKind<Criterion> {
         return "/erasures/" + id;
     }
 
-    /** The audit entry documents the decision that these messages and rejections will never reach their consumers. */
+    /**
+     * Erases the findings, and returns one result per erased item. The audit entry documents the decision that the
+     * erased messages and rejections will never reach their consumers.
+     */
     private List<String> erase(Job job, Findings found) {
         Counts counts = eraser.erase(found);
         List<String> results = new ArrayList<>();

@@ -29,7 +29,10 @@ class Retention {
 
     private static final int BATCH_SIZE = 200;
 
-    /** A million old receipts may have to stay for their messages. One batch examines only this many. */
+    /**
+     * The most old receipts that one batch examines. The limit is needed because a million of them may have to stay for
+     * their unfinished messages.
+     */
     private static final int MAX_RECEIPTS_TO_SEARCH = 10_000;
 
     /** What is left to do after a batch. */
@@ -49,7 +52,7 @@ class Retention {
     private final AuditRetention audit;
     private final Traffic traffic;
 
-    /** Where the search for expired receipts continues. It is the epoch between two searches. */
+    /** Where the search for expired receipts continues; {@link Instant#EPOCH} if no search is in progress. */
     private Instant searchFrom = Instant.EPOCH;
 
     Retention(
@@ -70,8 +73,8 @@ class Retention {
     }
 
     /**
-     * Removes the oldest data of each kind. Does nothing while another instance removes data, or while a replay or
-     * another job runs, because a replay may need the data.
+     * Removes one batch of the oldest expired rows from each table. Does nothing while another instance removes data,
+     * or while a replay or another job runs, because a replay may need the data.
      *
      * @param now the database's time
      */
@@ -101,7 +104,10 @@ class Retention {
         });
     }
 
-    /** Visits each receipt once, oldest first. */
+    /**
+     * Removes the expired event data of the next batch of receipts. The saved progress ensures that each receipt is
+     * visited once, oldest first.
+     */
     private int removeExpiredData(Position progress, Instant cutoff) {
         List<OldReceipt> batch = ledger.findBetween(progress, cutoff, BATCH_SIZE);
         if (!batch.isEmpty()) {
@@ -112,7 +118,7 @@ class Retention {
         return batch.size();
     }
 
-    /** Revisits the events whose data was held by a message that has finished since. */
+    /** Removes the expired data that was retained for an unfinished message, once that message has finished. */
     private int removeReleasedData() {
         List<OldReceipt> batch = ledger.findByIds(messages.releaseFinished(BATCH_SIZE));
         removeDataUnlessHeld(batch);
@@ -120,9 +126,10 @@ class Retention {
     }
 
     /**
-     * The message of any consumer can hold an event's data, even a message that a replay has added after the data
-     * expired. It holds only the row that its receipt refers to, because only that row is revisited. A correction with
-     * the same source and id is another row, which expires on its own.
+     * Removes the event data of these receipts, unless an unfinished message still needs (<em>holds</em>) it. The
+     * message of any consumer can hold the data, even a message that a replay has added after the data expired. A
+     * message holds only the event row that its receipt refers to, because only that row is revisited when the message
+     * finishes. A correction with the same source and id is another row, which expires on its own.
      */
     private void removeDataUnlessHeld(List<OldReceipt> batch) {
         List<UUID> ofAllConsumers = ledger.findReceiptsOfSameRows(batch);
@@ -136,7 +143,10 @@ class Retention {
         messages.removeAttempts(ledger.expireData(expired));
     }
 
-    /** Cycles through the old receipts, because a duplicate or a message may extend the life of any of them. */
+    /**
+     * Deletes the next batch of expired receipts. The search passes over all old receipts again and again, because a
+     * duplicate or a message may extend the life of any of them.
+     */
     private int removeReceipts(Instant cutoff) {
         Instant searchTo = ledger.findTimeAfter(searchFrom, MAX_RECEIPTS_TO_SEARCH, cutoff);
         List<OldReceipt> batch = ledger.lockExpired(searchFrom, searchTo, cutoff, BATCH_SIZE);

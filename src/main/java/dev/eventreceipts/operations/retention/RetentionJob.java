@@ -9,8 +9,8 @@ import org.springframework.stereotype.Component;
 
 /**
  * Runs {@link Retention} every minute, and batch after batch while it is behind. Each batch is scheduled separately, so
- * that other periodic tasks that are due get the thread first. Where writers take turns, deliveries wait for a batch,
- * so each batch is followed by a pause of the same length.
+ * that other periodic tasks that are due get the thread first. If the database allows only one writer at a time,
+ * deliveries wait for a batch, so each batch is followed by a pause of the same length.
  */
 @Component
 class RetentionJob implements SchedulingConfigurer {

@@ -27,8 +27,9 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
 /**
- * Measures how long ago the oldest item expired that {@link Retention} has yet to remove. Each instance reads the
- * tables itself and takes no locks, so the gauge is also right while retention is blocked or fails.
+ * Measures the retention lag: how long the oldest expired item has been waiting for {@link Retention} to remove it.
+ * Each instance reads the tables itself and takes no locks, so the gauge is correct even while retention is blocked or
+ * fails.
  */
 @Component
 class RetentionMetrics {

@@ -94,7 +94,7 @@ record SearchText(int length, short checksum, String salt, String hash) {
                         .anyMatch(run -> isInBytes(decodeBase64(run.group()), layers - 1));
     }
 
-    /** Tries both meanings of a plus: a space in a form, and a plus elsewhere. */
+    /** Searches the percent-decoded text, with both meanings of {@code +}: a space in a form, and a plus elsewhere. */
     private boolean isPercentEncodedIn(String text) {
         if (text.indexOf('%') < 0 && text.indexOf('+') < 0) {
             return false;

@@ -60,8 +60,8 @@ public class EventSearch {
     }
 
     /**
-     * The rows from a cursor on whose id or subject is the search term. Indexes find them at once, however old they
-     * are, while the search for values is still far from them.
+     * Finds the rows after the cursor whose event id or subject equals the search term. Indexes find these rows at
+     * once, however old they are, whereas the scan of the payloads may need many pages to reach them.
      */
     public List<EventRow> findByIdOrSubject(ReceiptFilter filter, RejectionCriteria details, Paging paging) {
         if (filter.q() == null || filter.id() != null || filter.subject() != null) {
@@ -97,7 +97,10 @@ public class EventSearch {
                 .map(this::toRow);
     }
 
-    /** The merged page ends where the first of the two has ended, so that one cursor continues both. */
+    /**
+     * Merges two pages, newest first. The result ends at the newer of their two cursors, so that one cursor can
+     * continue both searches without skipping rows.
+     */
     private static Page<EventRow> merge(Page<EventRow> one, Page<EventRow> other, int size) {
         Position end = Stream.of(one.next(), other.next())
                 .filter(Objects::nonNull)

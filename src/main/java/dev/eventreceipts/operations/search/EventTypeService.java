@@ -46,7 +46,7 @@ public class EventTypeService {
         this.rejections = rejections;
     }
 
-    /** @param type empty for the events beyond the limit of kinds, which may have any type */
+    /** @param type empty for the events of producers with too many types, which may have any type */
     public record EventType(String type, long events, List<String> consumers, List<Sender> senders) {}
 
     /**
@@ -113,7 +113,8 @@ public class EventTypeService {
     }
 
     /**
-     * Several consumers may reject the same events, so each sender gets the highest count of any consumer, not the sum.
+     * Finds the senders of the rejected events of a type. Several consumers may reject the same events, so each sender
+     * gets the highest count of any consumer, not the sum.
      */
     private List<Sender> findRejected(String type) {
         Map<Object, Sender> byConsumer = new LinkedHashMap<>();
@@ -174,8 +175,8 @@ public class EventTypeService {
     }
 
     /**
-     * Takes the highest sum of any consumer, because each consumer counts the same events (after a replay, possibly in
-     * a different month).
+     * Counts the events of these rows. For each sender and shape, it takes the highest total of any consumer, because
+     * each consumer counts the same events (after a replay, possibly in a different month).
      */
     private long count(List<Row> rows) {
         return group(rows, row -> List.of(sender(row), row.kind().shape())).stream()

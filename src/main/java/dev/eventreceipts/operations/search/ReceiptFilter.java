@@ -178,7 +178,10 @@ public record ReceiptFilter(
                 to);
     }
 
-    /** An event is recorded after it has arrived, so {@code receivedFrom} is a lower bound too. */
+    /**
+     * The lower bound for the time of recording. Without {@code from}, it is {@code receivedFrom}, because an event is
+     * recorded after it has arrived.
+     */
     @Nullable
     Instant earliestRecording() {
         return from != null ? from : receivedFrom;
@@ -197,7 +200,10 @@ public record ReceiptFilter(
         };
     }
 
-    /** Whether the receipts of this kind may match what {@link #kinds} cannot express. */
+    /**
+     * Whether receipts of this {@link ReceiptKind} can match the conditions that {@link #kinds} cannot express:
+     * {@code filtered}, the outcome and a type prefix.
+     */
     boolean allows(ReceiptKind kind) {
         String prefix = typePrefix();
         return (filtered == null || filtered == kind.filtered())

@@ -24,11 +24,14 @@ import java.util.stream.Stream;
 import org.springframework.data.domain.Limit;
 import org.springframework.stereotype.Service;
 
-/** Finds receipts in a time that does not grow with their number, by choosing the index that fits a filter. */
+/**
+ * Finds receipts in a time that does not grow with their number, by choosing the index that fits a filter. A search
+ * reads one {@link Slice} at a time, which is a part of the table that is small enough for one statement.
+ */
 @Service
 public class ReceiptSearch {
 
-    /** Limits the statements per slice, because each {@link ReceiptKind} needs its own. */
+    /** The most {@link ReceiptKind}s for which the index by kind is used. Each kind costs one statement per slice. */
     private static final int MAX_KINDS = 500;
 
     private static final int FEW_RECEIPTS = 2_000;
@@ -59,7 +62,8 @@ public class ReceiptSearch {
 
     /** The recorded events that still have their data, oldest first. Only one page is in memory at a time. */
     Stream<RecordedEvent> streamEvents(ReceiptFilter filter) {
-        // Exports each event once: its first receipts have the event's own timestamp, so they are adjacent.
+        // Export each event once. The receipts that were written together with an event have its timestamp, so they are
+        // adjacent in this order.
         AtomicLong previous = new AtomicLong();
         return search(filter).oldestFirst().withPayloads("event.content").stream()
                 .filter(receipt -> receipt.recordedAt().equals(receipt.event().storedAt()))
@@ -76,7 +80,10 @@ public class ReceiptSearch {
         return filter.hasOnlyTimes() ? search : search.inSlices(chooseSlices(filter));
     }
 
-    /** Prefers the index by event, then those by kind and by state, and as a last resort scans by time. */
+    /**
+     * Chooses the index that supplies the rows to examine. It prefers the index by event, then those by
+     * {@link ReceiptKind} and by message state, and as a last resort scans by time.
+     */
     private Slice.Finder chooseSlices(ReceiptFilter filter) {
         Optional<List<UUID>> events = findEventKeys(filter);
         if (events.isPresent()) {
@@ -87,7 +94,7 @@ public class ReceiptSearch {
                 .filter(row -> filter.allows(row.kind()))
                 .toList();
         boolean areKindsKnown = kinds.stream().noneMatch(row -> row.kind().isOverflow());
-        // Slices of kinds are small, so they would slow down a search that discards most of their receipts.
+        // The index by kind yields few receipts per slice, so it would slow down a search that discards most of them.
         boolean isSelective = filter.q() != null
                 || filter.findOutcome().stream().anyMatch(outcome -> outcome != EventOutcome.FILTERED);
         boolean areFew = kinds.stream().mapToLong(Traffic.Row::events).sum() <= FEW_RECEIPTS;
@@ -109,7 +116,7 @@ public class ReceiptSearch {
                 MessageState.having(List.of(outcome)), state -> messages.findReceiptPositions(state, limit));
     }
 
-    /** Empty unless an id or a subject narrows the search to a few events. */
+    /** Finds the keys of the events to search, if an id or a subject narrows the search to a few; otherwise empty. */
     private Optional<List<UUID>> findEventKeys(ReceiptFilter filter) {
         return filter.findTerm()
                 .flatMap(SearchTerm::asReceiptId)

@@ -100,7 +100,10 @@ public record RejectionFilter(
                 cause());
     }
 
-    /** Has one condition per database: PostgreSQL indexes the first 200 characters of the subject, H2 all of it. */
+    /**
+     * Matches the subject. There are two conditions so that each database can use its index: PostgreSQL indexes the
+     * first 200 characters of the subject, and H2 all of it.
+     */
     private static Specification<Rejection> hasSubject(String subject) {
         return Conditions.<Rejection>equal("subject", subject)
                 .and((row, query, criteria) -> criteria.equal(

@@ -37,7 +37,10 @@ public class RejectionSearch {
         return (filter.hasOnlyTimes() ? search(filter) : searchInSlices(filter, null, null)).read(paging);
     }
 
-    /** A search whose statements stay bounded when conditions are added that no index serves. */
+    /**
+     * Builds a search that examines a bounded number of rows (a {@link Slice}) per statement, even if the caller adds
+     * conditions that no index serves.
+     */
     Search<Rejection> searchInSlices(
             RejectionFilter filter, @Nullable EventOutcome outcome, @Nullable SearchTerm term) {
         List<Specification<Rejection>> ranges =

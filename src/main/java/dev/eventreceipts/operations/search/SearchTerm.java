@@ -39,7 +39,10 @@ record SearchTerm(String text) {
                 .map(UUID::fromString);
     }
 
-    /** Also searches the projection, because it may have values that the payload lacks, such as defaults. */
+    /**
+     * Matches receipts by their id, or by the event's id, subject or payload. It also searches the projection, which
+     * may have values that the payload lacks, such as defaults.
+     */
     Specification<StoredReceipt> receipts() {
         return (row, query, criteria) -> {
             Path<?> event = row.get("event");
@@ -62,7 +65,10 @@ record SearchTerm(String text) {
                 event.get("subject").in(text, text.strip()));
     }
 
-    /** Each comparison decompresses the payload again, so the words come first: they exclude most rows at once. */
+    /**
+     * Whether the payload contains the term as a whole value. Each comparison decompresses the payload again, so the
+     * {@link #words} are checked before the many {@link #spellings}: they exclude most rows at once.
+     */
     private <T> Predicate isValueIn(Expression<T> payload, Function<String, T> convert, CriteriaBuilder criteria) {
         var hibernate = (HibernateCriteriaBuilder) criteria;
         BiFunction<Expression<?>, String, Predicate> contains = (whole, part) -> criteria.gt(
@@ -94,7 +100,10 @@ record SearchTerm(String text) {
                 .distinct();
     }
 
-    /** Encoders differ in whether they escape what is not ASCII (Python), HTML (Go, Rails) and slashes (PHP). */
+    /**
+     * The ways to write the value as a JSON string. Encoders differ in whether they escape non-ASCII characters
+     * (Python), HTML characters (Go, Rails) and slashes (PHP).
+     */
     private static Stream<String> asJsonStrings(String value) {
         return Stream.of(StringNode.valueOf(value).toString())
                 .flatMap(json -> Stream.of(json, escape(json, each -> each > 127)))

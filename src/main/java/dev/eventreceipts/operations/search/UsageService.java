@@ -21,7 +21,10 @@ import org.springframework.stereotype.Service;
 @Service
 public class UsageService {
 
-    /** How many rows name their source. It applies separately to recorded events and to rejected events. */
+    /**
+     * The most rows that show their own source; the rest are merged as "other sources". The limit applies separately to
+     * recorded events and to rejected events.
+     */
     private static final int MAX_ROWS = 1000;
 
     private final Traffic traffic;
@@ -75,7 +78,7 @@ public class UsageService {
     }
 
     /**
-     * The most frequent kinds of events, sorted by source.
+     * Counts a consumer's events by source, schema version and result. Returns the largest groups, sorted by source.
      *
      * @param source null for all sources
      */
@@ -92,8 +95,9 @@ public class UsageService {
     }
 
     /**
-     * An invalid event reaches no consumer, but its producer is still one of those who send the type. An event that
-     * came before the consumer subscribed was not rejected by it.
+     * Whether a group of rejections belongs in the consumer's usage. Besides its own rejections, this includes invalid
+     * events of its types, which reach no consumer but show who sends the type. It excludes events that arrived before
+     * the consumer subscribed, because the consumer did not reject them.
      */
     private static boolean isMeantFor(ConsumerContract contract, SourceCount group) {
         return group.consumer() == null
@@ -102,7 +106,10 @@ public class UsageService {
                 : contract.id().equals(group.consumer());
     }
 
-    /** Rare sources are counted together, so that many sources cannot hide an old version that is still in use. */
+    /**
+     * Adds up the counts by source, version and reason. Rare sources are merged into one instead of being dropped, so
+     * that a large number of sources cannot hide an old version that is still in use.
+     */
     private static Stream<Usage> addUp(Stream<Usage> parts) {
         List<Usage> all = sumLargestFirst(parts).toList();
         Stream<Usage> rare = all.stream().skip(MAX_ROWS).map(Usage::withoutSource);

@@ -52,7 +52,10 @@ final class ConstraintChecker {
         }
     }
 
-    /** The validator notices only with a value that a constraint does not fit a type, as {@code @NotBlank long}. */
+    /**
+     * Validates null for the property, to detect at startup a constraint that does not fit the property's type, such as
+     * {@code @NotBlank long}. The validator notices that only when it validates a value.
+     */
     private void tryConstraints(PropertyDescriptor property) {
         try {
             validator.validateValue(type, property.getPropertyName(), null);

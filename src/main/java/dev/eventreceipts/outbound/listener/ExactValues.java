@@ -33,7 +33,7 @@ import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.node.StringNode;
 import tools.jackson.databind.type.LogicalType;
 
-/** The rules for numbers and times that Jackson has no setting for. */
+/** Makes Jackson read numbers and times strictly, by rules for which Jackson has no setting. */
 final class ExactValues extends ValueDeserializerModifier {
 
     private static final long serialVersionUID = 1L;
@@ -41,10 +41,13 @@ final class ExactValues extends ValueDeserializerModifier {
     /** The most digits before or after the point. {@code 1e999999999} would take gigabytes to print or to add. */
     private static final int MAX_DIGITS = 1_000;
 
-    /** A later time is probably milliseconds that were read as seconds. */
+    /** The upper limit for epoch seconds. A larger value is probably in milliseconds. */
     private static final BigDecimal END_OF_YEAR_9999 = BigDecimal.valueOf(253_402_300_800L);
 
-    /** Jackson would read such a string as an epoch time, and guess the unit. It also matches the empty string. */
+    /**
+     * Matches numeric and empty strings, which are rejected as times. Jackson would read a numeric string as an epoch
+     * time, and guess the unit.
+     */
     private static final Pattern NUMERIC_STRING = Pattern.compile("-?[\\d.]*+");
 
     private static final Map<Class<?>, Function<Instant, Object>> TIMES = Map.of(
@@ -147,7 +150,10 @@ final class ExactValues extends ValueDeserializerModifier {
             return delegate(StringNode.valueOf(ProviderTimeParser.toRfc3339(parser.getString())), context);
         }
 
-        /** As in a contract file, 12.0 is an integer. A string is a number only if {@code @JsonFormat} says so. */
+        /**
+         * Reads a number. As in a contract file, 12.0 counts as an integer. A string is accepted only if
+         * {@code @JsonFormat} declares that shape.
+         */
         private Object readNumber(JsonParser parser, DeserializationContext context) {
             boolean isDeclaredString = format.getShape() == JsonFormat.Shape.STRING
                     && parser.hasToken(JsonToken.VALUE_STRING)

@@ -26,8 +26,9 @@ import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.NullNode;
 
 /**
- * A listener's parameter as the contract. Its properties become the contract's {@link #fields}, so the console shows
- * them, and can suggest where one has moved. The contract finds their values, and Jackson builds the argument.
+ * Uses the type of a listener's parameter as its contract. The type's properties become the contract's {@link #fields},
+ * so that the console can show them, and can suggest where one has moved. The contract finds their values, and Jackson
+ * builds the argument.
  */
 final class JacksonBinding implements Binding {
 
@@ -41,7 +42,7 @@ final class JacksonBinding implements Binding {
     private final Shape shape;
     private final List<Property> ownProperties;
 
-    /** The names that the application's code declares. A violation quotes no others. */
+    /** The Java names of all declared properties, by JSON name. A violation quotes only declared names. */
     private final Map<String, String> javaNamesByJsonName = new HashMap<>();
 
     /** @throws IllegalArgumentException if the type cannot be read; the message explains the fix */
@@ -104,7 +105,8 @@ final class JacksonBinding implements Binding {
         try {
             Shape.Selection selection = select(json, location);
             if (location.violations().isEmpty()) {
-                // From a string, Jackson chooses the same classes for untyped numbers as in a request body.
+                // Jackson reads a string instead of the tree, so that it chooses the same classes for untyped numbers
+                // as in a request body.
                 Object value = reader.readValue(selection.input().toString());
                 validation.check(Objects.requireNonNull(value)); // Jackson does not wrap a class's own deserializer.
                 return new Result(value, selection.projection(), List.of());
@@ -132,7 +134,10 @@ final class JacksonBinding implements Binding {
         return json.isObject() || json.isMissingNode() || json.isNull();
     }
 
-    /** A property with {@code @At} is read from the event's whole data instead. */
+    /**
+     * Whether any property is read from the main object. A property with {@code @At} is read from the event's whole
+     * data instead.
+     */
     private boolean readsMembersOfObject() {
         return shape.findProperty(each -> !each.hasAt()).isPresent();
     }
@@ -164,7 +169,10 @@ final class JacksonBinding implements Binding {
                 .orElseGet(() -> new BoundValue(items, from.json().path(member), next));
     }
 
-    /** Jackson's messages quote the payload, so only the path and the expected type are used. */
+    /**
+     * Reports a failure as a violation at the value that caused it. Jackson's own messages quote the payload, so only
+     * their path and expected type are used.
+     */
     private void report(Throwable failure, BoundValue root) {
         BoundValue at = root;
         if (failure instanceof JacksonException jackson) {

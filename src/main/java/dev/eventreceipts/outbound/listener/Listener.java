@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Listener implements Handler {
 
-    /** By type and then by version. The methods' names do not count, so that renaming one makes no new revision. */
+    /**
+     * Orders the parts of the contract (one per method) by type and then by version. The methods' names are ignored, so
+     * that renaming a method does not create a new revision.
+     */
     private static final Comparator<ConsumerContract> ORDER_OF_PARTS = Comparator.comparing(
                     (ConsumerContract part) -> part.types().toString())
             .thenComparing(
@@ -146,7 +149,10 @@ final class Listener implements Handler {
         return methods.get(0).limits();
     }
 
-    /** Only a listener with a single method gets several events at once, so the first event chooses the method. */
+    /**
+     * Prepares the call of the method that matches the first event. That method also fits the other events, because
+     * only a listener with a single method gets several events at once.
+     */
     @Override
     public Call prepare(List<Input> inputs) {
         List<ListenerMethod.Accepted> events = inputs.stream()

@@ -184,7 +184,7 @@ final class ListenerMethod {
         return parameterClasses().filter(ListenerMethod::isOfStripe).toList();
     }
 
-    /** Decides by the name, because stripe-java may be absent. */
+    /** Whether the class belongs to stripe-java. Only the name is compared, because stripe-java may be absent. */
     private static boolean isOfStripe(Class<?> type) {
         return type.getName().startsWith("com.stripe.");
     }
@@ -223,7 +223,7 @@ final class ListenerMethod {
         };
     }
 
-    /** The method may change the list, for example to sort it. */
+    /** Returns one argument per event in a mutable list, because the listener may change it, for example to sort it. */
     private static List<Object> argumentList(Class<?> type, List<Accepted> events) {
         return events.stream().map(event -> argument(type, event)).collect(Collectors.toCollection(ArrayList::new));
     }

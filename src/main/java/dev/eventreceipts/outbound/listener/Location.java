@@ -24,7 +24,7 @@ final class Location {
     /** What the contract has found for the parameter's own properties; empty at a nested location. */
     private final Map<String, Found> fields;
 
-    /** By reason: the same mistake in each item of a list counts once. */
+    /** The violations by their reason, so that the same mistake in each item of a list is reported once. */
     private final Map<String, Violation> violations;
 
     private final Copies copies;
@@ -35,8 +35,8 @@ final class Location {
     private final JsonPointer pointer;
 
     /**
-     * The values that nested properties with {@code @At} have read. Each item of a list gets its own copy, so without a
-     * limit a long value and a long list would need the product of their sizes.
+     * The total length of the values that nested properties with {@code @At} have read. Each item of a list gets its
+     * own copy of such a value, so without a limit the memory would grow with the value's size times the list's.
      */
     private static final class Copies {
 
@@ -81,7 +81,7 @@ final class Location {
         return fields.isEmpty();
     }
 
-    /** Counts what a nested property with {@code @At} has selected. */
+    /** Adds the value of a nested property with {@code @At} to the total length of the {@link Copies}. */
     void countCopy(String name, JsonNode selected) {
         if (copies.maxLength == 0) {
             copies.maxLength = (long) MAX_COPY_FACTOR * data.toString().length();
@@ -94,7 +94,8 @@ final class Location {
     }
 
     /**
-     * Finds a property of the object at this location. An absent value stays absent, so that an initial value applies.
+     * Finds a property of the object at this location. An absent value is not turned into null, so that the initial
+     * value of the Java field applies.
      */
     Found find(Shape.Property property, JsonNode object) {
         Found found = fields.get(property.name());

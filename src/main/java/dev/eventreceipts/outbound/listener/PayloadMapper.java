@@ -186,13 +186,19 @@ final class PayloadMapper {
                     || (field != null && Nullness.forField(field) == Nullness.NULLABLE);
         }
 
-        /** An explicit constructor does not inherit the annotations of a record's components, but the fields do. */
+        /**
+         * Finds the field with the parameter's name, in order to read its annotations. A record's fields inherit the
+         * annotations of its components, but the parameters of an explicit constructor do not.
+         */
         private static java.lang.reflect.@Nullable Field findField(Parameter parameter) {
             return ReflectionUtils.findField(
                     parameter.getDeclaringExecutable().getDeclaringClass(), parameter.getName());
         }
 
-        /** Jackson has one rule for all levels of a nested collection. */
+        /**
+         * Whether the items are {@code @Nullable} at any level of nesting. Any level counts, because Jackson has one
+         * rule for null in all levels of a nested collection.
+         */
         private static boolean hasNullableItems(AnnotatedType type) {
             Stream<AnnotatedType> items = Stream.empty();
             if (type instanceof AnnotatedParameterizedType parameterized) {

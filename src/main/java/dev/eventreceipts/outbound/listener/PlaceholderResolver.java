@@ -32,7 +32,10 @@ record PlaceholderResolver(ConfigurableBeanFactory beans) {
         return MergedAnnotation.of(WebhookListener.class, attributes).synthesize();
     }
 
-    /** A property may be a comma-separated list, but not of conditions, because their values may contain commas. */
+    /**
+     * Resolves one element of an array attribute to any number of values. A placeholder's value is split at commas,
+     * except in {@code when}, because a condition may contain commas.
+     */
     private Stream<String> resolveList(String name, String written) {
         Object value = evaluate(name, written);
         if (value instanceof Collection<?> items) {

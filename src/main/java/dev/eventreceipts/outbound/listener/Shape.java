@@ -55,10 +55,16 @@ record Shape(
         }
     }
 
-    /** The same values twice: by their names in JSON as Jackson's input, and by their names in Java. */
+    /**
+     * The selected values in two forms: {@code input} has the JSON names and is passed to Jackson, and
+     * {@code projection} has the Java names.
+     */
     record Selection(JsonNode input, JsonNode projection) {}
 
-    /** Selects what is read, and reports to the location what is missing, absurd or cannot be stored. */
+    /**
+     * Selects the parts of the value that Jackson reads. Reports missing values, numbers with too many digits and
+     * strings that cannot be stored to the location.
+     */
     Selection select(JsonNode json, Location location) {
         if (properties != null && json.isObject()) {
             return selectProperties(json, location);

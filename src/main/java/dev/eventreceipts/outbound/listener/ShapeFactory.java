@@ -52,10 +52,13 @@ import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.type.LogicalType;
 
-/** Asks Jackson at startup what it reads for a type, so that a type that it cannot read fails startup. */
+/**
+ * Creates the {@link Shape} of a type by inspecting Jackson's deserializers. This happens at startup, so a type that
+ * Jackson cannot read fails startup.
+ */
 final class ShapeFactory {
 
-    /** With one of these, a property is not read as its type alone would be. */
+    /** The annotations that make Jackson read a property differently from other values of its type. */
     private static final List<Class<? extends Annotation>> CUSTOMIZATIONS =
             List.of(JsonDeserialize.class, JsonFormat.class, JsonTypeInfo.class, JsonIgnoreProperties.class);
 
@@ -64,7 +67,7 @@ final class ShapeFactory {
     private final DeserializationContext context;
     private final boolean hasKotlinModule;
 
-    /** A class may contain itself. */
+    /** The shapes of the types visited so far. They end the recursion if a class contains itself. */
     private final Map<Visit, Shape> visited = new HashMap<>();
 
     private final Map<JavaType, List<Property>> propertiesByType = new LinkedHashMap<>();
@@ -97,7 +100,7 @@ final class ShapeFactory {
         }
     }
 
-    /** The properties of a class and its subtypes, as far as the parameter contains these. */
+    /** The properties of a class and its subtypes, limited to the types that occur in the listener's parameter. */
     Stream<Property> propertiesOf(Class<?> type) {
         return propertiesByType.entrySet().stream()
                 .filter(entry -> entry.getKey().isTypeOrSubTypeOf(type))
@@ -136,7 +139,8 @@ final class ShapeFactory {
             return isCustom ? forWholeContainer(type) : forContainer(type, reading);
         }
         if (isCustom) {
-            // The application's deserializer may delegate to Jackson, but no value would be moved for it.
+            // Reject @At here. The application's deserializer may delegate to Jackson, but it gets the value unchanged,
+            // so the annotation would have no effect.
             ReflectionUtils.doWithFields(
                     type.getRawClass(),
                     field -> checkAt(field.getAnnotation(At.class), Reading.WHOLE, type, field.getName()));
@@ -187,7 +191,7 @@ final class ShapeFactory {
         return new Shape(isList ? Field.Type.ARRAY : Field.Type.OBJECT, null, content);
     }
 
-    /** Nothing is selected from the content, but its type must pass the checks. */
+    /** Returns the shape of a container that Jackson gets unchanged. The type of its content is still validated. */
     private Shape forWholeContainer(JavaType type) {
         forType(type.getContentType(), Reading.WHOLE);
         return Shape.WHOLE;
@@ -252,7 +256,7 @@ final class ShapeFactory {
         return readsOnlyItsProperties(bean, description) && !hasAmbiguousNames(description);
     }
 
-    /** Of two properties with the same name in Java, one would replace the other in the projection. */
+    /** Whether two properties have the same name in Java, so that one would replace the other in the projection. */
     private static boolean hasAmbiguousNames(BeanDescription description) {
         List<String> names = description.findProperties().stream()
                 .filter(BeanPropertyDefinition::couldDeserialize)
@@ -293,7 +297,10 @@ final class ShapeFactory {
         return members.filter(Objects::nonNull).anyMatch(ShapeFactory::readsSiblings);
     }
 
-    /** Jackson uses each public constructor with a single string, number or boolean in this way. */
+    /**
+     * Whether Jackson can create the object from a scalar. Jackson uses any public constructor with a single string,
+     * number or boolean parameter for that.
+     */
     private static boolean readsScalars(ValueInstantiator creator) {
         return creator.canCreateFromString()
                 || creator.canCreateFromInt()
@@ -375,7 +382,10 @@ final class ShapeFactory {
         return value.isEmpty() || value.startsWith("/");
     }
 
-    /** Removes only the receiver's own wrappers, because one of the application may read anything. */
+    /**
+     * Removes this library's wrapper from a deserializer. The application's wrappers are kept, because they may read
+     * any part of the value.
+     */
     private static ValueDeserializer<?> unwrap(ValueDeserializer<?> deserializer) {
         boolean isOwn = deserializer instanceof ExactValues.Exact || deserializer instanceof Validation.Validating;
         return isOwn ? deserializer.getDelegatee() : deserializer;

@@ -26,7 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
 /**
- * The classes of stripe-java as the contract: an event is accepted only if the SDK can read its object.
+ * Uses the classes of stripe-java as the contract: an event is accepted only if the SDK can read its object.
  *
  * <p>The SDK is optional, so this class is loaded only for a listener that has such a parameter. Applications have many
  * versions of the SDK; the methods that are called here are the same from version 22 to 33.
@@ -100,7 +100,10 @@ final class StripeBinding implements Binding {
         return declared;
     }
 
-    /** Either version may be a pattern that covers the other. */
+    /**
+     * Whether a version that the listener declares includes one that stripe-java can read. Both may be patterns, such
+     * as {@code *.basil}.
+     */
     private static boolean includesReadableVersion(AcceptedVersion declared) {
         return declared.covers(StringNode.valueOf(API_VERSION))
                 || READABLE.covers(StringNode.valueOf(Objects.toString(declared.name(), "")));
@@ -128,7 +131,7 @@ final class StripeBinding implements Binding {
                 .orElse(null);
     }
 
-    /** Versions begin with their date, so they can be compared as strings. */
+    /** Explains how to fix a version mismatch. Versions begin with their date, so they can be compared as strings. */
     private static String describeFix(String version) {
         if (version.isEmpty()) {
             return "The event has no api_version. If it is a thin event, its listener must take a record.";
@@ -164,8 +167,9 @@ final class StripeBinding implements Binding {
     }
 
     /**
-     * Only {@code constructEvent} initializes an event completely in all versions of the SDK. It demands a signature,
-     * so it gets a made-up one; the real one was verified when the event arrived.
+     * Converts the data to the SDK's {@code Event}. Only {@code constructEvent} initializes an event completely in all
+     * versions of the SDK. That method demands a signature, so it gets a made-up one; the real signature was verified
+     * when the event arrived.
      */
     private static Event toEvent(JsonNode data) {
         String body = data.toString();
@@ -174,7 +178,10 @@ final class StripeBinding implements Binding {
                 .get();
     }
 
-    /** Newer SDKs read all versions of their release. Older ones and previews read only one, so the SDK is asked. */
+    /**
+     * Returns the API version that the SDK can read, or a pattern such as {@code *.basil}. Newer SDKs read all versions
+     * of their release, but older ones and previews read only one. A probe event shows which case applies.
+     */
     private static String findReadableVersions() {
         int dot = API_VERSION.indexOf('.');
         String release = dot < 0 ? "" : API_VERSION.substring(dot);

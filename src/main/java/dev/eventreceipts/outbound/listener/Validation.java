@@ -32,7 +32,7 @@ final class Validation extends ValueDeserializerModifier {
     /** @param property its name in Java; empty for a constraint of the whole object */
     record Failure(String property, String constraint, String message) {}
 
-    /** Passes through Jackson, which adds the object's path. */
+    /** Thrown if an object violates constraints. Jackson wraps the exception, and adds the object's path. */
     static final class InvalidObjectException extends RuntimeException {
 
         final Class<?> type;
@@ -68,7 +68,9 @@ final class Validation extends ValueDeserializerModifier {
                 type, key -> hasConstraints(type) ? Optional.of(new ConstraintChecker(host, type)) : Optional.empty());
     }
 
-    /** Decides by the name, because Bean Validation may be absent. */
+    /**
+     * Whether the class has constraints. The annotations are looked up by name, because Bean Validation may be absent.
+     */
     private static boolean hasConstraints(Class<?> type) {
         if (type.getPackageName().startsWith("java.")) {
             return false;

@@ -89,12 +89,15 @@ public record Attempt(
         return outcome == Outcome.UNKNOWN && !isReportedError(status);
     }
 
-    /** With 500 and 503, the target itself says that it has given up. 504, for example, may come from a proxy. */
+    /**
+     * Whether the target itself reports that its processing has ended in an error. Other statuses, such as 504, may
+     * come from a proxy while the target is still working.
+     */
     private static boolean isReportedError(@Nullable Integer status) {
         return status != null && (status == 500 || status == 503);
     }
 
-    /** The beginning of a text for the log, in which it must not begin a line of its own. */
+    /** Shortens a text for the log, and replaces control characters so that the text cannot forge a log line. */
     public static String toOneLine(String text) {
         return CONTROL_CHARACTER.matcher(cut(text, MAX_SHORT_ANSWER)).replaceAll(" ");
     }
@@ -108,7 +111,10 @@ public record Attempt(
         return text.substring(0, Character.isLowSurrogate(text.charAt(end)) ? end - 1 : end) + CUT_MARK;
     }
 
-    /** A long answer loses its middle, because an error often names its cause only at the end. */
+    /**
+     * Returns a copy with this answer. A long answer is cut in the middle, because an error often names its cause only
+     * at the end.
+     */
     public Attempt withAnswer(String fullAnswer) {
         String stored = fullAnswer;
         if (fullAnswer.length() > MAX_ANSWER) {
@@ -124,7 +130,7 @@ public record Attempt(
         return new Attempt(other, availability, result, status, answer, retryAfter);
     }
 
-    /** The same attempt, if its failure says nothing about the target's other messages. */
+    /** Returns a copy that reports the target as available, for a failure that says nothing about other messages. */
     public Attempt withTargetAvailable() {
         return new Attempt(outcome, Availability.AVAILABLE, result, status, answer, retryAfter);
     }

@@ -78,7 +78,10 @@ final class AttemptRunner {
         }
     }
 
-    /** The data is gone if somebody has retried an old, dismissed message. */
+    /**
+     * Whether retention or an erasure has removed the data of an event. That can happen while a message is dismissed,
+     * so a later retry has nothing to send.
+     */
     private static boolean lacksData(MessageBatch batch) {
         return batch.items().stream().anyMatch(item -> item.message().receipt().lacksData());
     }
@@ -112,7 +115,10 @@ final class AttemptRunner {
         }
     }
 
-    /** A handler may throw for every event, so a warning has a stack trace only every ten seconds. */
+    /**
+     * Logs an attempt that threw an exception. A handler may throw for every event, so warnings include a stack trace
+     * at most every ten seconds. Errors always include it.
+     */
     private void logFailure(OutboxMessage message, Attempt attempt, Throwable failure) {
         LoggingEventBuilder line = log.atLevel(message.failureLevel());
         Instant now = Instant.now();

@@ -14,8 +14,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unfinished messages of a consumer and a target whose last attempt had the same result, or that have nowhere to
- * go.
+ * A group of unfinished messages of one consumer and target that are undelivered for the same reason: their last
+ * attempts had the same result, or their target is missing.
  *
  * @param since the earliest {@code changedAt} of these messages
  * @param missingTarget null if the cause is the result of an attempt

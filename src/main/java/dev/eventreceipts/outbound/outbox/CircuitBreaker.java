@@ -18,14 +18,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides how many messages a target gets, and from which queue. It uses no database, starts no thread, and is
- * thread-safe.
+ * thread-safe. A <em>slot</em> is the capacity for one concurrent attempt; see {@link SenderPool}.
  *
  * <p><b>New messages go first</b>, so that events that keep failing do not hold up the others. Retries go first in
  * every fourth lease, and at first take no more than half of the slots. Each confirmed retry allows one more, until one
  * slot is left for new messages, so that the backlog of an outage drains quickly. Any failed attempt resets that.
  *
- * <p><b>A quick handler gets messages in advance</b>, so that it can take the next one at once. Each quick success adds
- * one message per slot, up to sixteen. One slow or failed attempt resets that to one.
+ * <p><b>Messages are prefetched for a quick handler</b>, so that it can take the next one at once. Each quick success
+ * adds one message per slot, up to sixteen. One slow or failed attempt resets that to one.
  *
  * <p><b>The circuit breaker opens</b> when the target was unavailable for five different messages in a row. The target
  * then gets only single messages as probes, and the other messages wait without using up attempts. Each queue has its
@@ -119,14 +119,14 @@ final class CircuitBreaker {
         return messagesPerSlot;
     }
 
-    /** Whether the target is a handler that gets messages in advance. */
+    /** Whether the target is a handler whose last attempt succeeded quickly, so that messages are prefetched for it. */
     synchronized boolean isHandlerQuick() {
         return messagesPerSlot > 1;
     }
 
     /**
-     * A handler with one slot gets no messages in advance: users expect it to get them in order, and the messages of
-     * one lease have no order.
+     * Adjusts how many messages are prefetched per slot after a handler's attempt. Nothing is prefetched for a handler
+     * with one slot, because users expect it to get messages in order, and the messages of one lease are unordered.
      */
     synchronized void handlerEnded(boolean isQuickSuccess) {
         boolean mayGrow = isQuickSuccess && concurrency > 1;
@@ -144,7 +144,7 @@ final class CircuitBreaker {
         }
     }
 
-    /** The lease of a message was cancelled before its attempt. */
+    /** Records that the lease of a message was cancelled before its attempt, and stops prefetching. */
     synchronized void attemptCancelled(UUID message) {
         sending.remove(message);
         messagesPerSlot = 1;

@@ -31,7 +31,8 @@ public class ConsumerResultQueries {
     }
 
     /**
-     * Messages that began to fail after this time, or to wait behind a failing message of their key.
+     * Finds the messages that, after the given time, began to fail or began to wait behind a failing message of their
+     * key.
      *
      * @param limit applies to the failing messages, of which the first ones are returned
      * @return when that began, by the id of the message

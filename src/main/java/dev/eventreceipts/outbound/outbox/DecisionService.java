@@ -52,7 +52,7 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
             The consumer may have processed an uncertain event, and would then process it twice. Retry it only if \
             you know that it has not.""";
 
-    /** The results that a job counts. */
+    /** The label under which a job counts the messages that it has changed. */
     public static final String CHANGED = "changed";
 
     static final String WITHOUT_DATA = "without-data";
@@ -107,7 +107,10 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
             return state == MessageState.PENDING;
         }
 
-        /** A retry also applies to a dismissed or superseded message, so that a mistake can be undone. */
+        /**
+         * Whether this decision is allowed for a message with the given outcome. A retry is also allowed for a
+         * dismissed or superseded message, so that a mistake can be undone.
+         */
         public boolean appliesTo(EventOutcome current) {
             return switch (this) {
                 case RETRY -> current != EventOutcome.DELIVERED;
@@ -148,7 +151,8 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
         }
 
         /**
-         * An attempt that has outlived its lease may have had its effect, so only its worker may retry that message.
+         * The states in which a message may be changed. A retry excludes {@code SENDING}: an attempt whose lease has
+         * expired may have had its effect, so only the target's worker may retry that message.
          */
         private List<MessageState> states() {
             return MessageState.having(outcomes).stream()
@@ -234,7 +238,10 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
                 stored.findByIdIn(found.stream().map(OutboxMessage::id).toList()), page.next() == null);
     }
 
-    /** Oldest first, so that an old state does not overwrite a newer one at the target. */
+    /**
+     * Finds a page of the matching messages, oldest first, so that an old event does not overwrite the effect of a
+     * newer one at the target.
+     */
     private Page<OutboxMessage> findPage(MessageFilter filter, Command command, Paging paging) {
         return search.search(filter.until(command.seenAt), command.outcomes)
                 .oldestFirst()
@@ -305,7 +312,10 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
                 .list();
     }
 
-    /** An operator who retries expects an attempt now, even while the target's circuit breaker is open. */
+    /**
+     * Asks the targets' workers for a probe after the commit, because an operator who retries expects an attempt now,
+     * even while the circuit breaker is open.
+     */
     private void probeAfterCommit(List<String> targets) {
         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
             @Override
@@ -322,7 +332,7 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
                 : "/outbox";
     }
 
-    /** Returns those of the locked messages that it has changed. */
+    /** Applies the decision to the locked messages, and returns the ids of those that it has changed. */
     private List<UUID> change(List<UUID> locked, Decision decision) {
         List<UUID> ids = decision == Decision.RESEND ? findWithData(locked) : locked;
         switch (decision) {

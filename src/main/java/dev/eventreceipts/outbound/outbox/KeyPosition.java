@@ -12,14 +12,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isCounted whether the version is a count from the event's data, and not a time
  * @param version see {@link #versionOf}
- * @param place among the messages that arrived together
+ * @param place the index of the message among the messages that arrived together
  */
 record KeyPosition(EventOrder mode, boolean isCounted, long version, Instant arrivedAt, int place) {
 
     /** The version of a message that is ordered only by its arrival. */
     static final long NO_VERSION = Long.MIN_VALUE;
 
-    /** What happens to a waiting message when it is the first of its key, from the best to the worst. */
+    /**
+     * What happens to a waiting message when it is next in its key. The constants are ordered by increasing severity.
+     */
     enum Turn {
         /** It is sent. */
         IN_ORDER,
@@ -33,7 +35,8 @@ record KeyPosition(EventOrder mode, boolean isCounted, long version, Instant arr
      * The value by which the messages of a key are sorted: the count, or else the event's time in microseconds. Strict
      * order ignores the time, and sorts by arrival.
      *
-     * @param arrivedAt replaces a later time, which cannot be true and would outrank all further events of the key
+     * @param arrivedAt replaces an event time that lies after it. Such a time cannot be true, and would make all
+     *     further events of the key look older
      */
     static long versionOf(EventOrder mode, @Nullable Long count, @Nullable OffsetDateTime time, Instant arrivedAt) {
         if (count != null) {
@@ -46,7 +49,11 @@ record KeyPosition(EventOrder mode, boolean isCounted, long version, Instant arr
         return TimeUnit.SECONDS.toMicros(trusted.getEpochSecond()) + TimeUnit.NANOSECONDS.toMicros(trusted.getNano());
     }
 
-    /** Many providers send whole seconds, so a time without a fraction may mean any moment of its second. */
+    /**
+     * Decides what happens to this message, given the newest confirmed message of its key. In {@code LATEST} mode, it
+     * is superseded only if it is certainly older. Many providers send whole seconds, so a time without a fraction may
+     * mean any moment of that second.
+     */
     Turn turnAfter(KeyPosition newestConfirmed) {
         if (!isOlderThan(newestConfirmed)) {
             return Turn.IN_ORDER;
@@ -65,8 +72,8 @@ record KeyPosition(EventOrder mode, boolean isCounted, long version, Instant arr
     }
 
     /**
-     * If one of two events has no time, the arrivals of both count. One's arrival cannot be compared with the other's
-     * time, because a delivery may take any time.
+     * Whether the two messages are compared by arrival, which they are if either lacks a version. The arrival of one
+     * cannot be compared with the event time of the other, because a delivery may be delayed for any length of time.
      */
     private boolean isComparedByArrival(KeyPosition other) {
         return !isCounted && (version == NO_VERSION || other.version == NO_VERSION);

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * A worker's dealings with the database: it leases and loads messages, and stores what has become of them. Whatever a
- * failed statement has left undone is kept for the next round. Only the thread of the {@link TargetWorker} uses it.
+ * Does the database work of a {@link TargetWorker}: it leases and loads messages, and stores their results. If a
+ * statement fails, its work is repeated in the worker's next round. Only the worker's thread uses this class.
  */
 final class LeaseManager {
 
@@ -58,8 +58,8 @@ final class LeaseManager {
     }
 
     /**
-     * Gives back the messages that get no attempt under their lease. Those of a failed batch need a new lease, because
-     * the batch may have used this one up.
+     * Cancels the leases of messages that will not be sent under them. That includes the messages of a failed batch,
+     * because the batch may have used up the time of their lease.
      */
     void cancelUnsent() {
         unsent.addAll(messages.drainUnsent());
@@ -93,7 +93,7 @@ final class LeaseManager {
         }
         Lease lease = new Lease(UUID.randomUUID(), limit, quotas);
         Instant start = clock.instant();
-        if (!quotas.isEmpty()) { // Noted first, because the commit may succeed even if the call fails.
+        if (!quotas.isEmpty()) { // Remember the lease first: the commit may succeed even if the call fails.
             openLease = new OpenLease(lease.id(), start, Instant.EPOCH);
         }
         Round round = store.storeResultsAndLease(target, unstored, lease);
@@ -109,7 +109,7 @@ final class LeaseManager {
         publisher.publishEvent(new AttemptEnded(message, MessageState.SUPERSEDED, "", "", null));
     }
 
-    /** Makes the messages of the last lease ready for the slots. */
+    /** Loads the messages of the last lease, and queues them for the {@link SenderPool}. */
     void load() {
         OpenLease lease = openLease;
         if (lease == null) {
@@ -128,7 +128,10 @@ final class LeaseManager {
         unsent.addAll(withoutRunning(leased.excess()));
     }
 
-    /** An earlier attempt may have outlasted its lease. */
+    /**
+     * Leaves out the messages that this instance is still sending. Such a message can be leased again if its attempt
+     * has outlasted the earlier lease.
+     */
     private List<OutboxMessage> withoutRunning(List<OutboxMessage> leased) {
         return leased.stream()
                 .filter(message -> !breaker.isSending(message.id()))

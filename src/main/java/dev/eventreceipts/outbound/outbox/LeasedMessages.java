@@ -16,12 +16,15 @@ import java.util.List;
 final class LeasedMessages {
 
     /**
-     * After this time, the lease of a message that no slot has taken is cancelled, so that another instance can send
-     * it.
+     * How long a message may wait for a {@linkplain SenderPool slot}. Its lease is then cancelled, so that another
+     * instance can send it.
      */
     private static final Duration MAX_WAIT_FOR_SLOT = Duration.ofSeconds(1);
 
-    /** No further message is loaded while the loaded ones have this size, because each slot parses its event. */
+    /**
+     * The size of the loaded messages at which loading pauses. It limits memory use, because each sending thread parses
+     * its event.
+     */
     private static final long MAX_LOADED_BYTES = 2 * 1024 * 1024;
 
     private final InstantSource clock;
@@ -98,7 +101,7 @@ final class LeasedMessages {
         return drain(ready);
     }
 
-    /** From now on, no slot gets a message. */
+    /** Stops handing out messages: from now on, {@link #takeBatch} returns nothing. */
     synchronized void close() {
         isClosed = true;
     }

@@ -14,13 +14,19 @@ import org.springframework.util.Assert;
  */
 public record MessageBatch(List<Item> items) {
 
-    /** The result of a message that was part of a failed batch. It has had no attempt yet, and is sent alone. */
+    /**
+     * The result of a message whose batch has failed. The batch does not count as an attempt, and the message is next
+     * sent alone.
+     */
     static final String ROLLED_BACK = "rolled back with its batch";
 
     /** @param span of this message's attempt; the target continues its trace */
     public record Item(OutboxMessage message, EventSpan span) {}
 
-    /** Whether it has several messages. A failure then counts for none of them, because any one may have caused it. */
+    /**
+     * Whether the batch has several messages. Its failure then counts as an attempt for none of them, because any one
+     * may have caused it.
+     */
     public boolean isShared() {
         return items.size() > 1;
     }

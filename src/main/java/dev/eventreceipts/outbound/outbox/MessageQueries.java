@@ -82,7 +82,7 @@ class MessageQueries {
         return groups;
     }
 
-    /** The group that follows each of these in its state, if there is one. */
+    /** For each given group, finds the group of the next target with the same state, if there is one. */
     private List<Group> findNext(List<Group> groups) {
         if (groups.isEmpty()) {
             return List.of();
@@ -143,8 +143,8 @@ class MessageQueries {
     }
 
     /**
-     * One statement counts all the states. Separate statements would miss the messages that change their state in
-     * between.
+     * Counts the target's messages in these states that have changed since the given time. It uses one statement,
+     * because separate statements would miss messages that change their state in between.
      */
     CappedCount countChangedSince(String target, List<MessageState> states, Instant since) {
         return new CappedCount(jdbc.sql("""
@@ -161,8 +161,9 @@ class MessageQueries {
     }
 
     /**
-     * Counts the messages whose last attempt has failed, by target, consumer and result. Each statement reads one slice
-     * of the index. A group that fills a whole slice is not counted to its end, so it cannot hide the groups behind it.
+     * Counts the messages whose last attempt has failed, by target, consumer and result. Each statement reads one
+     * <em>slice</em>: up to {@link CappedCount#LIMIT} consecutive index entries. If one group fills a whole slice, its
+     * count is capped and the rest of it is skipped, so that the following groups are still found.
      */
     List<Cause> countFailures() {
         List<Failures> groups = new ArrayList<>();
@@ -231,9 +232,10 @@ class MessageQueries {
     }
 
     /**
-     * The oldest messages of a target that were due before this time. A message that is being sent is due at the end of
-     * its lease, and one that waits behind its key is due from the start. A retry begins to wait only after its
-     * backoff, at an unknown time, so it counts only if its key is stuck.
+     * Finds the oldest messages of a target that were due before the given time. A message that is being sent is due
+     * when its lease ends. A message that waits behind its key is due from its {@code changed_at}. For a waiting retry,
+     * that column also includes the backoff, so a retry is returned only if its key is stuck: the key has no head, or
+     * the head's check is overdue.
      *
      * @param consumers those that have pending messages for the target
      */

@@ -26,8 +26,9 @@ public interface MessageRepository extends Repository<OutboxMessage, UUID>, JpaS
             order by m.dueAt, m.changedAt, m.id""";
 
     /**
-     * Where the messages in this state are in the list of receipts. The order chooses {@code outbox_by_state}. With a
-     * join instead of the subquery, PostgreSQL would scan all receipts.
+     * Finds the paging positions, in the list of receipts, of the messages in this state. The {@code order by} makes
+     * PostgreSQL use the index {@code outbox_by_state}. With a join instead of the subquery, it would scan all
+     * receipts.
      */
     @Query("""
             select new dev.eventreceipts.support.web.Position((select r.recordedAt from StoredReceipt r where r.id = m.id), m.id)

@@ -11,9 +11,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
 /**
- * What retention and erasures do to messages. An unfinished message <em>retains</em> the data of its event: they stay
- * after they have expired. Messages are identified by the ids of their receipts. Call these methods in
- * {@link Database#inWriteTransaction}.
+ * Applies retention and erasures to messages. An unfinished message <em>retains</em> (or <em>holds</em>) its event's
+ * data, which means that the data is kept after it has expired. Messages are identified by the ids of their receipts.
+ * Call these methods in {@link Database#inWriteTransaction}.
  */
 @Component
 public class MessageRetention implements FreeTexts {
@@ -32,7 +32,7 @@ public class MessageRetention implements FreeTexts {
         updates.retainDataIfUnfinished(receipts);
     }
 
-    /** Releases the data of messages that have finished while they retained them. Returns those messages. */
+    /** Releases the data that finished messages still retain, and returns the ids of those messages. */
     public List<UUID> releaseFinished(int limit) {
         List<UUID> finished = findFinishedHolding(limit);
         updates.releaseDataIfFinished(finished);
@@ -61,7 +61,10 @@ public class MessageRetention implements FreeTexts {
         updates.removeHistory(receipts);
     }
 
-    /** Uses one statement, because paging would miss a message that changes its state between two pages. */
+    /**
+     * Finds up to {@code limit} unfinished messages. It uses one statement, because paging would miss a message that
+     * changes its state between two pages.
+     */
     public List<UUID> findUnfinished(int limit) {
         String states = String.join("', '", MessageState.namesOf(MessageState.UNFINISHED));
         String select = "select receipt from event_receipts_outbox where state in ('%s') order by state limit ?";

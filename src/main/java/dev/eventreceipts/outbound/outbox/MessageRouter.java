@@ -132,7 +132,10 @@ class MessageRouter {
         }
     }
 
-    /** Logs a misspelt {@code deliver-to} before the first event. Once messages wait, it is an incident instead. */
+    /**
+     * Warns about consumers whose target no running instance has, so that a misspelt {@code deliver-to} is noticed
+     * before the first event. Once the consumer has waiting messages, an incident reports the problem instead.
+     */
     private void reportMisspeltTargets(List<Route> routes) {
         Set<String> available = findAvailableTargets();
         Set<MissingTarget> missing = findConsumersWithTarget().stream()
@@ -180,7 +183,7 @@ class MessageRouter {
                 : Optional.of(new MissingTarget(consumer, target));
     }
 
-    /** Returns nothing if the route's messages have gone in the meantime. */
+    /** Counts the route's messages as a {@link Cause}. Returns an empty list if the route has no messages any more. */
     private List<Cause> countAsCause(Route route, MissingTarget missing) {
         return jdbc.sql("""
                         select count(*), count(failed_at), min(changed_at) as since
@@ -201,7 +204,10 @@ class MessageRouter {
                 .list();
     }
 
-    /** Jumps from each route to the next in the index, so a backlog costs nothing. */
+    /**
+     * Finds the routes that have messages in these states. It skips from each route to the next in the index, so its
+     * cost does not grow with the backlog.
+     */
     List<Route> findRoutes(List<MessageState> states) {
         List<Route> beforeFirst = states.stream()
                 .flatMap(state -> Stream.of(new Route(false, state, "", ""), new Route(true, state, "", "")))

@@ -124,8 +124,8 @@ public class MessageSearch {
     }
 
     /**
-     * The ids of the messages about the filter's event. Null if the filter has no event id, or if the traffic does not
-     * know all sources that the event could have.
+     * The ids of the messages for the filter's event. Null if the filter has no event id, or if {@link Traffic} does
+     * not know all sources that the event could have.
      */
     private @Nullable List<UUID> findIdsOfEvent(MessageFilter filter) {
         var kinds = new Traffic.Filter(filter.consumer(), null, filter.source(), filter.type(), null, null, null);

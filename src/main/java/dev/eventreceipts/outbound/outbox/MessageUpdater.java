@@ -43,18 +43,21 @@ class MessageUpdater {
     /** Whether a pending message may be leased: it has no ordering key, or it is the head of its key. */
     static final String HAS_ITS_TURN = "(ordering_key is null or head_of is not null)";
 
-    /** Sets the state, and the time of the change if that state is new. */
+    /** Sets the state. It updates {@code changed_at} only if the state differs from the previous one. */
     private static final String ENTER_STATE =
             "state = :state, changed_at = case when state = :state then changed_at else (select current_timestamp) end";
 
-    /** For a message that is never sent again. Without its lease, no late result can be stored. */
+    /** The assignments that finish a message. They also clear its lease, so that no late result can be stored. */
     private static final String FINISH = ENTER_STATE + ", due_at = null, retry = false, lease = null, failed_at = null";
 
-    /** Goes with {@link #FINISH}: asks the {@link Sequencer} to let the next message of the key go. */
+    /** Used together with {@link #FINISH}. Asks the {@link Sequencer} to promote the next message of the key. */
     private static final String RELEASE_KEY =
             "check_at = case when ordering_key is not null then (select current_timestamp) end";
 
-    /** For a message that becomes due: unless it has its turn, the {@link Sequencer} lines it up. */
+    /**
+     * Asks the {@link Sequencer} to check a message that becomes due, unless it may be leased already (see
+     * {@link #HAS_ITS_TURN}).
+     */
     private static final String LINE_UP =
             "check_at = case when %s then check_at else (select current_timestamp) end".formatted(HAS_ITS_TURN);
 
@@ -62,10 +65,13 @@ class MessageUpdater {
     private static final String RESTART =
             "due_at = current_timestamp, attempts = 0, retry = false, failed_at = null, " + LINE_UP;
 
-    /** See {@link #resultParameters}. The three columns always change together. */
+    /** Sets the three result columns, which always change together. See {@link #resultParameters}. */
     private static final String RESULT = "result = :result, outcome = :outcome, status = :status";
 
-    /** See {@link #changeParameters}. A retry is no change of state for operators, so it keeps {@code changed_at}. */
+    /**
+     * Stores the end of an attempt; see {@link #changeParameters}. A message that will be retried keeps its
+     * {@code changed_at}, because a retry is not a change of state for operators.
+     */
     private static final String END_ATTEMPT = """
             state = :state, due_at = %s, check_at = %s, retry = true, %s, unavailable = :unavailable,
             changed_at = case when :state = 'pending' then changed_at else (select current_timestamp) end,
@@ -115,14 +121,14 @@ class MessageUpdater {
                 .toList();
     }
 
-    /** The drivers of PostgreSQL and H2 return different types. */
+    /** Converts a returned timestamp, for which the drivers of PostgreSQL and H2 use different types. */
     private static Instant toInstant(Object time) {
         return time instanceof Timestamp timestamp ? timestamp.toInstant() : ((OffsetDateTime) time).toInstant();
     }
 
     /**
-     * Merges one range of the index {@code outbox_by_due} for each consumer. So it never reads the backlog of a
-     * consumer whose messages this instance may not send.
+     * Builds the statement that leases messages. It reads a separate range of the index {@code outbox_by_due} for each
+     * consumer, so it never reads the backlog of a consumer whose messages this instance may not send.
      */
     static String leaseSql(Queue queue, int consumers) {
         String ranges = IntStream.range(0, consumers)
@@ -154,7 +160,7 @@ class MessageUpdater {
                 .update();
     }
 
-    /** Makes retries due now, unless they have a certain result, and returns how many. */
+    /** Makes retries due now, except those whose last result is {@code exceptResult}, and returns how many. */
     int skipBackoff(String target, String consumer, String exceptResult, int limit) {
         return jdbc.sql(UPDATE + """
                         due_at = current_timestamp, %s
@@ -187,7 +193,10 @@ class MessageUpdater {
                 .update();
     }
 
-    /** Leaves the lease in the row, so that a late result is still stored, unless the message has released its key. */
+    /**
+     * Stores an attempt whose lease has expired without a result. The lease id stays in the row, so that a late result
+     * can still be stored, unless the message has released its key by then.
+     */
     void storeLostAttempt(StateChange change, FinishedAttempt lost) {
         jdbc.sql(UPDATE + END_ATTEMPT + ", history = :history where receipt = :id")
                 .params(changeParameters(change))
@@ -224,12 +233,15 @@ class MessageUpdater {
 
     // Operators' decisions: see DecisionService
 
-    /** An operator wants a superseded message after all, so the new mode keeps it from being superseded again. */
+    /**
+     * Makes messages pending again. A superseded message gets the order mode {@code ONE_AT_A_TIME}, so that it is not
+     * superseded again.
+     */
     void retry(List<UUID> ids) {
         redeliver(ids, "order_mode = case when state = 'superseded' then 'ONE_AT_A_TIME' else order_mode end");
     }
 
-    /** The new value of {@code resends} gives the message a new idempotency key. */
+    /** Makes delivered messages pending again. Incrementing {@code resends} gives each a new idempotency key. */
     void resend(List<UUID> ids) {
         redeliver(ids, "resends = coalesce(resends, 0) + 1");
     }
@@ -242,8 +254,8 @@ class MessageUpdater {
     }
 
     /**
-     * Confirms or dismisses messages. They keep the result of their last attempt. If that has none yet, its outcome is
-     * unknown.
+     * Confirms or dismisses messages. They keep the result of their last attempt. If a message is still being sent, the
+     * outcome of that attempt is stored as unknown.
      */
     void finish(List<UUID> ids, MessageState state) {
         update(ids, FINISH, RELEASE_KEY, "outcome = case when state = 'sending' then 'UNKNOWN' else outcome end")
@@ -254,9 +266,9 @@ class MessageUpdater {
     // Order: see Sequencer
 
     /**
-     * Ends the turn of each of these messages whose {@code check_at} is due, so that the next message of its ordering
-     * key can be sent. Returns their number. A pending message lines up with the waiting ones of its key, but only when
-     * its retry is due.
+     * Prepares the choice of new heads. Each given message whose {@code check_at} is due stops being the head of its
+     * key, if it was. A pending message becomes waiting if it is due; otherwise it is checked again when its backoff
+     * ends. Returns how many messages were updated.
      */
     int lineUp(List<UUID> ids) {
         return jdbc.sql(UPDATE + """
@@ -292,7 +304,10 @@ class MessageUpdater {
                             order by ordering_key, state, version, arrived_at, place limit 1) and (state = 'waiting') is true""").param("key", orderingKey).update();
     }
 
-    /** Messages that this transaction has inserted are all due at once. Delays each by its index, in microseconds. */
+    /**
+     * Orders the messages that this transaction has inserted. They all have the same due time, so each is delayed by as
+     * many microseconds as its index in the list.
+     */
     void makeDueInOrder(List<UUID> ids) {
         batches.batchUpdate(
                 UPDATE + """

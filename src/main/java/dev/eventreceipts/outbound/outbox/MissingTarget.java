@@ -24,7 +24,10 @@ public record MissingTarget(String consumer, @Nullable String target) {
                 + " dismiss them instead, so that they are not handled twice";
     }
 
-    /** The target of a listener has the listener's id as its name. */
+    /**
+     * Describes how to restore the target. A target with the consumer's name may be a listener, because a listener's
+     * target is named after its id.
+     */
     private String describeHowToRestore() {
         if (target == null) {
             return "Deploy its listener again, or add deliver-to to a contract file with this id";

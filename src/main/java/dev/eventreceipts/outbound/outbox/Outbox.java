@@ -39,7 +39,7 @@ public class Outbox implements SmartLifecycle, HealthIndicator {
     private final ObservationRegistry observations;
     private final AttemptMetrics timers;
 
-    /** By the name of their target. There are none before the application is ready, and while it is paused. */
+    /** The workers by target name. The map is empty before the application is ready, and while it is paused. */
     private final Map<String, TargetWorker> workers = new ConcurrentHashMap<>();
 
     private volatile boolean running;
@@ -79,7 +79,10 @@ public class Outbox implements SmartLifecycle, HealthIndicator {
         }
     }
 
-    /** Runs on the thread that writes deliveries, so it must not wait for the database. */
+    /**
+     * Wakes the workers that have new messages. It runs on the thread that writes deliveries, so it must not wait for
+     * the database.
+     */
     @EventListener
     void wakeUpWorkers(Ledger.MessagesRecorded recorded) {
         Contracts active = contracts.cached();
@@ -91,7 +94,10 @@ public class Outbox implements SmartLifecycle, HealthIndicator {
         }
     }
 
-    /** Nothing else wakes a worker when a retry becomes due, or when another instance has recorded a message. */
+    /**
+     * Wakes the workers that have due work. Only this poll notices that a retry has become due, or that another
+     * instance has recorded a message.
+     */
     @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS, scheduler = Schedulers.URGENT)
     void poll() {
         Map<String, TargetWorker> polled = Map.copyOf(workers);
@@ -101,7 +107,7 @@ public class Outbox implements SmartLifecycle, HealthIndicator {
                         .forEach(due -> wakeUp(Objects.requireNonNull(polled.get(due.target())), due));
             }
             lastPollAt = System.nanoTime();
-        } catch (RuntimeException e) { // Each worker then looks for itself, and its failures decide the health.
+        } catch (RuntimeException e) { // Each worker then queries by itself, and its failures decide the health.
             polled.values().forEach(TargetWorker::expireLeases);
             throw e;
         }
@@ -140,8 +146,9 @@ public class Outbox implements SmartLifecycle, HealthIndicator {
     }
 
     /**
-     * Down while a worker's statements fail. A worker that only waits, as for the application's exhausted pool, must
-     * not fail readiness, because deliveries still work. A target that is down does not count: its events can wait.
+     * Reports DOWN if a worker's statements have been failing for ten seconds. A worker that is only waiting, for
+     * example for the application's exhausted pool, gives UNKNOWN: that must not fail readiness, because deliveries
+     * still work. An unavailable target does not affect the health, because its events can wait.
      */
     @Override
     public Health health() {

@@ -119,8 +119,10 @@ class OutboxDetector implements IncidentDetector {
     // The rules
 
     /**
-     * Applies the circuit breaker's rule. A quiet target may have too few messages for that, so it is also unreachable
-     * if it has confirmed nothing while a message was retried several times.
+     * Returns when the target's outage began, or empty if there is none. As in the circuit breaker, an outage means
+     * that the last five failed messages found the target unavailable. A quiet target may have fewer messages, so one
+     * such message also suffices once it is older than {@link #RETRY_PERIOD}. In both cases, the target must have
+     * confirmed nothing since.
      */
     private Optional<Instant> findOutageStart(Symptoms symptoms) {
         List<Failure> unavailableInARow = symptoms.lastFailures().stream()
@@ -157,7 +159,10 @@ class OutboxDetector implements IncidentDetector {
                 .toList();
     }
 
-    /** Whether no outage explains a failure: the target has answered this message, or others between its attempts. */
+    /**
+     * Whether a failure is specific to its message, and not due to an outage: the target was available for this
+     * message, or has confirmed other messages between its attempts.
+     */
     private boolean hasFailedByItself(String target, Failure failure) {
         if (!failure.isUnavailable()) {
             return true;

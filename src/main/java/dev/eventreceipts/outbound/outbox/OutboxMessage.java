@@ -112,7 +112,10 @@ public class OutboxMessage implements Sized {
         return id;
     }
 
-    /** The same in every attempt. It equals the id until an operator resends the message. */
+    /**
+     * The key by which the target can deduplicate attempts. It equals the id, and changes only when an operator resends
+     * the message.
+     */
     public UUID idempotencyKey() {
         return resends == null ? id : UUID.nameUUIDFromBytes((id + "/" + resends).getBytes(StandardCharsets.UTF_8));
     }
@@ -159,7 +162,10 @@ public class OutboxMessage implements Sized {
         return attempts > 1 ? LeaseQuota.Queue.RETRIES : LeaseQuota.Queue.NEW;
     }
 
-    /** A message that has failed before, alone or in a batch, is sent alone. So is one that is bound to fail. */
+    /**
+     * Whether the message may be sent in a batch. It is sent alone if it has failed before, alone or in a batch, or if
+     * it must fail because its event's data has been removed.
+     */
     boolean mayJoinBatch() {
         return result == null && !receipt.lacksData();
     }
@@ -225,7 +231,10 @@ public class OutboxMessage implements Sized {
                 .formatted(StringUtils.truncate(event.eventId()), StringUtils.truncate(event.source()), id);
     }
 
-    /** Two failures may be a short outage. From the third on, they must reach the team's error tracker. */
+    /**
+     * The log level for a failed attempt. The first two failures may be a short outage, and are warnings. Later ones
+     * are errors, so that they reach the team's error tracker.
+     */
     public Level failureLevel() {
         return attempts < 3 ? Level.WARN : Level.ERROR;
     }
@@ -253,7 +262,7 @@ public class OutboxMessage implements Sized {
         return headOf;
     }
 
-    /** Whether a newer event of its key was confirmed before this one had its turn. */
+    /** Whether a newer event of the same key was confirmed before this message became the key's head. */
     public boolean overtaken() {
         return Boolean.TRUE.equals(overtaken);
     }

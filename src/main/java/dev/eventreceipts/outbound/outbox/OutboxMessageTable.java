@@ -19,9 +19,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
-/**
- * Where messages come from: the ledger inserts them through this class, in the transaction that records their receipts.
- */
+/** Inserts new messages for the ledger, in the transaction that records their receipts. */
 @Component
 class OutboxMessageTable implements MessageTable {
 
@@ -36,8 +34,8 @@ class OutboxMessageTable implements MessageTable {
     }
 
     /**
-     * The other columns have defaults. They make a message without order pending and due now. The database also gives
-     * the time of arrival, because the clocks of instances differ.
+     * Builds the rows to insert. The defaults of the omitted columns make an unordered message pending and due now. The
+     * database also supplies the time of arrival, because the clocks of instances differ.
      */
     @Override
     public Rows<NewMessage> toRows(List<NewMessage> messages) {
@@ -73,7 +71,10 @@ class OutboxMessageTable implements MessageTable {
         return Ids.orderingKeyId(message.consumer(), message.event().source(), key.value(), measureOf(key.order()));
     }
 
-    /** What the versions of a key measure. It is part of the key's id, because other measures are not comparable. */
+    /**
+     * Names what the messages of a key are sorted by: a field, the arrival or the event time. The name is part of the
+     * key's id, because versions with different meanings cannot be compared.
+     */
     private static String measureOf(Ordering order) {
         if (order.by() != null) {
             return "by " + order.by();
@@ -103,14 +104,20 @@ class OutboxMessageTable implements MessageTable {
                 messages.stream().map(NewMessage::receipt).distinct().toList());
     }
 
-    /** With a plain {@code =}, a plan that was made for an empty table read the whole index of states for each row. */
+    /**
+     * Returns a subquery for the outcome of a receipt's message. It uses {@code between}, because with {@code =}, a
+     * plan that was made for an empty table read the whole index of states for each row.
+     */
     @Override
     public String outcomeSql(String receiptIdColumn) {
         return "(select %2$s from event_receipts_outbox m where m.receipt between %1$s and %1$s order by m.receipt limit 1)"
                 .formatted(receiptIdColumn, OUTCOME_SQL);
     }
 
-    /** A finished message that still retains data is retention's only reminder to remove them. */
+    /**
+     * Returns a subquery for whether a receipt must be kept: its message is unfinished, or still retains data. In the
+     * second case, the message is retention's only record that the data must still be removed.
+     */
     @Override
     public String needsReceiptSql(String receiptIdColumn) {
         return "(select not %s or retains_data from event_receipts_outbox m where m.receipt = %s)"

@@ -38,7 +38,10 @@ public class OutboxStore {
 
     static final Duration LEASE_GRACE = Duration.ofSeconds(30);
 
-    /** Longer than an instance needs to abort a handler that has timed out, and shorter than {@link #LEASE_GRACE}. */
+    /**
+     * How much longer than its timeout a handler's transaction may be idle. It is longer than an instance needs to
+     * abort the handler, and shorter than {@link #LEASE_GRACE}.
+     */
     private static final Duration IDLE_GRACE = Duration.ofSeconds(5);
 
     private static final int BATCH_SIZE = 1000;

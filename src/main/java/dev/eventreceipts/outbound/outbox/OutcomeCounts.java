@@ -35,8 +35,8 @@ public record OutcomeCounts(CappedCount pending, CappedCount retrying, CappedCou
     }
 
     /**
-     * Adds the pending events to the counts of failures. No index has only those, so they are what remains of all that
-     * are on their way.
+     * Returns these counts with the number of pending events. No index holds only pending events, so their number is
+     * calculated by subtracting the retrying events from {@code onTheWay}.
      *
      * @param onTheWay how many events are pending or retrying
      */

@@ -6,21 +6,24 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Makes a periodic search rarer while it is expensive. As long as any transaction stays open, such as that of
- * {@code pg_dump}, PostgreSQL keeps the index entries of all messages that were sent since, and a search from the
- * beginning of a range reads them all. One thread at a time may use this class.
+ * Throttles a periodic query while it is expensive. As long as any transaction stays open, such as that of
+ * {@code pg_dump}, PostgreSQL keeps the index entries of all messages that were sent since, and a query from the
+ * beginning of an index range reads them all. This class is not thread-safe.
  */
 final class Pacer {
 
-    /** The search may take half a percent of the time. */
+    /** The interval between searches as a multiple of their duration, so that they take 0.5% of the time. */
     private static final int PAUSE_FACTOR = 200;
 
-    /** Well below the minute after which a message is overdue. */
+    /** The longest interval. It is well below the minute after which a message is overdue. */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
 
     private final LongSupplier nanoTime;
 
-    /** The shortest one counts, because a single search may also be slow on a busy machine. */
+    /**
+     * The durations of the last three searches. The shortest is used, because a single search may be slow only because
+     * the machine is busy.
+     */
     private final long[] lastDurations = new long[3];
 
     private int oldest;

@@ -18,11 +18,12 @@ import org.springframework.jdbc.support.SqlArrayValue;
 import org.springframework.stereotype.Component;
 
 /**
- * Finds out with one statement which targets have work, and remembers where that work begins. Workers search from these
- * <em>bounds</em>, so they skip the dead index entries that a long transaction keeps.
+ * Finds with one statement which targets have due work. For each {@link Range}, it remembers a <em>bound</em>: the
+ * earliest due time at which work is expected. Workers search from that time, so they skip the dead index entries that
+ * PostgreSQL keeps during a long transaction.
  *
  * <p>A message can appear before its bound, for example if its transaction commits late. So a poll ignores the bounds
- * whenever the {@link Pacer} allows it: normally each time, and beside a long transaction at least twice a minute.
+ * whenever the {@link Pacer} allows it: normally each time, and during a long transaction at least twice a minute.
  */
 @Component
 class Poller {

@@ -12,8 +12,8 @@ import org.springframework.jdbc.CannotGetJdbcConnectionException;
 import org.springframework.transaction.CannotCreateTransactionException;
 
 /**
- * Knows how the rounds of a {@link TargetWorker} have gone, and so when the next one is due, and whether the worker is
- * healthy. It is thread-safe.
+ * Tracks the results of a {@link TargetWorker}'s rounds (the iterations of its loop). From them it derives when the
+ * next round is due, and whether the worker is healthy. It is thread-safe.
  */
 final class RoundScheduler {
 
@@ -90,8 +90,9 @@ final class RoundScheduler {
     }
 
     /**
-     * Another instance usually releases its lock within milliseconds, but a frozen one does not. So the worker pauses
-     * for as long as it has been blocked, which doubles each pause.
+     * Chooses the pause while another transaction holds a lock that the sequencer needs. An instance usually releases
+     * its lock within milliseconds, but a frozen one does not. So the worker pauses for as long as it has been blocked,
+     * which doubles each pause.
      */
     private Duration choosePauseWhileBlocked() {
         Instant now = clock.instant();

@@ -10,7 +10,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
-/** The threads that send the leased messages of one target. A target has as many slots as its concurrency. */
+/**
+ * The threads that send the leased messages of one target. A <em>slot</em> is the capacity for one attempt at a time,
+ * and uses one thread while it is busy. A target has as many slots as its {@code concurrency}.
+ */
 final class SenderPool {
 
     private static final Duration QUICK_ATTEMPT = Duration.ofMillis(50);
@@ -65,7 +68,10 @@ final class SenderPool {
         return Math.max(breaker.messagesPerSlot(), batchLimit);
     }
 
-    /** Starts a slot that the sender has {@linkplain Sender#reserve reserved}. The slot releases itself. */
+    /**
+     * Starts a thread for a slot that the sender has {@linkplain Sender#reserve reserved}. When the thread is done, it
+     * releases the reservation and calls {@code whenFree}.
+     */
     void start(Runnable whenFree) {
         busy.incrementAndGet();
         try {
@@ -90,7 +96,10 @@ final class SenderPool {
         }
     }
 
-    /** A slot takes further messages only while its handler is quick. Otherwise, the next round decides. */
+    /**
+     * Sends one batch, and further batches as long as the handler is quick. Otherwise the slot becomes free, and the
+     * worker's next round decides what is sent.
+     */
     private void sendReady() {
         do {
             List<OutboxMessage> batch = messages.takeBatch(batchLimit);

@@ -24,7 +24,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
 /**
- * Lets ordered messages go one at a time. The messages of one consumer, source and key share an <em>ordering key</em>.
+ * Sends ordered messages one at a time. The messages of one consumer, source and key share an <em>ordering key</em>.
  * At most one of them is the <em>head</em> of that key, and only the head can be leased. The others are
  * {@code waiting}, outside the range that workers poll, so a million of them cost nothing.
  *
@@ -43,10 +43,10 @@ class Sequencer {
             order by consumer, check_at limit\s""" + BATCH;
 
     /**
-     * For each key without a head, its first waiting message and its newest confirmed one. The index puts messages
-     * without a version before all others, so each of the two is searched once with a version and once without. The
-     * subqueries hide the states from PostgreSQL: if nothing waited when it last took statistics, it would read all
-     * waiting messages for each key.
+     * For each key without a head, finds its first waiting message and its newest confirmed one. The index puts
+     * messages without a version before all others, so each of the two is searched once with a version and once
+     * without. The states are written as subqueries to hide them from PostgreSQL's planner: if no message was waiting
+     * when it last collected statistics, it would read all waiting messages for each key.
      */
     private static final String FIND_CANDIDATES = """
             select k.id,
@@ -115,7 +115,9 @@ class Sequencer {
         this.updates = updates;
     }
 
-    /** A consumer whose contract has no order any more may still have ordered messages. */
+    /**
+     * Records that the consumer has ordered messages. They can remain after the order was removed from its contract.
+     */
     void noteOrderedMessages(String consumer) {
         consumersWithOrderedMessages.add(consumer);
     }
@@ -156,7 +158,10 @@ class Sequencer {
         return new Progress(hasMore, isBlocked, superseded);
     }
 
-    /** Fails while another instance has the lock, and at the very first call, which inserts the row. */
+    /**
+     * Tries to lock the consumer's row in the sequencer table. Returns false while another instance holds the lock, and
+     * at the very first call, which only inserts the row.
+     */
     private boolean tryLock(String consumer) {
         String lock = "select consumer from event_receipts_sequencer where consumer = ? for update skip locked";
         if (!jdbc.queryForList(lock, consumer).isEmpty()) {
@@ -167,7 +172,10 @@ class Sequencer {
         return false;
     }
 
-    /** Returns the messages that were superseded instead of becoming heads. The next call checks their keys again. */
+    /**
+     * Makes the first waiting message the head of each key that has none. Returns the messages that were superseded
+     * instead; the next call of {@link #advance} checks their keys again.
+     */
     private List<UUID> chooseHeads(Set<UUID> keys) {
         List<Candidate> candidates = findCandidates(keys);
         Map<UUID, KeyPosition> positions = readPositions(candidates);
@@ -201,9 +209,10 @@ class Sequencer {
     }
 
     /**
-     * Chooses between the first message with a version and the first one without. The latter also waits for an earlier
-     * arrival that is sorted behind a delayed event. For example, an update of 10:30, a deletion without a time and a
-     * delayed update of 10:15 are sent as 10:15, 10:30, deletion.
+     * Chooses the key's next message: either the first one with a version, or the first one without. The message
+     * without a version is chosen only if no waiting message with a version arrived before it. For example, if an
+     * update of 10:30, a deletion without a time and a delayed update of 10:15 arrive in this order, they are sent as
+     * 10:15, 10:30, deletion.
      */
     private UUID findFirst(Candidate candidate, Map<UUID, KeyPosition> positions) {
         UUID first = candidate.waiting.get(0);
@@ -242,7 +251,10 @@ class Sequencer {
                 .toList();
     }
 
-    /** Leaves out the keys with only one message, because there is nothing to compare. */
+    /**
+     * Reads the positions of the candidates' messages. It skips keys with only one message, because there is nothing to
+     * compare.
+     */
     private Map<UUID, KeyPosition> readPositions(List<Candidate> candidates) {
         List<UUID> ids = new ArrayList<>();
         for (Candidate candidate : candidates) {

@@ -40,7 +40,10 @@ record StateChange(
                 attempt.availability());
     }
 
-    /** While the target may still be working on a message, it must get no message of the same key. */
+    /**
+     * How long the key's next attempt must wait. It is the target's timeout if the target may still be working on this
+     * message, because two attempts for one key must not overlap.
+     */
     private static Duration findQuietTime(FinishedAttempt finished, MessageState nextState, Target target) {
         if (finished.message().orderMode() == null) {
             return Duration.ZERO;
@@ -52,7 +55,10 @@ record StateChange(
         return mayStillRun ? target.timeout() : Duration.ZERO;
     }
 
-    /** In strict order, a message blocks its key until it is confirmed. In other modes, every attempt ends its turn. */
+    /**
+     * Whether the attempt lets another message of the key be sent. In strict order, only a confirmed attempt does. In
+     * the other modes, every attempt does.
+     */
     private static boolean releasesKey(FinishedAttempt finished) {
         EventOrder order = finished.message().orderMode();
         if (order == EventOrder.STRICT) {

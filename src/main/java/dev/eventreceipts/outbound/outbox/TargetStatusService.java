@@ -108,7 +108,7 @@ public class TargetStatusService {
         return Cause.sum(Cause.ofConsumer(consumer, failures)).withPendingAmong(onTheWay);
     }
 
-    /** Counts only this consumer's messages, even if it shares its target with others. */
+    /** Returns the consumer's backlog. It counts only this consumer's messages, even if others share its target. */
     public Backlog findBacklog(String consumer) {
         List<Route> unfinished = routes.findRoutes(MessageState.UNFINISHED);
         List<Cause> causes = unfinished.isEmpty() ? List.of() : Cause.ofConsumer(consumer, counts.countFailures());
@@ -168,7 +168,10 @@ public class TargetStatusService {
         return new TargetFailures(target, causes, blocked, next, lastFailed);
     }
 
-    /** Whether another attempt follows although no message is due: a message that waits for its key has no due time. */
+    /**
+     * Whether another attempt will follow although no message is pending. That is possible because messages may be
+     * waiting behind their key, without a due time, or may be being sent.
+     */
     private boolean isStillSending(TargetStatus target, List<BlockedKey> blocked) {
         return blocked.isEmpty()
                 ? target.unfinished().onTheWay().value() > 0

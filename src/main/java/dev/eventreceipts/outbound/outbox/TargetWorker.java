@@ -14,10 +14,10 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.transaction.TransactionException;
 
 /**
- * Sends the messages of one target. Its thread works in rounds: {@link LeaseManager} stores the results of the attempts
- * that have ended, and leases as many messages as the {@link CircuitBreaker} allows; then the free {@link SenderPool}
- * are started. A round begins when a slot has become free, or when {@link Outbox} has learnt of due messages. A worker
- * with nothing to do makes no statements.
+ * Sends the messages of one target. Its thread runs a loop, whose iterations are called <em>rounds</em>. In each round,
+ * {@link LeaseManager} stores the results of finished attempts, and leases as many messages as the
+ * {@link CircuitBreaker} allows. The free slots of the {@link SenderPool} then send them. A round begins when a slot
+ * has become free, or when {@link Outbox} has learnt of due messages. An idle worker runs no SQL.
  *
  * <p>A worker cannot be restarted. When a paused application resumes, {@link Outbox} creates a new one.
  */
@@ -120,8 +120,9 @@ final class TargetWorker {
     }
 
     /**
-     * A deployment may have repaired a handler, so its messages skip their backoff when an instance starts. They do so
-     * again when an instance stops, because during a rollout the old code may have got that attempt.
+     * Makes a handler's retries due now. This happens at startup, because the deployment may have fixed the handler. It
+     * happens again at shutdown, because during a rolling deployment an old instance may have made that extra attempt
+     * with the old code.
      */
     private void skipBackoffOfHandler() {
         try {
@@ -140,7 +141,10 @@ final class TargetWorker {
         return isStopping && !hasWorkLeft();
     }
 
-    /** The slots are asked first, because a slot hands its result over before it becomes free. */
+    /**
+     * Whether an attempt is running, or a message is still to be sent or stored. The slots are checked first, because a
+     * slot hands over its result before it becomes free; the reverse order could miss that result.
+     */
     private boolean hasWorkLeft() {
         return slots.isAnyBusy() || leases.hasWorkLeft();
     }

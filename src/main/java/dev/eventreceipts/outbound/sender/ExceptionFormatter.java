@@ -15,7 +15,7 @@ import org.springframework.util.ClassUtils;
  */
 final class ExceptionFormatter {
 
-    /** Of a longer chain, the outermost exception and the innermost causes are shown. */
+    /** The most exceptions shown. Of a longer chain, the outermost exception and the innermost causes are shown. */
     private static final int MAX_EXCEPTIONS = 4;
 
     /** How many frames are shown from the place where an exception was created, even if they belong to a library. */
@@ -100,7 +100,10 @@ final class ExceptionFormatter {
         return String.join("", lines) + (omitted > 0 ? "\n    ... %s more".formatted(omitted) : "");
     }
 
-    /** The frames up to the handler's own method. If the exception was created elsewhere, such as in a commit, all. */
+    /**
+     * Returns the stack frames from the top down to the handler's own method. Returns all frames if the exception was
+     * created outside the handler, such as in a commit.
+     */
     private List<StackTraceElement> findFramesFromHandler(Throwable failure) {
         List<StackTraceElement> frames = List.of(failure.getStackTrace());
         for (int end = frames.size(); end > 0; end--) {

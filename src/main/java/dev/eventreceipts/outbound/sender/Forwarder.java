@@ -37,7 +37,7 @@ final class Forwarder {
         return !Objects.equals(provider.forwardTo(), provider.forwardUrlOf(null));
     }
 
-    /** Empty for an event that came to the provider's own URL. */
+    /** The tenant of the message's event; empty if the event arrived at the provider's URL without a tenant. */
     String tenantOf(OutboxMessage message) {
         return Objects.toString(provider.findTenant(message.receipt().event().source()), "");
     }

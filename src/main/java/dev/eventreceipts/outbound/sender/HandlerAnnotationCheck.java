@@ -32,7 +32,7 @@ public final class HandlerAnnotationCheck {
     private static final String RETRIED = "A failed event is already retried, each time in a new transaction";
     private static final String SKIPPED = "A cached result would confirm an event without calling the method";
 
-    /** By name, because these libraries are optional. */
+    /** Why each forbidden annotation is rejected. The keys are class names, because these libraries are optional. */
     private static final Map<String, String> REASONS = Map.of(
             "org.springframework.scheduling.annotation.Async", "Handlers already run in the background",
             "org.springframework.resilience.annotation.Retryable", RETRIED,

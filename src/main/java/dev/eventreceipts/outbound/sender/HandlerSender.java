@@ -47,23 +47,24 @@ import org.springframework.util.ReflectionUtils;
 /**
  * Calls a {@link Handler} once for a batch, in the transaction that marks these messages as confirmed.
  *
- * <p>Each transaction runs on a new thread, so that a call that has timed out can be aborted, and frees its slot. The
- * call may ignore the interrupt. Until it returns, the handler is not called again for the same message, unless the
- * call had several: these are repeated one by one, so that the others need not wait for the one that hangs. A handler
- * with too many such calls gets no messages, so that it cannot use up the threads or the connections of the
- * application.
+ * <p>Each transaction runs on a new thread, so that a call that has timed out can be aborted and its slot reused. If
+ * the call ignores the interrupt, it is a {@linkplain HangingCalls hanging call}. Until it returns, the handler is not
+ * called again for the same message. The exception is a batch of several messages: they are retried one by one, so that
+ * only the message that hangs is delayed. A handler with too many hanging calls gets no messages, so that it cannot use
+ * up the application's threads or connections.
  */
 final class HandlerSender implements Sender {
 
     /**
-     * Spring cancels a running statement up to a second after the timeout. That must come first: PostgreSQL lets a
-     * statement go on, with its locks, when its connection is closed.
+     * How long after its timeout a handler is aborted. Spring cancels a running statement up to a second after the
+     * timeout. That must happen first, because PostgreSQL lets a statement go on, with its locks, when its connection
+     * is closed.
      */
     private static final Duration ABORT_DELAY = Duration.ofMillis(1500);
 
     private static final Attempt HANDLED = AttemptResult.HANDLED.toAttempt();
 
-    /** Spring's own message does not say what has happened. */
+    /** Replaces the message of {@link UnexpectedRollbackException}, which does not explain the cause. */
     private static final String CAUGHT_ROLLBACK =
             "UnexpectedRollbackException: your code caught an exception of a @Transactional method, which had marked the whole transaction rollback-only. Give that method noRollbackFor, or do not catch it.";
 
@@ -154,7 +155,10 @@ final class HandlerSender implements Sender {
         }
     }
 
-    /** An aspect or a future of the application may have wrapped the exception. */
+    /**
+     * Finds an exception that forbids a retry. It searches all causes, because an aspect or a future of the application
+     * may have wrapped the exception.
+     */
     private Optional<Throwable> findNonRetryableCause(ExecutionException failure) {
         List<Throwable> causes = Attempt.withCauses(Attempt.unwrap(failure)).toList();
         // A broad class in noRetryFor, such as RuntimeException, must not turn an outage into failed events.
@@ -257,7 +261,10 @@ final class HandlerSender implements Sender {
                 .withAnswer("The transaction was rolled back.\n" + exceptions.format(location));
     }
 
-    /** Only the transaction decides about the result, whatever the interceptor does with its exception. */
+    /**
+     * Runs the transaction inside the application's interceptor, if there is one. Once the transaction has run, it
+     * alone determines the result, even if the interceptor swallows its exception or throws another one.
+     */
     private void intercept(MessageBatch batch, Handler.Input input, Runnable transaction) {
         if (interceptor == null) {
             transaction.run();

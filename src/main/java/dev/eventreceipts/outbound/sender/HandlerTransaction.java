@@ -135,7 +135,7 @@ final class HandlerTransaction implements TransactionSynchronization {
         isCommitted = true;
     }
 
-    /** The commit must be noted before the handler's callbacks run. */
+    /** Runs this synchronization first, so that the commit is recorded before the handler's callbacks run. */
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE;
@@ -151,8 +151,9 @@ final class HandlerTransaction implements TransactionSynchronization {
     }
 
     /**
-     * A connection that is back in the pool must not be aborted. This callback is registered after those of the
-     * handler, because they may hang too, and still hold the connection.
+     * Clears {@link #connection} when the transaction completes, so that {@link #abort} cannot close a connection that
+     * is back in the pool. This callback is registered after those of the handler, because they may hang while the
+     * connection is still held.
      */
     private void forgetConnectionAfterCompletion() {
         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
@@ -174,7 +175,7 @@ final class HandlerTransaction implements TransactionSynchronization {
         }
     }
 
-    /** The database then rolls the transaction back, and the pool opens a new connection. */
+    /** Closes the physical connection. The database then rolls the transaction back, and the pool opens a new one. */
     private void closeConnection() {
         if (connection == null) {
             return;
@@ -191,7 +192,10 @@ final class HandlerTransaction implements TransactionSynchronization {
         }
     }
 
-    /** HikariCP does not recognise a closed connection of H2 by its errors, and would hand it out again. */
+    /**
+     * Makes the pool replace its connections. HikariCP does not recognise a closed H2 connection by its errors, and
+     * would hand it out again.
+     */
     private void evictConnections() {
         var pool = DataSourceUnwrapper.unwrap(database, HikariConfigMXBean.class, HikariDataSource.class);
         if (pool != null) {

@@ -91,7 +91,10 @@ final class HandlerTransactionFactory {
                 .ifPresent(this::logSmallPool);
     }
 
-    /** The default concurrency adapts to the pool, which is then too small only if handlers must run one at a time. */
+    /**
+     * Whether the pool is too small for the handler's concurrency. The default concurrency adapts to the pool, so in
+     * that case the pool is too small only if handlers must run one at a time.
+     */
     private boolean isPoolTooSmallFor(TargetSettings target) {
         boolean hasDefaultConcurrency = target.slots() == null;
         return hasDefaultConcurrency ? share.size() == 1 : share.poolSizeFor(target.concurrency()) > poolSize;

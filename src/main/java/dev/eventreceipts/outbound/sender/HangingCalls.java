@@ -37,7 +37,10 @@ final class HangingCalls {
         return calls.stream().anyMatch(call -> call.holdsBack(batch));
     }
 
-    /** The limit is lower for calls that hang in a transaction of their own, because each still has a connection. */
+    /**
+     * Whether so many calls hang that the handler must get no more messages: ten per slot, or one per slot for calls
+     * that hang in a transaction of their own, because each of those still holds a connection.
+     */
     boolean areTooManyFor(int slots) {
         return calls.size() >= slots * MAX_PER_SLOT || countSuspended() >= slots;
     }

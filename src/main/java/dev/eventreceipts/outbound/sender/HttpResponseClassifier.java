@@ -55,7 +55,10 @@ final class HttpResponseClassifier {
         return Outcome.PERMANENT_FAILURE;
     }
 
-    /** For {@code forward-to}: a handler rejects signatures while its secret is rotated, and relies on a retry. */
+    /**
+     * Makes a possible signature error retryable, for {@code forward-to}. A webhook handler rejects signatures while
+     * its secret is being rotated, and relies on a retry.
+     */
     static Attempt retryRejectedSignature(Attempt attempt) {
         return SIGNATURE_STATUSES.contains(attempt.status()) ? attempt.withOutcome(Outcome.NOT_PROCESSED) : attempt;
     }

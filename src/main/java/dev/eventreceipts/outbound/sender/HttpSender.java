@@ -72,10 +72,16 @@ final class HttpSender implements Sender {
     /** How much of an error response is read. That is enough for the end of a long stack trace. */
     private static final int MAX_ERROR_BYTES = 65_536;
 
-    /** Only a new connection looks up the target's name. The JVM caches an IP address for another 30 seconds. */
+    /**
+     * Limits the reuse of a connection so that DNS changes are noticed: only a new connection resolves the target's
+     * host name. The JVM caches an IP address for another 30 seconds.
+     */
     private static final TimeValue CONNECTION_LIFETIME = TimeValue.ofSeconds(10);
 
-    /** By default, the client replaces some bytes of a header that is not ASCII with question marks. */
+    /**
+     * Sends the bytes of forwarded headers unchanged. By default, the client replaces some non-ASCII bytes with
+     * question marks.
+     */
     private static final CharCodingConfig UNCHANGED_BYTES =
             CharCodingConfig.custom().setCharset(StandardCharsets.ISO_8859_1).build();
 
@@ -205,7 +211,7 @@ final class HttpSender implements Sender {
 
     /** @param secrets are hidden in the response, like the values of the target's headers */
     private Attempt send(HttpPost request, byte[] body, List<String> secrets, OutboxMessage message, EventSpan span) {
-        if (!request.containsHeader(IDEMPOTENCY_KEY)) { // A handler may read the provider's own, as with GitLab.
+        if (!request.containsHeader(IDEMPOTENCY_KEY)) { // Keep a header that the provider has set, as GitLab does.
             request.addHeader(IDEMPOTENCY_KEY, "\"" + message.idempotencyKey() + "\"");
         }
         span.handOver("send", Kind.CLIENT).forEach(request::addHeader);

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The connections of the application's pool that all handlers may use together. Handlers get them in the order in which
- * they have asked. The last free connection goes only to a handler that has none, so that slow handlers leave it to the
- * others.
+ * Limits how many connections of the application's pool all handlers may use together. Handlers get connections in the
+ * order in which they have asked. The last free connection goes only to a handler that has none, so that one slow
+ * handler cannot starve the others.
  */
 final class PoolShare {
 
@@ -44,7 +44,7 @@ final class PoolShare {
     }
 
     /**
-     * Waits up to a second for the first connection.
+     * Reserves connections for a handler. It waits up to a second for the first one.
      *
      * @return how many are reserved, from 0 to {@code wanted}
      */

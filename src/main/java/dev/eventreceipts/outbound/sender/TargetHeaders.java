@@ -11,7 +11,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.util.Assert;
 
-/** The rules for the setting {@code headers} of a target, and for hiding its secrets. Every header counts as one. */
+/**
+ * Validates the setting {@code headers} of a target, and hides the target's secrets in texts that operators see. The
+ * value of every configured header is treated as a secret.
+ */
 final class TargetHeaders {
 
     private static final String HIDDEN = "***";
@@ -19,13 +22,22 @@ final class TargetHeaders {
     /** Shorter parts of a value reveal nothing, and hiding them would make answers unreadable. */
     private static final int MIN_HIDDEN_LENGTH = 4;
 
-    /** A shorter word of a token may be an ordinary word, as in {@code my-webhook-secret}. */
+    /**
+     * The minimum length at which one word of a secret is hidden separately. A shorter one may be an ordinary word, as
+     * in {@code my-webhook-secret}.
+     */
     private static final int MIN_RANDOM_LENGTH = 12;
 
-    /** A shorter part of a URL may be an ordinary value, such as a date or a language. */
+    /**
+     * The minimum length at which a part of a URL is treated as a token. A shorter part may be an ordinary value, such
+     * as a date or a language.
+     */
     private static final int MIN_TOKEN_LENGTH = 8;
 
-    /** These describe the connection or one message, so no fixed value can be right. */
+    /**
+     * The headers that cannot be configured. They describe the connection or one message, so no fixed value can be
+     * right.
+     */
     private static final Pattern RESERVED = Pattern.compile(
             "content-length|transfer-encoding|connection|idempotency-key|receipt-overtaken|ce-.*|webhook-(id|timestamp|signature)",
             Pattern.CASE_INSENSITIVE);
@@ -105,8 +117,8 @@ final class TargetHeaders {
     }
 
     /**
-     * The segments and values that {@link #hideInUrl} hides and that are long enough for a token. Error pages quote
-     * them.
+     * Returns the path segments and query values that {@link #hideInUrl} hides and that are long enough to be a token.
+     * They must be hidden in responses too, because error pages often quote the URL.
      */
     static List<String> findSecretsInUrl(String url) {
         Matcher parts = parse(url);

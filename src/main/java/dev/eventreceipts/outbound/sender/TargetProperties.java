@@ -255,7 +255,10 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
                             null);
         }
 
-        /** By default, the URL counts as idempotent, because most providers may send a webhook twice themselves. */
+        /**
+         * Returns these settings with the URL of {@code forward-to}. By default, that URL counts as idempotent, because
+         * most providers may send a webhook twice themselves.
+         */
         private TargetSettings forwardingTo(String forwardTo) {
             return new TargetSettings(
                     name, forwardTo, null, null, isIdempotent(), headers, null, sslBundle, timeout, slots, send);

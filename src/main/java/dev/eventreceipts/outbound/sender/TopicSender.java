@@ -90,7 +90,10 @@ final class TopicSender implements Sender {
         }
     }
 
-    /** An event that came from Kafka keeps the bytes of its key, unless the contract orders by another value. */
+    /**
+     * Chooses the record's key: the value by which the contract orders, or else the received Kafka key, the partition
+     * key attribute, or the subject. A received Kafka key keeps its original bytes.
+     */
     private byte @Nullable [] findKey(OutboxMessage message, ValidEvent event) {
         String received = ValidEvent.toPartitionKey(event.recordKey());
         String key = message.findKey(contracts.current())

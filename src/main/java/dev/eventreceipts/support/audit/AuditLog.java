@@ -29,8 +29,8 @@ public interface AuditLog extends Repository<AuditEntry, UUID>, JpaSpecification
     }
 
     /**
-     * Like {@link #add}, for the start of a job: the entry gets the job's id, so that the job's steps can add
-     * {@link AuditItemTable} to it.
+     * Like {@link #add}, for the start of a job: the entry gets the job's id, so that the job's steps can link their
+     * items to it in the {@link AuditItemTable}.
      */
     @Transactional
     @Modifying

@@ -21,13 +21,19 @@ final class CitusDialect extends PostgresDialect {
         this.schema = schema;
     }
 
-    /** Citus passes on another node's warning about its standby only as a debug message, with the same code. */
+    /**
+     * Makes the commit durable on the schema's node too, and enables debug messages. Citus forwards another node's
+     * warning about its standby only as a debug message, with the same SQL state.
+     */
     @Override
     String commitSql() {
         return "select " + durable() + " from event_receipts_turn; set local client_min_messages = debug1; commit";
     }
 
-    /** Names the schema, because this also runs after a handler, which may have changed the search path. */
+    /**
+     * Applies the settings on the schema's node too. The table name is qualified, because this method also runs after a
+     * handler, which may have changed the search path.
+     */
     @Override
     public void beginWriting(JdbcTemplate jdbc, Duration lockTimeout) {
         super.beginWriting(jdbc, lockTimeout);
@@ -35,7 +41,10 @@ final class CitusDialect extends PostgresDialect {
         jdbc.query(onNodeOfSchema, row -> {}, Long.toString(lockTimeout.toMillis()));
     }
 
-    /** Several inserts in one statement would involve all nodes, so that the outage of any would stop deliveries. */
+    /**
+     * Uses one statement per table. Several inserts in one statement would involve all nodes, so an outage of any node
+     * would stop deliveries.
+     */
     @Override
     public Set<UUID> claim(SqlWriter writer, Rows<?> claims, List<DependentRows> dependents) {
         String insert = insertSql(claims, ", (select from event_receipts_turn) as one_row") + " returning "
@@ -49,7 +58,10 @@ final class CitusDialect extends PostgresDialect {
         insertMissing(jdbc, rows.insertOneSql(), rows.parametersOfEachRow());
     }
 
-    /** Citus allows no {@code set_config} in an update. The update gets a transaction, whose commit is durable. */
+    /**
+     * Runs the update in a transaction, whose commit is durable, because Citus allows no {@code set_config} in an
+     * update.
+     */
     @Override
     public <T> void update(SqlWriter writer, Rows<T> rows, String assignments) {
         writer.runAtomically(() -> updateInOneStatement(writer.jdbc(), rows, assignments, "true"));

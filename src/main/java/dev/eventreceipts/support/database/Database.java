@@ -36,10 +36,16 @@ import org.springframework.util.Assert;
 @Component
 public class Database implements AutoCloseable {
 
-    /** Long enough for a job's step to compute between two statements, also on a busy machine. */
+    /**
+     * The longest pause between two statements of a transaction. It is long enough for a job's step to compute its
+     * work, even on a busy machine.
+     */
     public static final Duration MAX_IDLE_TIME = Duration.ofSeconds(30);
 
-    /** By then the attempt to record has failed, and other instances' deliveries and probes may be waiting. */
+    /**
+     * The longest pause within a delivery's transaction. After this time the attempt to record has already failed, and
+     * other instances' deliveries and probes may be waiting for its locks.
+     */
     private static final Duration MAX_IDLE_TIME_OF_DELIVERY = Duration.ofSeconds(5);
 
     private static final int DELIVERY_STATEMENT_TIMEOUT_SECONDS = 2;
@@ -124,8 +130,8 @@ public class Database implements AutoCloseable {
     }
 
     /**
-     * For small reads that deliveries wait for. It reads in the caller's transaction if there is one, and otherwise on
-     * the connections of deliveries.
+     * Returns the template for small reads that deliveries wait for. It reads in the caller's transaction if there is
+     * one, and otherwise uses the pool for deliveries.
      */
     public JdbcTemplate reader() {
         return (TransactionSynchronizationManager.isSynchronizationActive() ? shared : deliveries).jdbc();
@@ -173,7 +179,7 @@ public class Database implements AutoCloseable {
             }
         }
         if (config.getJdbcUrl() != null) {
-            // A driver property would change the original too, because the copy shares those with it.
+            // The timeout goes into the URL, because the copy shares its driver properties with the original pool.
             config.setJdbcUrl(dialect.withSocketTimeout(config.getJdbcUrl()));
         }
         ReconnectingDataSource.install(config);

@@ -50,7 +50,7 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
     /**
      * Prepares the current transaction for writing.
      *
-     * @param lockTimeout how long its statements may wait for a locked row, where writers do not take turns
+     * @param lockTimeout how long its statements may wait for a locked row, if the database allows concurrent writers
      */
     void beginWriting(JdbcTemplate jdbc, Duration lockTimeout);
 
@@ -70,8 +70,8 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
     <T> void update(SqlWriter writer, Rows<T> rows, String assignments);
 
     /**
-     * What to join instead of a table, so that its row is always found by the primary key {@code id}. The join still
-     * needs its condition.
+     * Returns the SQL to use in a join instead of the table's name, so that the table's row is always found by the
+     * primary key {@code id}. The join still needs its condition.
      *
      * @param key the column of the other table that holds the key
      */
@@ -80,6 +80,6 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
     /** Finds the values of a table's primary key {@code id} that lie in any of the ranges. */
     List<UUID> findKeys(JdbcTemplate jdbc, String table, List<KeyRange> ranges);
 
-    /** Both ends belong to the range. It must not hold more than 1,000 rows. */
+    /** A range of keys that includes both ends. It must not contain more than 1,000 rows. */
     record KeyRange(UUID lowest, UUID highest) {}
 }

@@ -5,7 +5,10 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Texts in a table that operators or targets have written, and that may quote personal data. Erasures search them. */
+/**
+ * Gives erasures access to a table's free text, which operators or targets have written and which may quote personal
+ * data.
+ */
 public interface FreeTexts {
 
     record Text(UUID id, @Nullable String text) {}

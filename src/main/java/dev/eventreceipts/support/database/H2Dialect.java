@@ -18,8 +18,9 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 
 /**
- * H2, the embedded database for evaluation and tests. Its writers take turns: H2 2.4.240 can keep a row without its
- * index entries if inserts, row locks and deletes of one key overlap. That happened twice in five million inserts.
+ * H2, the embedded database for evaluation and tests. Only one transaction writes at a time, because H2 2.4.240 can
+ * keep a row without its index entries if inserts, row locks and deletes of one key overlap. That happened twice in
+ * five million inserts.
  */
 final class H2Dialect implements Dialect {
 
@@ -44,7 +45,8 @@ final class H2Dialect implements Dialect {
             }
             log.warn("The database is in memory, so all events are lost when the application ends");
         }
-        // By default H2 writes a commit to its file later. A kill has lost 9,000 acknowledged rows that way.
+        // Writes each commit to the file at once. With H2's default delay, killing the process lost 9,000 acknowledged
+        // rows.
         jdbc.execute("set write_delay 0");
     }
 
@@ -53,7 +55,7 @@ final class H2Dialect implements Dialect {
         return true;
     }
 
-    /** H2 closes its file if a thread is interrupted while it reads or writes. */
+    /** Returns false, because H2 closes its file if a thread is interrupted while it reads or writes. */
     @Override
     public boolean allowsInterrupts() {
         return false;
@@ -84,7 +86,7 @@ final class H2Dialect implements Dialect {
         return new JdbcTransactionManager(Objects.requireNonNull(jdbc.getDataSource()));
     }
 
-    /** An embedded database has no other instance that could wait for a lock. */
+    /** Does nothing, because an embedded database has no other instance that could wait for a lock. */
     @Override
     public void limitIdleTime(JdbcTemplate jdbc, Duration limit) {}
 
@@ -101,8 +103,8 @@ final class H2Dialect implements Dialect {
     }
 
     /**
-     * H2 has {@code on conflict} only in its PostgreSQL mode. Check-then-insert is safe here, because writers take
-     * turns.
+     * H2 has {@code on conflict} only in its PostgreSQL mode. Check-then-insert is safe here, because only one
+     * transaction writes at a time.
      */
     private static String insertMissingSql(Rows<?> rows) {
         return rows.insertSql("unnest(" + String.join(", ", rows.arrayPlaceholders()) + ")")

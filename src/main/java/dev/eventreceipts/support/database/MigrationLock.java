@@ -13,7 +13,10 @@ final class MigrationLock {
     /** Flyway's key is this number, "Flyway" in ASCII, plus the hash code of its history table's quoted name. */
     private static final long FIRST_KEY = 0x466C79776179L;
 
-    /** A session is migrating if it has or awaits a lock for DDL, or runs a long statement. */
+    /**
+     * Finds the session that holds the lock. It counts as migrating if it holds or awaits a lock for DDL, or runs a
+     * long statement.
+     */
     private static final String FIND_HOLDER = """
             select pid,
                 exists (select from pg_locks ddl where ddl.pid = held.pid and ddl.locktype = 'relation'
@@ -33,7 +36,7 @@ final class MigrationLock {
     }
 
     /**
-     * Call it after Flyway has failed to acquire or to release its lock.
+     * Whether a running migration holds the lock. Call it after Flyway has failed to acquire or to release its lock.
      *
      * @throws InvalidSetupException if a session holds the lock and does not migrate
      */

@@ -36,7 +36,10 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     private static final String REPORT_WARNINGS = "(current_setting('client_min_messages') <> 'error'"
             + " or set_config('client_min_messages', 'warning', true) <> '')";
 
-    /** Plain SQL cannot raise an error. This asks for a setting that does not exist, and whose name is the message. */
+    /**
+     * A condition that fails if {@code fsync} is off. Plain SQL cannot raise an error, so the condition then reads a
+     * setting that does not exist, and whose name is the error message.
+     */
     private static final String REQUIRE_FSYNC =
             "current_setting(case current_setting('fsync') when 'on' then 'fsync' else 'fsync is off' end) <> ''";
 
@@ -126,9 +129,10 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     }
 
     /**
-     * A server that cannot send the rest of a large result is not idle, so that case needs the timeout of TCP. Only
-     * Linux has it; other servers would log a complaint for each transaction. Unlike a query, {@code set} still lets a
-     * handler choose its isolation level.
+     * Sets the idle timeout and, on Linux, the TCP timeout. The TCP timeout is needed because a server that cannot send
+     * the rest of a large result does not count as idle. On other systems, setting it would log a complaint for each
+     * transaction. The method uses {@code set} because, after a query, a handler could no longer choose its isolation
+     * level.
      */
     @Override
     public void limitIdleTime(JdbcTemplate jdbc, Duration limit) {
@@ -138,8 +142,9 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     }
 
     /**
-     * The settings apply to this transaction only, because pgbouncer shares the connection. Sequential scans are
-     * disabled because a plan that was made while a table was small is still used after a burst has filled it.
+     * Sets the lock timeout, the planner's options and durability. The settings apply to this transaction only, because
+     * pgbouncer shares the connection. Sequential scans are disabled because a plan that was made while a table was
+     * small is still used after a burst has filled it.
      */
     @Override
     public void beginWriting(JdbcTemplate jdbc, Duration lockTimeout) {
@@ -147,8 +152,8 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     }
 
     /**
-     * Its parameter is the timeout for locks, in milliseconds. JIT is disabled, because the penalty for sequential
-     * scans could trigger it.
+     * The query that applies the settings of {@link #beginWriting}. Its parameter is the lock timeout, in milliseconds.
+     * JIT is disabled, because the penalty for sequential scans could trigger it.
      */
     final String settingsSql() {
         return "select set_config('lock_timeout', ?, true), set_config('enable_seqscan', 'off', true),"
@@ -196,7 +201,10 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
         jdbc.update(insertSql(rows, ""), rows.insertParameters().toArray());
     }
 
-    /** Unnests the arrays in {@code select}. In {@code from}, PostgreSQL would copy each first, which costs 11 %. */
+    /**
+     * Builds an insert that skips existing keys. It unnests the arrays in the {@code select} list, because in the
+     * {@code from} clause PostgreSQL would copy each array first, which costs 11 %.
+     */
     static String insertSql(Rows<?> rows, String restOfSelect) {
         String unnested = rows.arrayPlaceholders().stream()
                 .map(array -> "unnest(" + array + ")")
@@ -215,9 +223,10 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     }
 
     /**
-     * Locks the rows in the order of their keys; an update alone would lock them in the order of its plan. It has no
-     * join, because in a table that was analyzed while empty, PostgreSQL compared every row with every other: 13 s for
-     * 3,000 rows. Instead, {@code width_bucket} finds a row's index in the arrays by a binary search in the keys.
+     * Updates all rows with one statement, which first locks them in the order of their keys; an update alone would
+     * lock them in the order of its plan. The statement has no join, because in a table that was analyzed while empty,
+     * PostgreSQL compared every row with every other: 13 s for 3,000 rows. Instead, {@code width_bucket} finds a row's
+     * index in the arrays by a binary search in the keys.
      */
     static <T> void updateInOneStatement(JdbcTemplate jdbc, Rows<T> rows, String assignments, String condition) {
         SqlArrayValue keys = SqlValues.ids(rows.itemsByKey().keySet());
@@ -244,13 +253,19 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
                 parameters.toArray());
     }
 
-    /** In a plain join with a table that was analyzed while empty, PostgreSQL read the whole table for each row. */
+    /**
+     * Returns a lateral subquery that forces an index lookup. In a plain join with a table that was analyzed while
+     * empty, PostgreSQL read the whole table for each row.
+     */
     @Override
     public String tableForJoin(String table, String key) {
         return "lateral (select * from %s where id >= %s order by id limit 1)".formatted(table, key);
     }
 
-    /** The subqueries hide the number of ranges, and the limit that of rows. Either would start the JIT compiler. */
+    /**
+     * Reads all ranges with one statement. The subqueries hide the number of ranges from the planner, and the limit
+     * caps its estimate of rows, because a high estimate of either would start the JIT compiler.
+     */
     @Override
     public List<UUID> findKeys(JdbcTemplate jdbc, String table, List<KeyRange> ranges) {
         String sql = """
@@ -269,7 +284,7 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
      */
     private static final class StandbyCheckingTemplate extends JdbcTemplate {
 
-        /** Our statements cause no other warning, and a notice has another code. */
+        /** The SQL state of that warning. Our statements cause no other warning, and a notice has a different state. */
         private static final String WARNING = "01000";
 
         StandbyCheckingTemplate(DataSource dataSource) {

@@ -114,8 +114,8 @@ final class SchemaMigrator {
     }
 
     /**
-     * This check must come before a repair, which would overwrite the checksums that differ. The migrations that only a
-     * newer version has do not count as different.
+     * Fails startup if an applied migration differs from this version's. The check must come before a repair, which
+     * would overwrite the checksums. Migrations that only a newer version has do not count as different.
      */
     private static void requireSameMigrations(MigrationInfoService history) {
         for (MigrationInfo applied : history.applied()) {
@@ -130,7 +130,8 @@ final class SchemaMigrator {
     }
 
     /**
-     * Waits for as long as another instance is migrating, because an index may take hours.
+     * Migrates PostgreSQL. Waits for as long as another instance is migrating, because building an index may take
+     * hours.
      *
      * <p>Two races need one more attempt. Flyway looks for its history before it takes its lock, and fails if another
      * instance creates the history in between. And the lock may be released just as Flyway gives up.
@@ -164,8 +165,9 @@ final class SchemaMigrator {
     }
 
     /**
-     * A new ledger knows none of the recorded events, so their duplicates would be processed again. A ledger outside
-     * the search path may belong to another application.
+     * Fails startup if the receiver's tables already exist later in the search path: a second, empty ledger would
+     * process duplicates of recorded events again. Tables outside the search path only cause a warning, because they
+     * may belong to another application.
      */
     private static void checkForOtherLedgers(JdbcTemplate jdbc) {
         // Unlike Flyway's history, this table exists only if the first migration has succeeded.
@@ -211,7 +213,7 @@ final class SchemaMigrator {
         return builder.build();
     }
 
-    /** A new index on a large table takes minutes. */
+    /** Disables the network timeout of each connection, because building an index on a large table takes minutes. */
     private static DataSource withoutNetworkTimeout(DataSource dataSource) {
         return new DelegatingDataSource(dataSource) {
             @Override
@@ -223,7 +225,10 @@ final class SchemaMigrator {
         };
     }
 
-    /** Runs on PostgreSQL while this instance holds Flyway's lock. Only index builds run without a transaction. */
+    /**
+     * Sets timeouts before a transactional migration, and drops invalid indexes before an index build, which is the
+     * only migration without a transaction. Runs on PostgreSQL while this instance holds Flyway's lock.
+     */
     private static final class BeforeEachMigration extends BaseCallback {
 
         @Override
@@ -237,14 +242,16 @@ final class SchemaMigrator {
             if (Boolean.TRUE.equals(jdbc.execute(Connection::getAutoCommit))) {
                 dropInvalidIndexes(jdbc);
             } else {
-                // Deliveries queue behind an "alter table" that waits for its lock, and fail after two seconds.
-                // Autovacuum releases its lock after one second.
+                // The timeout is below two seconds, after which deliveries that queue behind a waiting "alter table"
+                // fail. It is above one second, after which autovacuum releases its lock.
                 jdbc.execute("set local lock_timeout = 1200");
                 jdbc.execute("set local idle_in_transaction_session_timeout = " + Database.MAX_IDLE_TIME.toMillis());
             }
         }
 
-        /** A build that was interrupted leaves an invalid index, which "if not exists" would treat as complete. */
+        /**
+         * Drops the invalid indexes that interrupted builds have left, which "if not exists" would treat as complete.
+         */
         private static void dropInvalidIndexes(JdbcTemplate jdbc) {
             String invalid = """
                     select indexrelid::regclass::text from pg_index join pg_class on oid = indexrelid

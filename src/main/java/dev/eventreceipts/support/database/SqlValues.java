@@ -41,7 +41,10 @@ public final class SqlValues {
         return array(UUID.class, ids);
     }
 
-    /** PostgreSQL's driver sends an array in binary form only if it has the exact type of its elements. */
+    /**
+     * Creates a typed array parameter. PostgreSQL's driver uses the binary format only if the Java array has the exact
+     * type of its elements.
+     */
     public static SqlArrayValue array(Class<?> elementType, Collection<? extends @Nullable Object> elements) {
         Object[] typed = (Object[]) Array.newInstance(elementType, elements.size());
         return new SqlArrayValue(typeName(elementType), elements.toArray(typed));

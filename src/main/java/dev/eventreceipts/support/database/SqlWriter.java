@@ -28,7 +28,7 @@ public final class SqlWriter {
     private final JdbcTemplate jdbc;
     private final TransactionTemplate transactions;
 
-    /** @param maxIdleTime of its transactions, see {@link Dialect#limitIdleTime} */
+    /** @param maxIdleTime the longest pause within a transaction, see {@link Dialect#limitIdleTime} */
     public SqlWriter(Dialect dialect, DataSource dataSource, Duration maxIdleTime) {
         this.dialect = dialect;
         this.maxIdleTime = maxIdleTime;
@@ -61,7 +61,8 @@ public final class SqlWriter {
 
     /** Runs work in the caller's transaction, or in a new one if there is none. */
     public <T> T atomically(Supplier<T> work) {
-        // Our own transaction manager would commit a transaction of JPA instead of joining it.
+        // Checks for a transaction first, because this class's transaction manager would commit a JPA transaction
+        // instead of joining it.
         boolean inTransaction =
                 TransactionSynchronizationManager.hasResource(Objects.requireNonNull(jdbc.getDataSource()));
         return inTransaction ? work.get() : inNewTransaction(work);

@@ -22,7 +22,10 @@ public record Host(ApplicationContext context) {
                 && configurable.getPropertySources().contains("Inlined Test Properties");
     }
 
-    /** The registry is not a bean of the receiver, because Spring would then observe each of its scheduled methods. */
+    /**
+     * Returns the host's observation registry. It is not a bean of the receiver, because Spring would then observe each
+     * of its scheduled methods.
+     */
     public ObservationRegistry observations() {
         return find(ObservationRegistry.class).orElse(ObservationRegistry.NOOP);
     }

@@ -55,7 +55,10 @@ public class Job {
 
     private static final int MAX_SKIPPED = 100;
 
-    /** Seven halvings leave one item of the largest step. It is skipped when it has failed twice by itself. */
+    /**
+     * After this many failed steps in a row, the next item is skipped. Seven halvings reduce the largest step to one
+     * item, which may then fail twice by itself.
+     */
     private static final int FAILURES_BEFORE_SKIPPING = 9;
 
     /** Small steps make the progress of a slow job steady. */

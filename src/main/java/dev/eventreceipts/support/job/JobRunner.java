@@ -35,7 +35,10 @@ class JobRunner implements SmartInitializingSingleton, SchedulingConfigurer {
     private static final Duration IDLE_POLL_INTERVAL = Duration.ofSeconds(5);
 
     private static final Duration MIN_PAUSE = Duration.ofMillis(20);
-    /** Another instance that runs a step of the same job causes a conflict now and then. */
+    /**
+     * How many lock conflicts in a row cause a warning. Single conflicts are normal, because another instance may be
+     * running a step of the same job.
+     */
     private static final int CONFLICTS_BEFORE_WARNING = 3;
 
     private static final Logger log = LoggerFactory.getLogger(JobRunner.class);
@@ -46,7 +49,7 @@ class JobRunner implements SmartInitializingSingleton, SchedulingConfigurer {
     private final DatabaseClock clock;
 
     private final Map<String, JobKind<?>> kinds = new ConcurrentHashMap<>();
-    /** By job, how many steps in a row have waited in vain for a lock. */
+    /** For each job, how many steps in a row have failed with a lock conflict. */
     private final Map<UUID, Integer> conflicts = new ConcurrentHashMap<>();
 
     private volatile Duration pause = POLL_INTERVAL;
@@ -63,8 +66,8 @@ class JobRunner implements SmartInitializingSingleton, SchedulingConfigurer {
     }
 
     /**
-     * The kinds cannot be injected into the constructor, because they start jobs themselves, and so depend on this
-     * bean.
+     * Collects the {@link JobKind} beans. They cannot be injected into the constructor, because they start jobs
+     * themselves, and so depend on this bean.
      */
     @Override
     public void afterSingletonsInstantiated() {
@@ -118,7 +121,7 @@ class JobRunner implements SmartInitializingSingleton, SchedulingConfigurer {
                 log.info("Job {} no longer waits for a lock", id);
             }
         } catch (RuntimeException | Error e) { // An item may overflow the stack, and must not stop all jobs.
-            if (Database.isLockConflict(e)) { // That is not the fault of an item, which would be skipped in the end.
+            if (Database.isLockConflict(e)) { // Not counted as a failure, or a healthy item would be skipped.
                 log.debug("Job {} waits for another transaction", id, e);
                 if (conflicts.merge(id, 1, Integer::sum) == CONFLICTS_BEFORE_WARNING) {
                     log.warn(
@@ -128,7 +131,7 @@ class JobRunner implements SmartInitializingSingleton, SchedulingConfigurer {
                 }
                 return;
             }
-            // The exception's message may quote an event.
+            // The warning names only the type, because the exception's message may quote an event.
             log.warn("A step of job {} has failed: {}", id, e.getClass().getSimpleName());
             log.debug("The step has failed", e);
             countFailedStep(id, mayRun);
@@ -151,7 +154,10 @@ class JobRunner implements SmartInitializingSingleton, SchedulingConfigurer {
         return kind.findNextStep(job, job.selection(kind), job.nextPage());
     }
 
-    /** While the database is unavailable, counting fails too, so an outage of any length does not end a job. */
+    /**
+     * Records that a step has failed. While the database is unavailable, recording fails too, so an outage of any
+     * length does not end a job.
+     */
     private void countFailedStep(UUID id, Predicate<Job> mayRun) {
         try {
             changeLocked(id, mayRun, job -> job.countFailedStep(clock.instant()));
@@ -160,7 +166,10 @@ class JobRunner implements SmartInitializingSingleton, SchedulingConfigurer {
         }
     }
 
-    /** Tests the condition under the lock, because another instance may have run a step while this one waited. */
+    /**
+     * Locks a job, and changes it if {@code mayRun} holds. The condition is tested under the lock, because another
+     * instance may have run a step while this one waited.
+     */
     private void changeLocked(UUID id, Predicate<Job> mayRun, Consumer<Job> change) {
         database.runInWriteTransaction(() -> repository
                 .findLockedById(id)

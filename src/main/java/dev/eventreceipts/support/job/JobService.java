@@ -18,7 +18,7 @@ import org.springframework.stereotype.Service;
 @Service
 public class JobService {
 
-    /** Five steps change up to 1,000 items, which takes about half a second. */
+    /** How many steps {@link #startNow} runs at most. Five steps change up to 1,000 items in about half a second. */
     private static final int STEPS_IN_REQUEST = 5;
 
     /** After this time, a job whose steps find few items continues in the background. */

@@ -75,7 +75,10 @@ public record OidcProperties(
                 .max(Role::compareTo);
     }
 
-    /** Zitadel sends roles as the keys of an object. A key with the value false grants nothing. */
+    /**
+     * Returns the values of a claim, which may be one value, a list or an object. Zitadel sends roles as the keys of an
+     * object; a key with the value false grants nothing.
+     */
     private static Collection<?> valuesOf(@Nullable Object claim) {
         if (claim instanceof Map<?, ?> object) {
             return object.entrySet().stream()
@@ -88,7 +91,10 @@ public record OidcProperties(
                 : Stream.ofNullable(claim).toList();
     }
 
-    /** A claim's name may itself contain dots, because Auth0 uses URLs as names, and Keycloak uses client ids. */
+    /**
+     * Finds a claim by a dotted path. A claim's name may itself contain dots, because Auth0 uses URLs as names, and
+     * Keycloak uses client ids.
+     */
     private static @Nullable Object findClaim(Map<?, ?> claims, String name) {
         for (int dot = name.indexOf('.'); dot >= 0; dot = name.indexOf('.', dot + 1)) {
             if (claims.get(name.substring(0, dot)) instanceof Map<?, ?> nested) {

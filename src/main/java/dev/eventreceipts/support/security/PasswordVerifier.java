@@ -21,7 +21,8 @@ import org.springframework.web.context.request.ServletRequestAttributes;
 
 /**
  * Verifies passwords, and limits wrong ones per client. The digest of a correct password is cached, because bcrypt
- * occupies a CPU for 0.1 s. The cache answers quickly, so the limit applies before it, to correct passwords too.
+ * occupies a CPU for 0.1 s. The limit is checked before the cache, and so also blocks correct passwords, because the
+ * cache would otherwise allow fast guessing.
  */
 @Component
 class PasswordVerifier extends BCryptPasswordEncoder {
@@ -33,7 +34,7 @@ class PasswordVerifier extends BCryptPasswordEncoder {
 
     private static final class Client {
 
-        /** A client's requests take turns, so that each of its concurrent guesses sees the failures before it. */
+        /** Runs a client's requests one at a time, so that each concurrent guess sees the failures before it. */
         final Semaphore turn = new Semaphore(1, true);
 
         final Bucket failures = Buckets.refilledEachMinute(FAILURES_PER_MINUTE);
@@ -88,7 +89,7 @@ class PasswordVerifier extends BCryptPasswordEncoder {
         });
     }
 
-    /** Without the lock, the cache would create a separate client for each of several concurrent first requests. */
+    /** Synchronized, because the cache would otherwise create a separate client for each concurrent first request. */
     private synchronized Client findClient(String network) {
         return clients.get(network);
     }

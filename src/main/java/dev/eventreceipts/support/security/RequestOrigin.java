@@ -33,7 +33,8 @@ public final class RequestOrigin {
      */
     static String networkOf(ServletRequest request) {
         if (request instanceof ServletRequestWrapper wrapper) {
-            // ForwardedHeaderFilter believes the first address in the header, which the client can choose.
+            // Unwraps the request, because ForwardedHeaderFilter trusts the first address in the header, which the
+            // client can choose.
             return networkOf(wrapper.getRequest());
         }
         Matcher ipV4 = IP_V4.matcher(request.getRemoteAddr());

@@ -45,8 +45,8 @@ public class SessionFilter implements Filter {
     private static final Logger LOG = LoggerFactory.getLogger(SessionFilter.class);
 
     /**
-     * Pages refresh themselves, so without a maximum age an open tab would never lose a role that the identity provider
-     * has revoked.
+     * The maximum age of a session. Pages refresh themselves, so without this limit an open tab would never lose a role
+     * that the identity provider has revoked.
      */
     private static final Duration MAX_AGE = Duration.ofHours(12);
 
@@ -102,7 +102,8 @@ public class SessionFilter implements Filter {
     }
 
     /**
-     * Sessions survive a restart. Each stores a digest of the settings at its login, so that it ends when they change.
+     * Stores a digest of the security settings in a new session, so that the session ends when they change. Sessions
+     * survive a restart, and would otherwise outlive a changed password or role.
      */
     void rememberSettings(HttpSession session, Authentication operator) {
         session.setAttribute(SETTINGS_AT_LOGIN, digestSettings(operator));

@@ -85,7 +85,10 @@ final class SingleSignOn {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final ParameterizedTypeReference<Map<String, Object>> JSON = new ParameterizedTypeReference<>() {};
 
-    /** Anybody can begin a login. An identity provider that hangs must not block the threads that deliveries need. */
+    /**
+     * Limits concurrent logins. Anybody can begin one, and an identity provider that hangs must not block the threads
+     * that deliveries need.
+     */
     private final Semaphore logins = new Semaphore(10);
 
     private final LogLimit logLimit = new LogLimit();
@@ -106,7 +109,7 @@ final class SingleSignOn {
                 claims -> claims.getClaim("nonce") == null);
     }
 
-    /** Spring's own clients have no timeouts. */
+    /** Creates the client for the identity provider. It has timeouts, which Spring's own clients lack. */
     private static RestClient createClient() {
         var requests = new SimpleClientHttpRequestFactory();
         requests.setConnectTimeout(TIMEOUT);
@@ -154,9 +157,10 @@ final class SingleSignOn {
     }
 
     /**
-     * Browsers apply the policy {@code form-action} to every redirect that follows the logout form, and the identity
-     * provider may redirect to any origin. A page that refreshes is not subject to that policy. It also keeps the ID
-     * token, which may be too large for a proxy's buffer, out of the response's headers.
+     * Sends the browser to the identity provider's logout with a page that refreshes, instead of a redirect. Browsers
+     * apply the policy {@code form-action} to every redirect that follows the logout form, and the identity provider
+     * may redirect to any origin. A page that refreshes is not subject to that policy. It also keeps the ID token,
+     * which may be too large for a proxy's buffer, out of the response's headers.
      */
     private static void continueAfterLogout(HttpServletRequest request, HttpServletResponse response, String url)
             throws IOException {
@@ -238,8 +242,8 @@ final class SingleSignOn {
     }
 
     /**
-     * Spring's decoder accepts only RS256 (spring-security#11049), and waits only 500 ms for the keys
-     * (spring-security#18195). This one loads the keys at each login, so it always knows a new key.
+     * Creates the decoder for ID tokens. Spring's decoder accepts only RS256 (spring-security#11049), and waits only
+     * 500 ms for the keys (spring-security#18195). This one loads the keys at each login, so it always knows a new key.
      */
     private JwtDecoder createIdTokenDecoder(ClientRegistration client) {
         NimbusJwtDecoder decoder = NimbusJwtDecoder.withJwkSource(
@@ -278,7 +282,10 @@ final class SingleSignOn {
         return new DefaultOidcUser(role.authorities(), user.getIdToken(), user.getUserInfo(), nameClaim);
     }
 
-    /** The user info is optional: Entra ID rejects an access token for another API there, and others answer a JWT. */
+    /**
+     * Loads the user info, or falls back to the ID token's claims. Entra ID's endpoint rejects an access token for
+     * another API, and some providers answer with a JWT.
+     */
     private OAuth2User loadUserInfo(OidcUserRequest login) {
         var endpoint = login.getClientRegistration().getProviderDetails().getUserInfoEndpoint();
         try {
@@ -295,7 +302,7 @@ final class SingleSignOn {
         }
     }
 
-    /** Does not verify the token. Empty if it is not a JWT. */
+    /** Returns a token's claims without verifying it, or an empty map if the token is not a JWT. */
     private static Map<String, Object> readClaims(String token) {
         try {
             return SignedJWT.parse(token).getJWTClaimsSet().getClaims();

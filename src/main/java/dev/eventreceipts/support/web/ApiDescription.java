@@ -110,7 +110,10 @@ class ApiDescription {
         };
     }
 
-    /** Swagger has one list of converters per JVM, so our converter is also called for the host application's API. */
+    /**
+     * Whether the current request is for the receiver. Swagger has one list of converters per JVM, so our converter is
+     * also called for the host application's API.
+     */
     private static boolean isOwnRequest() {
         return RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes current
                 && current.getRequest().getAttribute(DispatcherServlet.WEB_APPLICATION_CONTEXT_ATTRIBUTE)

@@ -54,7 +54,7 @@ class ApiErrorHandler extends ResponseEntityExceptionHandler {
     /** An error (RFC 9457). Clients may rely on {@code type} and {@code reason}. */
     private record Problem(String type, String title, int status, String detail, String reason) {}
 
-    /** Also finds a {@link ProblemException} that the constructor of a bound record has thrown. */
+    /** Answers a {@link ProblemException}, including one that the constructor of a bound record has thrown. */
     @ExceptionHandler
     @ApiResponse(
             responseCode = "default",
@@ -83,7 +83,7 @@ class ApiErrorHandler extends ResponseEntityExceptionHandler {
         return response(problem(e, status), headers);
     }
 
-    /** The overridden method logs a warning, with which anybody could fill the log. */
+    /** Answers 405 without the superclass's warning, with which anybody could fill the log. */
     @Override
     protected ResponseEntity<Object> handleHttpRequestMethodNotSupported(
             HttpRequestMethodNotSupportedException e, HttpHeaders headers, HttpStatusCode status, WebRequest request) {

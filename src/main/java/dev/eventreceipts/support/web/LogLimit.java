@@ -4,8 +4,8 @@ import dev.eventreceipts.support.host.Buckets;
 import io.github.bucket4j.Bucket;
 
 /**
- * Limits a log entry that unauthenticated requests can cause, so that they cannot fill the log. After the first ten
- * entries, it allows one per minute.
+ * Rate-limits a log message that unauthenticated requests can cause, so that they cannot fill the log. After the first
+ * ten entries, it allows one per minute.
  */
 public final class LogLimit {
 

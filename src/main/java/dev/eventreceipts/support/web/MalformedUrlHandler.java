@@ -30,7 +30,10 @@ public final class MalformedUrlHandler extends HttpFilter {
         }
     }
 
-    /** Tomcat throws only on the first access to the parameters, and an application may use another web server. */
+    /**
+     * Whether Tomcat has failed to decode the parameters. They cannot be tested again, because Tomcat throws only on
+     * the first access. The class is compared by name, because an application may use another web server.
+     */
     private static boolean isInvalidParameter(Exception e) {
         return Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
                 .anyMatch(cause ->

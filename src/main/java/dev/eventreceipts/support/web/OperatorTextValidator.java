@@ -21,7 +21,7 @@ public class OperatorTextValidator extends RequestBodyAdviceAdapter {
 
     private static final int MAX_REASON_LENGTH = 2_000;
 
-    /** Filters may name long ids and sources. */
+    /** The limit for all text except reasons. It is high because filters may contain long ids and sources. */
     private static final int MAX_LENGTH = 65_536;
 
     @Override

@@ -28,8 +28,9 @@ import org.springframework.data.jpa.repository.JpaSpecificationExecutor;
  * <p>Rows are sorted by time and then by id, newest first by default. A page continues at the {@link Position} where
  * the previous page ended (keyset pagination), so each row is returned once, even if rows are added in between.
  *
- * <p>If no index serves the filter in that order, one statement could read the whole table. Such a search goes
- * {@linkplain #inSlices slice by slice}. After half a second it returns what it has found, with a cursor to continue.
+ * <p>If no index serves the filter in that order, one statement could read the whole table. Such a search
+ * {@linkplain #inSlices examines} one bounded range of rows, a {@link Slice}, at a time. After half a second it returns
+ * what it has found, with a cursor to continue.
  */
 public final class Search<T> {
 
@@ -204,7 +205,7 @@ public final class Search<T> {
                 && Sized.reachPayloadLimit(page.stream().map(Sized.class::cast).toList());
     }
 
-    /** Leaves out a row that has been deleted since it was measured. */
+    /** Loads the rows of a page again with their payloads. A row that has been deleted in between is left out. */
     private List<T> loadPayloads(List<T> page) {
         if (payload == null || page.isEmpty()) {
             return page;

@@ -6,7 +6,10 @@ import org.jspecify.annotations.Nullable;
 /** A row whose size depends on what a producer has sent. A page of large rows ends early. */
 public interface Sized {
 
-    /** A parsed payload needs twenty times its size in memory, and a replay parses it several times. */
+    /**
+     * The total size of payloads at which a page ends. A parsed payload needs twenty times its size in memory, and a
+     * replay parses it several times.
+     */
     long MAX_PAYLOAD_BYTES = 256 * 1024;
 
     /** About how many characters and bytes of the row are in memory. It must not load anything. */

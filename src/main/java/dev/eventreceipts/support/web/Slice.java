@@ -14,8 +14,8 @@ import org.springframework.data.domain.Sort.Direction;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /**
- * A part of a table that is small enough for one statement, even if no row in it matches the filter of a
- * {@link Search}.
+ * A slice is a range of rows that one statement of a {@link Search} examines. It is small enough for the statement to
+ * be fast, even if no row in it matches the filter.
  *
  * @param ids the rows of the slice; null if it has all rows up to its end
  * @param end where the next slice begins; null if this is the last one
@@ -25,7 +25,10 @@ public record Slice(@Nullable List<UUID> ids, @Nullable Position end) {
     /** How many candidates make a slice. One more than the largest page, to detect whether that page is the last. */
     public static final int CANDIDATES = Paging.MAX_LIMIT + 1;
 
-    /** If an index finds fewer rows, all of them are read and sorted, however old they are. */
+    /**
+     * The limit for {@link #amongFew}. If an index finds fewer rows than this, all of them are read and sorted in
+     * memory, however old they are.
+     */
     public static final int MAX_SORTED_IN_MEMORY = 5_000;
 
     /** All rows at once, for a filter that an index serves in the order of the listing. */
@@ -54,7 +57,8 @@ public record Slice(@Nullable List<UUID> ids, @Nullable Position end) {
     }
 
     /**
-     * Finds slices among all the rows that ranges of an index have, in any order. Empty if they have too many.
+     * Reads the positions of all rows in some index ranges, and returns a finder that sorts and slices them in memory.
+     * The result is empty if the ranges contain too many rows.
      *
      * @param read returns the rows of a range, up to {@link #MAX_SORTED_IN_MEMORY}
      */

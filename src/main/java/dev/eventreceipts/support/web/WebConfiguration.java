@@ -37,7 +37,10 @@ class WebConfiguration implements WebMvcConfigurer {
         registry.addInterceptor(limit).addPathPatterns("/events").includeHttpMethods(HttpMethod.GET, HttpMethod.HEAD);
     }
 
-    /** Nothing is validated by annotations. The default would start Hibernate Validator, which only springdoc needs. */
+    /**
+     * Returns a validator that does nothing, because no endpoint uses validation annotations. The default would start
+     * Hibernate Validator, which only springdoc needs.
+     */
     @Override
     public Validator getValidator() {
         return Validator.forInstanceOf(Void.class, (value, errors) -> {});
@@ -63,7 +66,10 @@ class WebConfiguration implements WebMvcConfigurer {
         });
     }
 
-    /** Spring's own converter also accepts epoch milliseconds: {@code 2026} would be a moment in 1970. */
+    /**
+     * Parses an ISO 8601 time. Spring's own converter also accepts epoch milliseconds, so {@code 2026} would be a
+     * moment in 1970.
+     */
     @SuppressWarnings("NullAway") // a converter may return null
     private static Instant instant(String text) {
         if (text.matches("[+-].*")) {
@@ -72,7 +78,10 @@ class WebConfiguration implements WebMvcConfigurer {
         return text.isEmpty() ? null : Instant.parse(text);
     }
 
-    /** The host's class path may bring converters for other formats, and browsers prefer XML. */
+    /**
+     * Removes the converters for XML, YAML and CBOR. The host's class path may add them, and browsers would then get
+     * XML instead of JSON.
+     */
     @Override
     @SuppressWarnings("removal") // Spring Boot 4.0.0 does not have its successor, configureMessageConvertersList.
     public void extendMessageConverters(List<HttpMessageConverter<?>> converters) {
