@@ -75,9 +75,13 @@ class EventPages {
         ReceiptFilter inPeriod =
                 period == null ? filter : filter.between(findStart(period, filter.from()), filter.to());
         var listing = new Listing<>(COLUMNS, page -> search.find(inPeriod, details, page));
-        Position reached = show(listing, paging, shown, model);
-        if (reached != null && paging.cursor() == null) {
-            var rest = new Paging(paging.limit(), reached.toString());
+        int before = Objects.requireNonNullElse(shown, 0);
+        int missing = paging.size() - Math.floorMod(before, paging.size());
+        Progress progress = new Progress(listing.pages().apply(new Paging(missing, paging.cursor())), before, missing);
+        listing.addLinks(progress.found.next(), progress.total() > 0, model);
+        addProgress(progress, model);
+        if (progress.needsMore() && paging.cursor() == null) {
+            var rest = new Paging(paging.limit(), progress.found.next());
             model.addAttribute("ahead", group(search.findByIdOrSubject(inPeriod, details, rest)));
         }
         model.addAttribute("filter", filter)
@@ -90,28 +94,33 @@ class EventPages {
     }
 
     /**
-     * Shows what one request finds. If that does not fill the page, the page requests more by itself.
+     * What one request has added to a page. A search without an index stops after a time limit, so it may take several
+     * requests to fill one page.
      *
-     * @return how far the search has come; null if it has ended or has filled the page
+     * @param before how many rows this page and the pages before it had already
+     * @param missing how many rows this page lacked
      */
-    private static @Nullable Position show(
-            Listing<EventRow> listing, Paging paging, @Nullable Integer shown, Model model) {
-        int before = shown == null ? 0 : shown;
-        int missing = paging.size() - Math.floorMod(before, paging.size());
-        Page<EventRow> page = listing.pages().apply(new Paging(missing, paging.cursor()));
-        int total = before + page.items().size();
-        listing.addLinks(page.next(), total > 0, model);
-        model.addAttribute("events", group(page.items())).addAttribute("isEmpty", total == 0);
-        if (page.next() == null) {
-            return null;
+    private record Progress(Page<EventRow> found, int before, int missing) {
+
+        int total() {
+            return before + found.items().size();
         }
-        Position reached = Position.parse(page.next());
-        String next = urlWith("cursor", page.next()) + "&shown=" + total;
-        boolean isFull = page.items().size() == missing;
-        model.addAttribute("reached", reached.time())
-                .addAttribute("more", isFull ? null : next)
-                .addAttribute("older", isFull ? next : null);
-        return isFull ? null : reached;
+
+        /** Whether the search has stopped before the page was full. The page then requests more rows by itself. */
+        boolean needsMore() {
+            return found.next() != null && found.items().size() < missing;
+        }
+    }
+
+    private static void addProgress(Progress progress, Model model) {
+        model.addAttribute("events", group(progress.found.items())).addAttribute("isEmpty", progress.total() == 0);
+        String cursor = progress.found.next();
+        if (cursor != null) {
+            String next = urlWith("cursor", cursor) + "&shown=" + progress.total();
+            model.addAttribute("reached", Position.parse(cursor).time())
+                    .addAttribute("more", progress.needsMore() ? next : null)
+                    .addAttribute("older", progress.needsMore() ? null : next);
+        }
     }
 
     private Instant findStart(String period, @Nullable Instant from) {

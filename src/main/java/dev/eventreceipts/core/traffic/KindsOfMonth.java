@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds the {@linkplain ReceiptKind kinds} of one month and limits their number, because producers can send any number
  * of different sources, types and field names. As the limits are reached, new receipts are counted under less specific
- * kinds: first without the shape, then without the source, and finally under an
- * {@linkplain ReceiptKind#isOverflow overflow} kind. The last limit applies per producer, so that one producer cannot
- * hide the types and versions of the others. Not thread-safe.
+ * kinds: first without the shape, then without the source, and finally under an {@linkplain ReceiptKind#isOverflow
+ * overflow} kind. The last limit applies per producer, so that one producer cannot hide the types and versions of the
+ * others. Not thread-safe.
  */
 final class KindsOfMonth {
 

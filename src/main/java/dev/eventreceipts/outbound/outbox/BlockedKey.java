@@ -3,8 +3,8 @@ package dev.eventreceipts.outbound.outbox;
 import dev.eventreceipts.support.web.CappedCount;
 
 /**
- * A key in strict order that is blocked: the message that must be delivered next (the <em>head</em>) has
- * failed, so the key's other messages must wait.
+ * A key in strict order that is blocked: the message that must be delivered next (the <em>head</em>) has failed, so the
+ * key's other messages must wait.
  *
  * @param key the key's value; empty if the current contract does not find it in the event
  * @param head the message that has failed

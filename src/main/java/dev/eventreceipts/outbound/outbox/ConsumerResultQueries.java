@@ -2,7 +2,9 @@ package dev.eventreceipts.outbound.outbox;
 
 import dev.eventreceipts.support.database.SqlValues;
 import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -12,6 +14,30 @@ import org.springframework.stereotype.Component;
 /** Tells when a consumer's messages have succeeded and failed, on any instance. */
 @Component
 public class ConsumerResultQueries {
+
+    /** How many of a target's waiting messages are examined, so that the cost does not grow with its backlog. */
+    private static final int MAX_WAITING = 1_000;
+
+    private static final String FIND_FAILING = """
+            select receipt, first_failed_at as since from event_receipts_outbox
+            where consumer = :consumer and failed_at is not null and first_failed_at > :after
+            order by consumer, first_failed_at limit :limit""";
+
+    /**
+     * For the latest waiting messages of a target, since when each has been blocked: since the head of its key began to
+     * fail, or since it began to wait, whichever is later. The time is null unless that head has failed.
+     *
+     * <p>With {@code failed_at is not null}, PostgreSQL could search all failed messages for the head. It does not
+     * recognize {@code (… is null) is false} as the same condition, so it uses the unique index of heads.
+     */
+    private static final String FIND_BLOCKED = """
+            select receipt,
+                (select greatest(head.first_failed_at, waiting.changed_at) from event_receipts_outbox head
+                    where head.head_of = waiting.ordering_key and (head.failed_at is null) is false) as since
+            from (select receipt, consumer, ordering_key, changed_at from event_receipts_outbox
+                where state = 'waiting' and target = :target
+                order by state desc, target desc, changed_at desc limit %s) waiting
+            where consumer = :consumer""".formatted(MAX_WAITING);
 
     private final JdbcClient jdbc;
 
@@ -39,26 +65,19 @@ public class ConsumerResultQueries {
      */
     public Map<UUID, Instant> findFailuresAfter(String consumer, String target, Instant after, int limit) {
         Map<UUID, Instant> failures = new HashMap<>();
-        jdbc.sql("""
-                        (select receipt, first_failed_at as since from event_receipts_outbox
-                        where consumer = :consumer and failed_at is not null and first_failed_at > :after
-                        order by consumer, first_failed_at limit :limit)
-                        union all
-                        (select receipt, since from (
-                            select receipt, (select greatest(h.first_failed_at, w.changed_at) from event_receipts_outbox h
-                                where h.head_of = w.ordering_key and (h.failed_at is null) is false) as since
-                            from (select receipt, consumer, ordering_key, changed_at from event_receipts_outbox
-                                where state = 'waiting' and target = :target
-                                order by state desc, target desc, changed_at desc limit 1000) w
-                            where consumer = :consumer) blocked
-                        where since > :after)""")
-                .param("consumer", consumer)
-                .param("target", target)
-                .param("after", SqlValues.timestamp(after))
-                .param("limit", limit)
-                .query(row -> {
-                    failures.put(row.getObject("receipt", UUID.class), SqlValues.readInstant(row, "since"));
-                });
+        for (String sql : List.of(FIND_FAILING, FIND_BLOCKED)) {
+            jdbc.sql(sql)
+                    .param("consumer", consumer)
+                    .param("target", target)
+                    .param("after", SqlValues.timestamp(after))
+                    .param("limit", limit)
+                    .query(row -> {
+                        OffsetDateTime since = row.getObject("since", OffsetDateTime.class);
+                        if (since != null && since.toInstant().isAfter(after)) {
+                            failures.put(row.getObject("receipt", UUID.class), since.toInstant());
+                        }
+                    });
+        }
         return failures;
     }
 }

@@ -95,17 +95,23 @@ class OutboxController {
             @RequestBody(required = false) @Nullable DecisionRequest request) {
         Decision decision = Decision.valueOf(verb.toUpperCase(Locale.ROOT));
         OutboxMessage message = find(id);
-        ProblemType.MESSAGE_NOT_IN_STATE.throwIf(
-                decision.needsTarget() && routes.findTargetOf(message.consumer()) == null,
-                "The consumer %s has no target. Add deliver-to to a contract with this id, or dismiss the message."
-                        .formatted(message.consumer()));
-        ProblemType.MESSAGE_NOT_IN_STATE.throwIf(
-                decision == Decision.RESEND && message.receipt().lacksData(),
-                "Retention or an erasure has removed the event's data.");
+        if (decision.needsTarget() && routes.findTargetOf(message.consumer()) == null) {
+            throw new ProblemException(
+                    ProblemType.MESSAGE_NOT_IN_STATE,
+                    "The consumer %s has no target. Add deliver-to to a contract with this id, or dismiss the message."
+                            .formatted(message.consumer()));
+        }
+        if (decision == Decision.RESEND && message.receipt().lacksData()) {
+            throw new ProblemException(
+                    ProblemType.MESSAGE_NOT_IN_STATE, "Retention or an erasure has removed the event's data.");
+        }
         decision.requireAppliesTo(message.outcome());
         int changed = decisions.decide(List.of(id), toCommand(decision, List.of(message.outcome()), request));
-        ProblemType.MESSAGE_NOT_IN_STATE.throwIf(
-                changed == 0, "The message is being sent, or has just changed. Check its outcome.");
+        if (changed == 0) {
+            throw new ProblemException(
+                    ProblemType.MESSAGE_NOT_IN_STATE,
+                    "The message is being sent, or has just changed. Check its outcome.");
+        }
         return getMessage(id);
     }
 
@@ -128,9 +134,9 @@ class OutboxController {
             MessageFilter filter,
             @RequestBody(required = false) @Nullable DecisionRequest request) {
         Decision decision = Decision.valueOf(verb.toUpperCase(Locale.ROOT));
-        ProblemType.INVALID_PARAMETER.throwIf(
-                decision == Decision.RESEND && filter.target() == null && filter.consumer() == null,
-                "consumer or target is required.");
+        if (decision == Decision.RESEND && filter.target() == null && filter.consumer() == null) {
+            throw new ProblemException(ProblemType.INVALID_PARAMETER, "consumer or target is required.");
+        }
         Job job = decisions.decideAll(filter, toCommand(decision, filter.outcomesFor(decision), request));
         return ResponseEntity.status(job.hasEnded() ? HttpStatus.OK : HttpStatus.ACCEPTED)
                 .body(new Changed(job.count(DecisionService.CHANGED), job.count(DecisionService.WITHOUT_DATA)));
@@ -138,9 +144,11 @@ class OutboxController {
 
     private Command toCommand(Decision decision, List<EventOutcome> outcomes, @Nullable DecisionRequest body) {
         DecisionRequest request = Objects.requireNonNullElse(body, DecisionRequest.EMPTY);
-        ProblemType.INVALID_PARAMETER.throwIf(
-                decision == Decision.RESEND && !Boolean.TRUE.equals(request.processAgain),
-                DecisionService.RESEND_WARNING + " If you want that, add \"processAgain\": true.");
+        if (decision == Decision.RESEND && !Boolean.TRUE.equals(request.processAgain)) {
+            throw new ProblemException(
+                    ProblemType.INVALID_PARAMETER,
+                    DecisionService.RESEND_WARNING + " If you want that, add \"processAgain\": true.");
+        }
         return new Command(
                 decision, outcomes, messages.now(), CurrentOperator.actingAs(request.operator), request.reason);
     }

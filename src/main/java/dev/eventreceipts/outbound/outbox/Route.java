@@ -6,8 +6,8 @@ import java.util.Map;
  * The messages of a consumer that have the same target and state. They are one range of the index
  * {@code outbox_by_route}.
  *
- * @param retainsData whether retention waits for these messages; it matters here only because the index begins
- *     with that column
+ * @param retainsData whether retention waits for these messages; it matters here only because the index begins with
+ *     that column
  */
 record Route(boolean retainsData, MessageState state, String target, String consumer) {
 

@@ -55,8 +55,8 @@ public interface Sender {
     }
 
     /**
-     * Reserves sending slots before messages are leased, for a sender that shares a resource, such as a
-     * connection pool, with other senders. It may block for up to a second.
+     * Reserves sending slots before messages are leased, for a sender that shares a resource, such as a connection
+     * pool, with other senders. It may block for up to a second.
      *
      * @return how many messages the sender can send now, at most {@code wanted}
      */

@@ -24,9 +24,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
 /**
- * Sends ordered messages one at a time. The messages of one consumer, source and key share an <em>ordering key</em>.
- * At most one of them is the <em>head</em> of that key, and only the head can be leased. The others are
- * {@code waiting}, outside the range that workers poll, so a million of them cost nothing.
+ * Sends ordered messages one at a time. The messages of one consumer, source and key share an <em>ordering key</em>. At
+ * most one of them is the <em>head</em> of that key, and only the head can be leased. The others are {@code waiting},
+ * outside the range that workers poll, so a million of them cost nothing.
  *
  * <p>Deliveries, attempts and decisions lock no key. They only set {@code check_at} in the message that they write.
  * This class then checks the message's key, and only this class chooses heads. No key is forgotten, because it reads

@@ -1,0 +1,68 @@
+package dev.eventreceipts.outbound.outbox;
+
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+import org.slf4j.spi.LoggingEventBuilder;
+
+/** Writes one log line for each attempt at a target. Several threads use it at once. */
+final class AttemptLog {
+
+    private static final Duration STACK_TRACE_INTERVAL = Duration.ofSeconds(10);
+
+    private static final Logger log = LoggerFactory.getLogger(AttemptLog.class);
+
+    private final Target target;
+    private volatile Instant nextStackTraceAt = Instant.MIN;
+
+    AttemptLog(Target target) {
+        this.target = target;
+    }
+
+    /** @param failure what the sender has thrown; null if it has returned */
+    void logResult(MessageBatch batch, Attempt attempt, @Nullable Throwable failure) {
+        LoggingEventBuilder line = log.atLevel(attempt.isConfirmed() ? Level.DEBUG : Level.INFO);
+        if (batch.isRolledBackBy(attempt)) {
+            line.log(
+                    "A batch of {} events for {} has failed, so they are sent one by one: {} ({})",
+                    batch.items().size(),
+                    target.name(),
+                    attempt.result(),
+                    Attempt.toOneLine(attempt.answer().lines().findFirst().orElse("")));
+        } else if (batch.isShared()) {
+            line.log("A batch of {} events for {} is committed", batch.items().size(), target.name());
+        } else if (failure == null) {
+            int attempts = batch.single().message().attempts();
+            line.log(
+                    "Attempt {} to deliver to {}: {}. The event is {}",
+                    attempts,
+                    target.name(),
+                    attempt.result(),
+                    attempt.outcomeAt(target, attempts));
+        } else {
+            logFailure(batch.single().message(), failure);
+        }
+    }
+
+    /**
+     * Logs an attempt that threw an exception. A handler may throw for every event, so warnings include a stack trace
+     * at most every ten seconds. Errors always include it.
+     */
+    private void logFailure(OutboxMessage message, Throwable failure) {
+        LoggingEventBuilder line = log.atLevel(message.failureLevel());
+        Instant now = Instant.now();
+        if (message.failureLevel() == Level.ERROR || now.isAfter(nextStackTraceAt)) {
+            nextStackTraceAt = now.plus(STACK_TRACE_INTERVAL);
+            line = line.setCause(Attempt.unwrap(failure));
+        }
+        line.log(
+                "Attempt {} to deliver {} to {} has failed: {}",
+                message.attempts(),
+                message.describeEvent(),
+                target.name(),
+                Attempt.toOneLine(Attempt.findRootCause(failure).toString()));
+    }
+}
