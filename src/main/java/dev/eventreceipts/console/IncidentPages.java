@@ -81,6 +81,8 @@ class IncidentPages {
     @GetMapping("/incidents/{id}")
     String incident(@PathVariable UUID id, @RequestParam(required = false) @Nullable String type, Model model) {
         model.addAttribute("shownAt", clock.instant());
+        // The page stops polling once it shows that a replay has ended, so the incident must be read after the replay.
+        List<ReplayJob> latest = replays.findLatest();
         IncidentService.Item item = incidents.get(id);
         Incident incident = item.incident();
         List<Group> rejected = item.rejections();
@@ -99,7 +101,7 @@ class IncidentPages {
         Instant start = rejected.stream()
                 .map(Group::firstSeenAt)
                 .reduce(incident.startedAt(), BinaryOperator.minBy(Instant::compareTo));
-        addReplay(incident.cause(), start, Objects.requireNonNullElse(incident.closedAt(), Instant.MAX), model);
+        addReplay(latest, incident.cause(), start, Objects.requireNonNullElse(incident.closedAt(), Instant.MAX), model);
         if (incident.isAboutMessages() && incident.isOpen()) {
             addBacklogs(incident, model);
         }
@@ -140,6 +142,7 @@ class IncidentPages {
             return incident(open.get().id(), cause.type(), model);
         }
         model.addAttribute("shownAt", clock.instant());
+        List<ReplayJob> latest = replays.findLatest();
         Group group = groups.find(cause.toRejectionCause(), Resolution.OPEN)
                 .or(() -> groups.find(cause.toRejectionCause(), Resolution.RESOLVED, Resolution.DISMISSED))
                 .orElseThrow(() -> ProblemException.notFound("incident"));
@@ -147,13 +150,13 @@ class IncidentPages {
                 .addAttribute("pagePath", cause.path(""))
                 .addAttribute("count", group.count());
         diagnosis.describe(group, model);
-        addReplay(cause.incidentKey(), group.firstSeenAt(), Instant.MAX, model);
+        addReplay(latest, cause.incidentKey(), group.firstSeenAt(), Instant.MAX, model);
         return "incident";
     }
 
     /** Adds the latest replay of this cause that ran in this period. Others belong to another incident. */
-    private void addReplay(String incidentKey, Instant from, Instant until, Model model) {
-        for (ReplayJob replay : replays.findLatest()) {
+    private void addReplay(List<ReplayJob> latest, String incidentKey, Instant from, Instant until, Model model) {
+        for (ReplayJob replay : latest) {
             RejectionFilter filter = replay.selection().rejections();
             boolean ranInPeriod = replay.createdAt().isBefore(until)
                     && Objects.requireNonNullElse(replay.endedAt(), Instant.MAX).isAfter(from);
