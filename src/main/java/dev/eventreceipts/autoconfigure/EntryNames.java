@@ -30,11 +30,17 @@ final class EntryNames {
             .map(PREFIX::append)
             .toList();
 
-    /** A key as it was written. The groups are the map, and the name if it has no brackets. */
+    /**
+     * Matches a property key as the user wrote it, such as {@code event-receipts.producers.stripe.secrets}. Group 1 is
+     * the map's key, and group 2 is the entry's name. Names in brackets do not match.
+     */
     private static final Pattern WRITTEN_KEY =
             Pattern.compile("(?i)(event.?receipts\\.(?:producers|operators|targets|topics))\\.([^.\\[]+).*");
 
-    /** Spring binds single values from such variables, but silently ignores those that would add an entry. */
+    /**
+     * Matches environment variables such as {@code EVENT_RECEIPTS_PRODUCERS_…}. Spring binds single values with the
+     * prefix {@code EVENT_RECEIPTS_}, but silently ignores a variable that would add a map entry.
+     */
     private static final Pattern IGNORED_VARIABLE =
             Pattern.compile("EVENT_RECEIPTS_((?:PRODUCERS|OPERATORS|TARGETS|TOPICS)_.+)");
 
@@ -50,7 +56,8 @@ final class EntryNames {
                 Stream.of(written.getPropertyNames()).forEach(this::requireBindable);
             }
         }
-        // Environment variables come last, because they can spell neither capitals nor hyphens.
+        // The first spelling of a name wins. Environment variables are sorted last, because they preserve neither case
+        // nor hyphens.
         sources.findAt(PREFIX)
                 .filter(property -> isInEntry(property.getName()))
                 .sorted(Comparator.comparing(SettingSources::isVariable))
@@ -79,8 +86,8 @@ final class EntryNames {
     private void add(ConfigurationProperty property) {
         ConfigurationPropertyName entry = property.getName().chop(3);
         ConfigurationPropertyName map = entry.getParent();
-        // Only a topic may set its name: the name often differs between environments, and keys cannot have
-        // placeholders.
+        // Rejects an explicit "name" setting, because an entry is named by its key. Kafka topics are exempt: their
+        // names often differ between environments, and a key cannot contain a placeholder.
         if (property.getName().equals(entry.append("name")) && !map.equals(PREFIX.append("topics"))) {
             throw sources.mistake(property.getName() + " is not a setting. The name is the key below " + map);
         }
@@ -93,7 +100,10 @@ final class EntryNames {
         return name != null && !name.equals(name(key));
     }
 
-    /** Gives each entry its key as the setting {@code name}, because the records must know their names. */
+    /**
+     * Returns a property source that sets each entry's {@code name} to its map key, such as
+     * {@code producers.stripe.name=stripe}. The record that is bound from an entry learns its name this way.
+     */
     ConfigurationPropertySource asSource() {
         MapConfigurationPropertySource source = new MapConfigurationPropertySource();
         names.forEach((entry, name) -> {

@@ -44,7 +44,10 @@ public final class EventReceiptsAutoConfiguration {
         return new SettingsBinder(environment, overrides.getIfAvailable(() -> SettingOverrides.NONE));
     }
 
-    /** Starts after the host's migrations, and stops before the handlers and their transaction managers. */
+    /**
+     * Creates the receiver. It starts after the application's database migrations. The unused parameters make it depend
+     * on the handlers and transaction managers, so that it stops before they do.
+     */
     @Bean
     @Lazy(false)
     @DependsOnDatabaseInitialization
@@ -68,7 +71,10 @@ public final class EventReceiptsAutoConfiguration {
         return new StartupLog(receiver, settings);
     }
 
-    /** Comes after the filters for forwarded headers, metrics and sessions, and before those for forms and security. */
+    /**
+     * Answers requests for the receiver's URLs, except those that need the application's login. This filter runs after
+     * the filters for forwarded headers, metrics and sessions, and before those for forms and security.
+     */
     @Bean
     @FilterRegistration(
             order = Ordered.HIGHEST_PRECEDENCE + 100,

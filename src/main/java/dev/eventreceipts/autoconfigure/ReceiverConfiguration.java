@@ -51,7 +51,10 @@ class ReceiverConfiguration {
         };
     }
 
-    /** Ticks in microseconds, as both databases store them: a response and a later query show the same time. */
+    /**
+     * A clock that ticks in microseconds, the precision of H2 and PostgreSQL, so that a response shows the same time as
+     * a later query.
+     */
     @Bean
     Clock clock() {
         return Clock.tick(Clock.systemUTC(), Duration.of(1, ChronoUnit.MICROS));

@@ -94,7 +94,7 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
     private final String servletPath;
     private final String path;
 
-    /** The receiver owns these paths, and all paths below them. They are relative to the servlet path. */
+    /** The URL paths that the receiver answers, each with all paths below it. They are relative to the servlet path. */
     private final List<String> roots;
 
     private final ApplicationContext application;
@@ -106,8 +106,8 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
     private volatile boolean hasCompletedStartup;
 
     /**
-     * Whether the host has become ready. Stays true if the host refuses traffic later, because an instance that sheds
-     * load is not a rollback.
+     * Whether the application has ever reported that it accepts traffic. It stays true if the application refuses
+     * traffic later, because an instance that only sheds load must continue its background work.
      */
     private volatile boolean hasBeenReady;
 
@@ -116,7 +116,8 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
         this.application = application;
         Host host = new Host(application);
         hostBeans = ((ConfigurableApplicationContext) application).getBeanFactory();
-        // Only SpringApplication, which registers this bean, reports readiness.
+        // An application that was not started by SpringApplication never reports readiness, so it counts as ready at
+        // once. Only SpringApplication registers this bean.
         hasBeenReady = !hostBeans.containsSingleton("springApplicationArguments");
         MeterRegistry metrics = host.find(MeterRegistry.class).orElseGet(CompositeMeterRegistry::new);
         // Uses the library's class loader. With DevTools, the application's is a child loader, whose proxies cannot use
@@ -175,7 +176,10 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
                 : dataSource;
     }
 
-    /** Of the host's settings, only those below {@code event-receipts} apply. */
+    /**
+     * Replaces the property sources of the receiver's context with {@code receiver.yaml} and the application's
+     * {@code event-receipts.*} settings. The application's other settings do not apply to the receiver.
+     */
     private void useOwnSettings(Environment host) throws IOException {
         MutablePropertySources sources = context.getEnvironment().getPropertySources();
         sources.forEach(source -> sources.remove(source.getName()));
@@ -229,7 +233,10 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
         return webhookPaths.resolveAlias(requested) != null;
     }
 
-    /** Empty if the request is for another servlet. */
+    /**
+     * Returns the request's path after the context path and the servlet path, or an empty string if the request is for
+     * another servlet.
+     */
     private String pathBelowServlet(HttpServletRequest request) {
         String uri =
                 Objects.toString(request.getAttribute(RequestDispatcher.ERROR_REQUEST_URI), request.getRequestURI());
@@ -260,7 +267,10 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
         }
     }
 
-    /** Answers the host's {@code POST /} like a POST to the receiver's own root, which says where events go. */
+    /**
+     * Answers a {@code POST} to the application's root as if it had been sent to the receiver's base path. The response
+     * tells the sender which URL accepts events.
+     */
     public void answerPostToRoot(HttpServletRequest request, ServletResponse response)
             throws IOException, ServletException {
         String contextPath = request.getContextPath() + path;
@@ -292,10 +302,10 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
     }
 
     /**
-     * Starts the background work when the host first accepts traffic. Spring Boot publishes this event after all
+     * Starts the background work when the application first accepts traffic. Spring Boot publishes this event after all
      * runners and all listeners for {@code ApplicationReadyEvent}. This listener comes first, so that the readiness
-     * probe succeeds only after this instance's declarations have taken effect. An earlier event, from the application
-     * itself or from a child context, is ignored because startup can still fail.
+     * probe succeeds only after the contracts that this instance declares have taken effect. An earlier event, from the
+     * application itself or from a child context, is ignored because startup can still fail.
      */
     @EventListener
     @Order(Ordered.HIGHEST_PRECEDENCE)
@@ -334,7 +344,7 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
         startIfReady();
     }
 
-    /** Waits for running handlers, requests to targets and jobs. */
+    /** Stops the background work, and waits for running handlers, outgoing requests and jobs. */
     @Override
     public synchronized void stop() {
         isRunning = false;

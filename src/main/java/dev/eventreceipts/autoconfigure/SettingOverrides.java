@@ -4,8 +4,8 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 
 /**
- * Replaces settings while they are read. Only the contexts of Spring's tests have such a bean, which generates secrets.
- * No setting and no class path can add it to an application.
+ * Replaces the values of settings while they are bound. The test kit registers such a bean to generate secrets. It
+ * exists only in Spring's test contexts: no setting and no class path entry can add it to an application.
  */
 @FunctionalInterface
 public interface SettingOverrides {

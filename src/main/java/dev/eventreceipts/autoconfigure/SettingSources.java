@@ -55,7 +55,7 @@ final class SettingSources {
                 .map(origin -> origin + ": ")
                 .findFirst()
                 .orElse("");
-        // A key that comes from an environment variable has lost the hyphen of its prefix.
+        // Restores the hyphen in "event-receipts", which is missing if the key comes from an environment variable.
         return new InvalidSetupException(location + message.replace("eventreceipts.", PREFIX + "."));
     }
 }

@@ -80,7 +80,7 @@ public final class SettingsBinder {
         return type.getAnnotation(ConfigurationProperties.class).value();
     }
 
-    /** The values of one of the records. */
+    /** Returns the bound settings of a properties record, such as {@code HostProperties}. */
     public <T> T get(Class<T> type) {
         return type.cast(Objects.requireNonNull(values.get(type)));
     }

@@ -133,7 +133,7 @@ final class StartupLog {
         return (hasTls ? "https://" : "http://") + (name.contains(":") ? "[" + name + "]" : name) + ":" + port;
     }
 
-    /** Whether all producers are providers. Then none sends CloudEvents, and the log omits the URL for them. */
+    /** Whether all producers are webhook providers. In that case, the log omits the URL for CloudEvents. */
     private boolean hasOnlyProviders() {
         return !producers.providers().isEmpty()
                 && producers.cloudEventsProducers().isEmpty();

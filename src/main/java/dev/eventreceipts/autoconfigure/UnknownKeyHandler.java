@@ -32,7 +32,10 @@ final class UnknownKeyHandler implements BindHandler {
         return target.withBindMethod(BindMethod.VALUE_OBJECT); // Otherwise the getters of String would count as keys.
     }
 
-    /** Ignores invalid values, because the real binding reports them. */
+    /**
+     * Ignores invalid values. This handler only collects the known keys; {@link SettingsBinder} binds the settings a
+     * second time, and reports invalid values then.
+     */
     @Override
     public @Nullable Object onFailure(
             ConfigurationPropertyName key, Bindable<?> target, BindContext context, Exception error) {
@@ -40,8 +43,8 @@ final class UnknownKeyHandler implements BindHandler {
     }
 
     /**
-     * Fails startup if a key is unknown. Call this after the trial binding of all records, because several of them
-     * share the prefix.
+     * Fails startup if a key below {@code event-receipts} is unknown. Call this after all properties records have been
+     * bound with this handler, because several of them share that prefix.
      */
     void requireNoOthers(Binder binder) {
         try {
@@ -50,7 +53,8 @@ final class UnknownKeyHandler implements BindHandler {
             if (!(e.getCause() instanceof UnboundConfigurationPropertiesException unbound)) {
                 throw e;
             }
-            // Spring Boot's report of this exception prints the values, which may be secrets. Its message does not.
+            // Only the exception's message is passed on. Spring Boot's report of the exception itself would print the
+            // values, which may be secrets.
             for (ConfigurationProperty property : unbound.getUnboundProperties()) {
                 if (!isIgnored(property)) {
                     String problem = property.getOrigin() + ": "
@@ -73,8 +77,8 @@ final class UnknownKeyHandler implements BindHandler {
     }
 
     /**
-     * Whether an unknown key is an environment variable outside the maps of {@link EntryNames}. Kubernetes sets
-     * variables such as {@code EVENTRECEIPTS_PORT} for a Service of that name.
+     * Whether an unknown key is tolerated: it is an environment variable that does not configure a producer, operator,
+     * target or topic. Kubernetes sets variables such as {@code EVENTRECEIPTS_PORT} for a Service of that name.
      */
     private static boolean isIgnored(ConfigurationProperty unknown) {
         return SettingSources.isVariable(unknown) && !EntryNames.isInEntry(unknown.getName());

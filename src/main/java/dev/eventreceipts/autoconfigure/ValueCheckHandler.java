@@ -73,7 +73,8 @@ final class ValueCheckHandler implements BindHandler {
     }
 
     private void check(ConfigurationPropertyName key, Class<?> type, Object value) {
-        // Spring ignores a string in place of a group if another source has keys of that group.
+        // Rejects a single value where nested keys are expected. Spring would silently ignore the value if another
+        // property source has such nested keys.
         if (isGroup(type)) {
             throw sources.mistake(key + " must be a group of keys");
         }

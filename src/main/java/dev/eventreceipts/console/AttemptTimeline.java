@@ -78,7 +78,7 @@ final class AttemptTimeline {
 
     /**
      * Removes the words with digits, such as times and request ids, which differ between responses that say the same.
-     * The word in which an answer is cut counts as one of them.
+     * If the response was truncated, its last word is removed too, because it may be incomplete.
      */
     private static String withoutNumbers(String answer) {
         String wholeWords = answer.endsWith(Attempt.CUT_MARK)

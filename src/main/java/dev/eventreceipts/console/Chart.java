@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 /**
  * Stacked bars over time. A color has one meaning in all charts, and only failed attempts are red.
  *
- * @param bars those that are not empty
+ * @param bars one bar for each interval that has a value above zero
  */
 record Chart(Axis axis, List<Layer> layers, List<Bar> bars) {
 
@@ -34,7 +34,10 @@ record Chart(Axis axis, List<Layer> layers, List<Bar> bars) {
         }
     }
 
-    /** How a measure is drawn. Layers share a style only if they have the same meaning. */
+    /**
+     * The label and the CSS class with which the {@link Measure} of the same name is drawn. Layers share a class only
+     * if they have the same meaning.
+     */
     enum Layer {
         ACCEPTED("accepted", "accepted"),
         DUPLICATE("duplicates", "duplicates"),
@@ -133,7 +136,7 @@ record Chart(Axis axis, List<Layer> layers, List<Bar> bars) {
         return bars.stream().mapToLong(Bar::total).reduce(1, Math::max);
     }
 
-    /** The total of the first layer and of each other layer that occurs. */
+    /** Returns the entries of the legend, each with a layer's total. Empty layers are omitted, except the first. */
     public List<Segment> legend() {
         List<Segment> legend = new ArrayList<>();
         for (Layer layer : layers) {

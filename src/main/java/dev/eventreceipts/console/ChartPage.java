@@ -21,7 +21,7 @@ import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 
-/** The charts of all traffic, of a producer or of a consumer. Their pages load them from here. */
+/** Renders the chart of all traffic, of a producer or of a consumer, which other pages load separately. */
 @Controller
 class ChartPage {
 
@@ -46,7 +46,7 @@ class ChartPage {
         this.clock = clock;
     }
 
-    /** An incident on the time axis, from and to a percentage of its width. */
+    /** An incident on the time axis. Its start and its end are percentages of the axis's width. */
     record Mark(Incident incident, double from, double to) {}
 
     @GetMapping("/console/chart")

@@ -23,7 +23,10 @@ import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
-/** Adds the proposed fix and the difference of the payloads to an incident's page. */
+/**
+ * Adds two things to an incident's page: a proposed change of the contract, and a comparison of a rejected payload with
+ * the last accepted one.
+ */
 @Component
 class ContractProposal {
 

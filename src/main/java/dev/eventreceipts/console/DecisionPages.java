@@ -55,7 +55,11 @@ class DecisionPages {
             Instant seenAt,
             @Nullable Boolean confirmed) {}
 
-    /** Returns to the page of the filter's consumer or target. Without either, it returns to the event's page. */
+    /**
+     * Applies an operator's decision, such as a retry, to messages. A risky decision first shows a confirmation page.
+     * Afterwards, redirects to the page of the filter's consumer or target, or to the event's page if the filter has
+     * neither.
+     */
     @PostMapping("/console/outbox")
     String decide(
             @RequestParam MultiValueMap<String, String> fields,
@@ -100,7 +104,11 @@ class DecisionPages {
         return hasScope ? "redirect:/console/consumer" : "redirect:/console/receipts/" + selected.get(0);
     }
 
-    /** @param cause the last result of all the messages; null if the operator has not chosen one */
+    /**
+     * Whether the operator must confirm the decision on a separate page before it is applied.
+     *
+     * @param cause the result of the last attempt, by which the operator has selected the messages; null if none
+     */
     private boolean needsConfirmation(Decision decision, Preview preview, @Nullable String cause) {
         boolean areMany = preview.messages().size() > 1 || !preview.isComplete();
         boolean mayDuplicate = !preview.isComplete()

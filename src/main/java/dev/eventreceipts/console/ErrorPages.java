@@ -68,7 +68,7 @@ class ErrorPages implements HandlerExceptionResolver, HandlerInterceptor, WebMvc
                 || failure instanceof org.hibernate.TransactionException;
     }
 
-    /** Comes before the REST API's handler. */
+    /** Orders this resolver before the REST API's exception handler, which would answer with JSON. */
     @Override
     public int getOrder() {
         return Ordered.HIGHEST_PRECEDENCE + 1;
@@ -79,7 +79,10 @@ class ErrorPages implements HandlerExceptionResolver, HandlerInterceptor, WebMvc
         registry.addInterceptor(this).addPathPatterns("/error");
     }
 
-    /** Handles the errors of filters, such as a session that cannot be read, and unexpected exceptions. */
+    /**
+     * Shows a browser the error page when the servlet container forwards to {@code /error}. That happens after an
+     * unexpected exception, or when a servlet filter fails, for example because it cannot read the session.
+     */
     @Override
     public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler)
             throws ModelAndViewDefiningException {

@@ -58,10 +58,10 @@ class EventPages {
     }
 
     /**
-     * Accepted and rejected events.
+     * Lists the accepted and rejected events that match the filters.
      *
      * @param period such as {@code 24h}
-     * @param shown how many rows this page and the pages before it have already, if this request continues a search
+     * @param shown how many rows earlier requests have already shown, if this request continues a search
      */
     @GetMapping("/console/events")
     String events(
@@ -94,11 +94,11 @@ class EventPages {
     }
 
     /**
-     * What one request has added to a page. A search without an index stops after a time limit, so it may take several
-     * requests to fill one page.
+     * The rows that one request has found for a page of the list. A search without an index stops after a time limit,
+     * so it may take several requests to fill one page.
      *
-     * @param before how many rows this page and the pages before it had already
-     * @param missing how many rows this page lacked
+     * @param before how many rows earlier requests have shown, on this page and on previous pages
+     * @param missing how many rows were still needed to fill this page before this request
      */
     private record Progress(Page<EventRow> found, int before, int missing) {
 
@@ -130,7 +130,10 @@ class EventPages {
         return from != null && from.isAfter(start) ? from : start;
     }
 
-    /** The most frequent types of the last month or two, each also as a prefix such as {@code invoice.*}. */
+    /**
+     * Returns suggestions for the type filter: the most frequent event types of the last month or two, each also as a
+     * prefix such as {@code invoice.*}.
+     */
     private List<String> suggestTypes() {
         Instant from = clock.instant().minus(Duration.ofDays(30));
         return traffic.find(new Traffic.Filter(null, null, null, null, null, from, null)).stream()
@@ -157,7 +160,10 @@ class EventPages {
         return chips;
     }
 
-    /** The first page of the current list, with other values of a parameter or without it. */
+    /**
+     * Returns a link to the first page of the current list, with one query parameter replaced. Without values, the
+     * parameter is removed.
+     */
     static String urlWith(String parameter, Object... values) {
         var url = ServletUriComponentsBuilder.fromCurrentRequest()
                 .replaceQueryParam("cursor")

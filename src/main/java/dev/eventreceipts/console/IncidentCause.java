@@ -47,13 +47,20 @@ record IncidentCause(String reason, String consumer, String type, String schemaV
         return RejectionFilter.ALL.withCause(reason, consumer, producer, type, schemaVersion);
     }
 
-    /** All rejections of the incident, also those of other event types. */
+    /**
+     * Returns a filter for all rejections of the incident. Unlike {@link #filter}, it includes other event types if
+     * they share the incident, as they do when a schema version is not accepted.
+     */
     RejectionFilter wholeIncident() {
         String onlyType = toRejectionCause().sharesIncidentWithOtherTypes() ? null : type;
         return RejectionFilter.ALL.withCause(reason, consumer, producer, onlyType, schemaVersion);
     }
 
-    /** The URL of the page, relative to the context path. */
+    /**
+     * Returns the URL of the incident page for this cause, relative to the context path.
+     *
+     * @param suffix empty for the page itself, or the path of an action, such as {@code /replay}
+     */
     public String path(String suffix) {
         String query = "?reason={reason}&consumer={consumer}&type={type}&schemaVersion={version}&producer={name}";
         return UriComponentsBuilder.fromUriString("/console/incident" + suffix + query)

@@ -52,7 +52,7 @@ class IncidentDiagnosis {
                 .addAttribute("byProducer", group.fixedBy().equals("producer"))
                 .addAttribute("contract", contract)
                 .addAttribute("isFixed", isFixed);
-        if (newest.isEmpty()) { // A replay has just closed the last one.
+        if (newest.isEmpty()) { // A replay has just closed the last open rejection.
             return;
         }
         model.addAttribute("newest", newest.get(0)).addAttribute("why", texts.firstViolation(newest.get(0)));
@@ -72,7 +72,10 @@ class IncidentDiagnosis {
         }
     }
 
-    /** The contract that rejects the events, or another one that subscribes to their type from their producer. */
+    /**
+     * Finds the active contract of the consumer that rejected the events. If the cause names no consumer, finds any
+     * contract that subscribes to the events' type from their producer. Returns null if there is none.
+     */
     @Nullable
     ConsumerContract findContract(IncidentCause cause) {
         return contracts.current().all().stream()
@@ -91,7 +94,7 @@ class IncidentDiagnosis {
             List<ValidEvent> samples,
             Model model) {
         Violation violation = contract.findIncompatibility(samples.get(0));
-        if (violation != null) { // The violation names the fix.
+        if (violation != null) { // Its message already says how to fix the problem.
             model.addAttribute("why", violation);
             return;
         }

@@ -21,19 +21,22 @@ import org.springframework.stereotype.Component;
 @Component
 class IncidentEventSampler {
 
-    /** How many events a contract is tried on. */
+    /** The most rejections that are validated again to predict the result of a replay. */
     static final int MAX_PREVIEW = 1000;
 
     private static final Paging NEWEST = Paging.first(10);
     private static final int MAX_SAMPLE_LENGTH = 50_000;
 
-    /** A proposal is based on up to 500 events, spread over the duration of the incident. */
+    /**
+     * The number of periods into which a large incident is divided for sampling. A proposed change of the contract is
+     * thus based on up to 500 events, spread over the duration of the incident.
+     */
     private static final int PERIODS = 10;
 
     private static final int EVENTS_PER_PERIOD = 50;
     private static final int MAX_SHAPES = 50;
 
-    /** How many event ids the note to the producer lists. */
+    /** The most event ids in the note that an operator can send to the producer of rejected events. */
     static final int MAX_IDS = 200;
 
     private final RejectionRepository rejections;
@@ -79,7 +82,7 @@ class IncidentEventSampler {
 
     /**
      * Returns the newest event, and one event for each other shape (JSON structure). A parsed event needs many times
-     * its size in memory, so only the newest may be large.
+     * its size in memory, so large events other than the newest are skipped.
      */
     List<ValidEvent> readSamples(IncidentCause cause, Group incident, Rejection newest) {
         Set<Long> shapes = new HashSet<>();

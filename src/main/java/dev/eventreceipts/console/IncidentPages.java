@@ -121,7 +121,7 @@ class IncidentPages {
         model.addAttribute("backlogs", backlogs).addAttribute("sendable", sendable);
     }
 
-    /** The consumers whose events an incident about messages concerns. */
+    /** Returns the ids of the consumers that are affected by an incident about undelivered messages. */
     static List<String> findConsumers(Incident incident, TargetStatusService reports) {
         if (!incident.isAboutTarget()) {
             return List.of(incident.subject());
@@ -132,8 +132,8 @@ class IncidentPages {
     }
 
     /**
-     * Shows the incident page for a cause instead of an id. The events of an unhandled type need this, because they
-     * have no incident.
+     * Shows the incident page for a cause instead of an id. This is needed for events of a type to which no consumer
+     * subscribes, because they are stored without opening an incident.
      */
     @GetMapping("/incident")
     String storedEvents(IncidentCause cause, Model model) {
@@ -154,7 +154,10 @@ class IncidentPages {
         return "incident";
     }
 
-    /** Adds the latest replay of this cause that ran in this period. Others belong to another incident. */
+    /**
+     * Adds to the model the latest replay of the incident's rejections that ran between {@code from} and {@code until}.
+     * A replay outside that period belongs to another incident with the same cause.
+     */
     private void addReplay(List<ReplayJob> latest, String incidentKey, Instant from, Instant until, Model model) {
         for (ReplayJob replay : latest) {
             RejectionFilter filter = replay.selection().rejections();
@@ -181,7 +184,11 @@ class IncidentPages {
         return "redirect:" + page;
     }
 
-    /** @param shownAt when the page was made; the operator has not seen later events */
+    /**
+     * Dismisses the rejections of an incident.
+     *
+     * @param shownAt when the page was rendered. Later rejections stay open, because the operator has not seen them
+     */
     @PostMapping("/incident/dismiss")
     String dismissEvents(
             IncidentCause cause, @RequestParam String why, @RequestParam Instant shownAt, RedirectAttributes redirect) {

@@ -31,8 +31,8 @@ class InstancesPage {
     }
 
     /**
-     * For each consumer, target or producer that only some instances have, the numbers of these instances. The oldest
-     * is 1.
+     * Finds the consumers, targets and producers that only some instances have, and maps each to the numbers of those
+     * instances. Instances are numbered from 1, oldest first.
      */
     private static Map<String, List<Integer>> findDifferences(List<Instance> running) {
         Map<String, List<Integer>> owners = new TreeMap<>();

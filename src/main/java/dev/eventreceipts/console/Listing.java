@@ -30,7 +30,7 @@ record Listing<T>(String columns, Function<Paging, Page<T>> pages) {
      */
     private static final Pattern FORMULA = Pattern.compile("(^|[;\t\r\n])(?=[ \"]*+[-=+@－＝＋＠])");
 
-    /** The rows of one page. Adds the links to the next page and to the exports. */
+    /** Returns the rows of one page, and adds the links to the next page and to the exports to the model. */
     List<T> show(Paging paging, Model model) {
         Page<T> page = pages.apply(paging);
         addLinks(page.next(), !page.items().isEmpty(), model);
@@ -64,7 +64,7 @@ record Listing<T>(String columns, Function<Paging, Page<T>> pages) {
             cursor = page.next();
             if (page.items().isEmpty() && cursor != null) {
                 // Only a failed write shows that the client has disconnected, so an empty page writes whitespace, which
-                // readers ignore.
+                // CSV and JSON parsers ignore.
                 out.write(isCsv ? "\n" : " ");
             }
             out.flush();

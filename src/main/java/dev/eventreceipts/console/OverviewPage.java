@@ -58,7 +58,12 @@ class OverviewPage {
         this.producers = producers;
     }
 
-    /** @param wasUnused true if the page polls for the first event, whose arrival reloads the whole page */
+    /**
+     * Shows the start page.
+     *
+     * @param wasUnused true if the request is a poll by a page that shows "Waiting for the first event". Once an event
+     *     has arrived, the response makes the browser reload the whole page
+     */
     @GetMapping("/console")
     String overview(OffsetPaging paging, boolean wasUnused, Model model, HttpServletResponse response) {
         OpenIncidents open = incidents.findOpen(paging);
@@ -116,8 +121,8 @@ class OverviewPage {
     }
 
     /**
-     * Counts the unfinished events of the consumers that an incident is about. Other consumers' unfinished events are
-     * normal traffic.
+     * Counts the undelivered events of the consumers that have an open incident about their messages. The undelivered
+     * events of other consumers are normal traffic, and are not counted.
      */
     private CappedCount countUndelivered(Map<String, OutcomeCounts> unfinished) {
         return incidents.findOfMessages().stream()

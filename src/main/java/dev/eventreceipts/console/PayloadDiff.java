@@ -12,14 +12,15 @@ import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Two payloads side by side, one line for each JSON Pointer. Values differ from event to event, so only their JSON
- * types are compared. In a list, only the first item is compared.
+ * Compares the last accepted payload ({@code before}) with a rejected one ({@code now}), with one line for each JSON
+ * Pointer. Values differ from event to event, so only their JSON types are compared. In a list, only the first item is
+ * compared.
  *
  * @param before a missing node if no event was accepted
  * @param version the pointer of the schema version, which is the only value that is compared
  * @param read the names of the fields that the consumer read before, or would read now, by their pointers
  * @param missing the names of the fields for which the consumer finds no valid value
- * @param similar the names of the missing fields, by the pointers of the most similar values
+ * @param similar for each missing field, maps the pointer of the value that most resembles it to the field's name
  */
 record PayloadDiff(
         JsonNode before,
@@ -33,18 +34,23 @@ record PayloadDiff(
     private static final int MAX_UNFOLDED = 12;
     private static final int MAX_POINTER = 500;
 
-    /** What a line shows, the most important first. */
+    /** The result of comparing the payloads at one pointer. The constants are ordered by importance. */
     enum Kind {
         MISSING,
         SIMILAR,
         CHANGED,
         READ,
-        /** Null in one payload, which is usually a coincidence. */
+        /** The value is null in only one payload, which usually does not mean that the schema has changed. */
         NULL_IN_ONE,
         SAME
     }
 
-    /** @param before empty if that payload has nothing at the pointer; likewise {@code now} */
+    /**
+     * The values of both payloads at one JSON Pointer.
+     *
+     * @param before empty if the accepted payload has nothing at the pointer
+     * @param now empty if the rejected payload has nothing at the pointer
+     */
     record Line(
             String pointer,
             String before,
@@ -53,7 +59,7 @@ record PayloadDiff(
             boolean isRead,
             @Nullable String note) {}
 
-    /** The lines, the most important first. */
+    /** Compares the payloads, and returns the lines with the most important first. */
     List<Line> compare() {
         Set<JsonPointer> pointers = new LinkedHashSet<>(read.keySet());
         pointers.addAll(similar.keySet());

@@ -20,14 +20,14 @@ final class PayloadView {
     /** Markup and indentation can multiply the size of a payload. Beyond this size, it is shown as plain text. */
     private static final int MAX_HTML = 500_000;
 
-    /** Nothing is folded within an object or array of at most this many characters. */
+    /** The children of an object or array of at most this many characters are shown expanded. */
     private static final int SHORT = 600;
 
     private final StringBuilder html = new StringBuilder();
 
     private PayloadView() {}
 
-    /** Text that is not JSON is shown as it is, and a very long one is truncated. */
+    /** Renders a payload as HTML. Text that is not JSON is only escaped, and a very long payload is truncated. */
     static String toHtml(byte @Nullable [] data) {
         if (data == null) {
             return "";
@@ -51,7 +51,7 @@ final class PayloadView {
                     .formatted(indent, label, style, escape(value.toString()), comma));
             return;
         }
-        // An object that makes up most of its parent, such as Stripe's data.object, is what the event is about.
+        // Expands an object that makes up most of its parent, such as Stripe's data.object: it is the main content.
         int length = value.toString().length();
         boolean isOpen = parentLength <= SHORT || (value.isObject() && length > parentLength / 2);
         String start = label + (value.isObject() ? "{" : "[");

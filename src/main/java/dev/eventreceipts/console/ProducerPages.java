@@ -23,7 +23,7 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.support.ServletUriComponentsBuilder;
 import org.springframework.web.util.UriComponents;
 
-/** A producer with its URL and its event types, and the senders of one type. */
+/** The page of a producer, with its URL and its event types, and the page that lists the senders of one type. */
 @Controller
 class ProducerPages {
 
@@ -52,7 +52,7 @@ class ProducerPages {
         this.consoleHasOwnUrl = notifications.consoleUrl() != null;
     }
 
-    /** How a producer's first event can be sent. */
+    /** Selects the instructions that the console shows for sending a producer's first event. */
     enum FirstEvent {
         CURL,
         CURL_WITH_TOKEN,
@@ -115,7 +115,7 @@ class ProducerPages {
     }
 
     private Setup describe(Producer producer) {
-        // A source may be a prefix or "*".
+        // A configured source may be a prefix or "*", so it is completed to an example that the producer can send.
         String source = producer.sources().stream()
                 .findFirst()
                 .orElse("*")

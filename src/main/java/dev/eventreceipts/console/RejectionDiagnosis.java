@@ -64,11 +64,11 @@ class RejectionDiagnosis {
     }
 
     /**
-     * What a replay would answer.
+     * The predicted result of replaying rejected inputs.
      *
      * @param accepted how many inputs every consumer would accept
-     * @param filtered how many others every consumer would filter
-     * @param reasons how many others would be rejected for each reason
+     * @param filtered how many other inputs every consumer would skip because of its {@code when} condition
+     * @param reasons how many of the remaining inputs would be rejected again, by reason
      */
     record Forecast(long accepted, long filtered, Map<String, Long> reasons) {
 
@@ -82,7 +82,11 @@ class RejectionDiagnosis {
         return dryRuns.tryReplay(List.of(withInput(rejection))).get(0).isFixed();
     }
 
-    /** @param rejected with their inputs */
+    /**
+     * Predicts the result of replaying the rejections, and writes nothing.
+     *
+     * @param rejected the rejections, which must have been loaded with their inputs
+     */
     Forecast forecast(Stream<Rejection> rejected) {
         long accepted = 0;
         long filtered = 0;
@@ -108,8 +112,8 @@ class RejectionDiagnosis {
     }
 
     /**
-     * The offending value, which a violation never quotes, such as "time was 2026-12-24 18:36". Null if no single value
-     * is at fault.
+     * Describes the value that caused a violation, such as "time was 2026-12-24 18:36". The value is read from the
+     * stored input, because a violation never quotes it. Returns null if no single value is at fault.
      */
     public @Nullable String value(Rejection rejection, Violation why) {
         Rejection loaded = withInput(rejection);
@@ -149,7 +153,10 @@ class RejectionDiagnosis {
         return name.isEmpty() || value.isEmpty() ? null : name + " was " + StringUtils.truncate(value);
     }
 
-    /** Names the first fields in which a webhook differs from the recorded event; null if none is known. */
+    /**
+     * Names the first fields in which a rejected webhook differs from the recorded event with the same source and id.
+     * Returns null if no difference is known.
+     */
     private @Nullable String describeConflict(Rejection rejection) {
         ProviderDefinition definition = producers.findDefinition(rejection.producer());
         JsonNode rejected = StrictJson.parse(rejection.delivery().body());

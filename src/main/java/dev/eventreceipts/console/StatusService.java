@@ -36,7 +36,7 @@ import org.springframework.stereotype.Component;
 @Component
 class StatusService {
 
-    /** A revision that has filtered this many events, and passed none, probably has a wrong condition. */
+    /** If a contract's {@code when} condition has skipped this many events and matched none, it is probably wrong. */
     private static final int MANY_FILTERED = 20;
 
     private final ContractRegistry contracts;
@@ -71,11 +71,11 @@ class StatusService {
      * How a producer or a consumer is doing.
      *
      * @param name empty for all senders, while no producers are configured
-     * @param incidents the open ones, the most urgent first
+     * @param incidents the open incidents, the most urgent first
      * @param lastEventAt null if no event has come lately
      * @param lastHour how many events came in the last hour, without duplicates
      * @param unauthorized how many requests of the last hour had a wrong signature or token
-     * @param effect null for a producer
+     * @param effect what became of a consumer's events in the last hour; null for a producer
      * @param unfinished how many events are not delivered yet; none for a producer
      * @param target null for a producer, and for a consumer without a target
      */
@@ -101,8 +101,11 @@ class StatusService {
     /**
      * What became of a consumer's events in the last hour.
      *
-     * @param delivered for a consumer without a target, how many events it has recorded and not filtered
-     * @param filtersAll whether the active revision has filtered all of many events, at any time
+     * @param delivered how many events were delivered; for a consumer without a target, how many were recorded and not
+     *     skipped
+     * @param filtered how many events the contract's {@code when} condition has skipped
+     * @param filtersAll whether that condition has skipped many events and matched none since the current version of
+     *     the contract became active, which may be more than an hour ago
      */
     record Effect(long delivered, long filtered, boolean filtersAll) {}
 
@@ -215,8 +218,8 @@ class StatusService {
     }
 
     /**
-     * Whether an incident concerns a producer. For rejections, the producer is looked up in the causes, because the
-     * incident's subject is the consumer if there is one.
+     * Whether an incident concerns a producer. For an open incident about rejections, the producer is looked up in the
+     * causes of the rejections, because the incident's subject names the consumer if there is one.
      */
     private boolean concernsProducer(Incident incident, String producer) {
         if (incident.kind() == IncidentKind.EVENTS_REJECTED && incident.isOpen()) {

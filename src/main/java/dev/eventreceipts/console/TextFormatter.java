@@ -72,7 +72,7 @@ class TextFormatter {
         return json.readValue(rejection.violations(), Violation[].class)[0];
     }
 
-    /** The replay that an action was about; null if there is none, or retention has removed it. */
+    /** The replay that an audited action was about; null if there is none, or retention has removed it. */
     public @Nullable ReplayJob replay(AuditEntry action) {
         String id = action.target().replaceFirst(".*/", "");
         boolean isReplay = action.target().startsWith(Links.to("/replays/"));
@@ -80,8 +80,8 @@ class TextFormatter {
     }
 
     /**
-     * The consumer, event or target that an action was about; null if there is none, or it has been removed. Event ids
-     * are looked up here, so that the audit log stores no id that an erasure would have to find.
+     * The consumer, event or target that an audited action was about; null if there is none, or it has been removed.
+     * Event ids are looked up here, so that the audit log stores no id that an erasure would have to find.
      */
     public @Nullable String subject(AuditEntry action) {
         String[] path = action.target().substring(Links.to("").length() + 1).split("/|\\?target=", 2);
@@ -105,12 +105,12 @@ class TextFormatter {
         };
     }
 
-    /** Such as "1 attempt" and "1,200 events". */
+    /** Formats a count with its noun, such as "1 attempt" or "1,200 events". */
     public static String quantity(long count, String noun) {
         return NumberFormat.getInstance(Locale.US).format(count) + " " + noun + (count == 1 ? "" : "s");
     }
 
-    /** The page about what an action changed. */
+    /** Returns the URL of the console page that shows what an audited action has changed. */
     public String page(AuditEntry action) {
         String path = action.target().substring(Links.to("").length());
         String id = UriUtils.encode(path.replaceFirst("/[^/]*/", ""), StandardCharsets.UTF_8);
@@ -125,7 +125,7 @@ class TextFormatter {
                         .replaceFirst("^/replays/.*", "/replay/" + id);
     }
 
-    /** Such as "120 ms", "3.2 s" and "14 min". */
+    /** Formats a duration, such as "120 ms", "3.2 s" or "14 min". */
     public static String duration(long millis) {
         if (millis < 1_000) {
             return millis + " ms";

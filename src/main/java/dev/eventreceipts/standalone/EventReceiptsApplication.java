@@ -37,7 +37,10 @@ import org.springframework.validation.Validator;
 import org.springframework.web.HttpRequestHandler;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
-/** The receiver as a program. This package and {@code application.yaml} are all that it adds to the library. */
+/**
+ * Runs the receiver as a standalone program. The program adds only this package and {@code application.yaml} to the
+ * library.
+ */
 @SpringBootApplication(proxyBeanMethods = false)
 public class EventReceiptsApplication implements WebMvcConfigurer {
 
@@ -73,8 +76,8 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
     }
 
     /**
-     * Lets only operators use the actuator, and lets the receiver answer all errors as problems. The name of the bean
-     * matters: the actuator looks it up when it runs on a port of its own.
+     * Lets only operators use the actuator, and lets the receiver answer all errors with problem details (RFC 9457).
+     * The name of the bean matters: the actuator looks it up when it runs on a port of its own.
      */
     @Bean
     @FilterRegistration(
@@ -143,8 +146,8 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
     }
 
     /**
-     * Without an exporter, no spans are created for events, because they would cost time, and leave gaps in the
-     * producer's trace.
+     * Turns off the spans for events if no span exporter is configured. Spans that are never exported would cost time,
+     * and would show up as missing spans in the producer's trace.
      */
     @Bean
     static ObservationPredicate spansOnlyIfExported(ListableBeanFactory beans) {

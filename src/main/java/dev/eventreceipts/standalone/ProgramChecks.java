@@ -7,7 +7,10 @@ import dev.eventreceipts.support.host.InvalidSetupException;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
-/** Fails startup for configurations that the library must tolerate in an application, but the program need not. */
+/**
+ * Startup checks that apply only to the standalone program. They reject configurations that the library has to tolerate
+ * when it runs inside a user's application.
+ */
 final class ProgramChecks {
 
     private final SettingsBinder settings;

@@ -10,8 +10,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Collects the attempts that end while it is open. It listens to all test contexts in the JVM that use the same
- * database, because any context that Spring has not paused may lease a message.
+ * Collects the outcomes of the outbox's attempts to call listeners, until it is closed. It listens to all test contexts
+ * in the JVM that use the same database, because any context that Spring has not paused may be the one that calls the
+ * listener.
  */
 final class AttemptCollector implements AutoCloseable {
 

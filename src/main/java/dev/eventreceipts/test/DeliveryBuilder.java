@@ -167,7 +167,9 @@ public final class DeliveryBuilder {
                 "");
     }
 
-    /** Data without a media type is JSON too (JSON event format 1.0.2, section 3.1.1). */
+    /**
+     * Whether the event's data is JSON. Data without a media type is JSON too (JSON event format 1.0.2, section 3.1.1).
+     */
     private static boolean declaresJson(CloudEvent event) {
         String type = event.getDataContentType();
         return type == null || type.matches("(?i)[^;]*[/+]json\\s*(;.*)?");
@@ -195,7 +197,10 @@ public final class DeliveryBuilder {
         return Optional.ofNullable(producer).map(Producer::name).flatMap(credentials::findKey);
     }
 
-    /** The SDK does not percent-encode attributes, which the HTTP binding 1.0.2 requires in section 3.1.3.2. */
+    /**
+     * Percent-encodes the value of a {@code ce-} header, as the HTTP binding 1.0.2 requires in section 3.1.3.2. The
+     * CloudEvents SDK does not do that.
+     */
     private static String encode(String name, String value) {
         return name.startsWith("ce-")
                 ? Header.encode(name, value.getBytes(UTF_8)).value()

@@ -50,7 +50,10 @@ final class Exchange {
         this.receiver = receiver;
     }
 
-    /** Runs on a separate thread, so that the receiver does not join the test's transaction. */
+    /**
+     * Sends the request and returns its outcomes. It uses a separate thread, so that the receiver does not join the
+     * test's transaction.
+     */
     static List<ConsumerOutcome> run(TestedReceiver receiver, TestedReceiver.Request request) {
         FutureTask<List<ConsumerOutcome>> task = new FutureTask<>(() -> new Exchange(receiver).sendAndWait(request));
         new Thread(task, "webhook-tester").start();

@@ -33,7 +33,7 @@ final class TestCredentials implements SettingOverrides {
 
     private static final int LOWEST_BCRYPT_COST = 4;
 
-    /** The tester's tokens by producer name. The signing {@link #keys} are stored in the same way. */
+    /** The tokens that {@link WebhookTester} sends, by producer name. The signing {@link #keys} are stored likewise. */
     private final Map<String, String> tokens = new ConcurrentHashMap<>();
 
     private final Map<String, SigningKey> keys = new ConcurrentHashMap<>();
@@ -82,7 +82,10 @@ final class TestCredentials implements SettingOverrides {
         };
     }
 
-    /** Empty if the producer has no provider definition. Startup then fails, as it does outside tests. */
+    /**
+     * Finds the provider definition in the producer's {@code webhook} setting, or else by the producer's name. Empty if
+     * there is none; startup then fails, as it does outside tests.
+     */
     private static Optional<ProviderDefinition> findDefinition(ConfigurationPropertyName producer, Binder settings) {
         String name = producer.getLastElement(Form.ORIGINAL).toLowerCase(Locale.ROOT);
         Supplier<Optional<ProviderDefinition>> byName = () -> Optional.of(name)

@@ -18,13 +18,13 @@ import org.springframework.util.StringUtils;
  */
 public final class AttributeSyntax {
 
-    /** RFC 9110 section 5.6.2. */
+    /** Matches an HTTP token, such as the name of a media type's parameter (RFC 9110 section 5.6.2). */
     private static final String TOKEN = "[\\w!#$%&'*+.^`|~-]++";
 
     /** A token without {@code *}, which would make the media type a range. */
     private static final String TYPE_NAME = "[\\w!#$%&'+.^`|~-]++";
 
-    /** RFC 9110 section 5.6.4. */
+    /** Matches an HTTP string in double quotes (RFC 9110 section 5.6.4). */
     private static final String QUOTED_STRING = "\"(?:[\\t !#-\\[\\]-~]++|\\\\[\\t -~])*+\"";
 
     private static final String SPACE = "[ \\t]*+";
@@ -34,7 +34,10 @@ public final class AttributeSyntax {
     private static final Pattern MEDIA_TYPE = Pattern.compile("(" + TYPE_NAME + "/" + TYPE_NAME + ")" + "(?:" + SPACE
             + ";" + SPACE + "(?:" + PARAMETER + ")?+)*+" + SPACE);
 
-    /** What {@link URI} does not check: all characters are ASCII, and brackets enclose only an IPv6 address. */
+    /**
+     * Checks the rules for a URI that {@link URI} does not enforce: all characters are ASCII, and brackets enclose only
+     * an IPv6 address.
+     */
     private static final Pattern URI_REFERENCE =
             Pattern.compile("(?:(?:[\\w+.-]++:)?+//\\[[\\p{XDigit}:.]++])?+[!-~&&[^\\[\\]]]*+");
 

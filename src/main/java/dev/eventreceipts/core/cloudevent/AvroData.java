@@ -5,7 +5,10 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Recognizes Avro data, and reads the id of its schema. Decoding needs a contract. */
+/**
+ * Recognizes Avro data, and reads the id of its schema. It does not decode the data, because the schema is part of a
+ * consumer's contract.
+ */
 public final class AvroData {
 
     /**
@@ -34,7 +37,7 @@ public final class AvroData {
                 : ByteBuffer.wrap(data).getInt(1);
     }
 
-    /** The name of the schema version of data that begins with this schema id. */
+    /** The name, such as {@code avro-id 7}, that serves as the schema version of Avro data with this schema id. */
     public static @Nullable String label(@Nullable Integer schemaId) {
         return schemaId == null ? null : "avro-id " + schemaId;
     }

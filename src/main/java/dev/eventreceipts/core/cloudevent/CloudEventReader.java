@@ -18,7 +18,7 @@ import tools.jackson.core.JsonToken;
 /** Reads deliveries in binary, structured and batched mode. Thread-safe. */
 public final class CloudEventReader {
 
-    /** Why a {@linkplain Delivery#tooLarge delivery without its body} is rejected. */
+    /** The violation for a webhook whose body was too large to read; see {@link Delivery#tooLarge}. */
     public static final Violation TOO_LARGE = new Violation(
             Reason.EVENT_TOO_LARGE,
             "Events may be missing, because webhooks were too large to be stored. Anybody can send such a request, so"
@@ -214,7 +214,10 @@ public final class CloudEventReader {
         return isProvider || OwnEvents.PRODUCER.equals(producer) ? Origin.WEBHOOK : Origin.PRODUCER;
     }
 
-    /** One invalid event rejects the whole batch; the location of each violation is its event's index. */
+    /**
+     * Validates each event of a batch. One invalid event rejects the whole batch; the location of each violation is its
+     * event's index.
+     */
     private ReadResult readBatch(List<BatchItem> batch, Delivery delivery) {
         List<Item> items = new ArrayList<>();
         List<Violation> violations = new ArrayList<>();

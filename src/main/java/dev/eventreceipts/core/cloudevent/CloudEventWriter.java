@@ -109,7 +109,10 @@ public final class CloudEventWriter {
         return withoutTime(event).withTime(event.parseTime()).build();
     }
 
-    /** Gives the SDK the time as an extension, because it would reformat the attribute. */
+    /**
+     * Creates an SDK builder that keeps the event's {@code time} exactly as it was received. The time is passed as an
+     * extension, because the SDK would reformat the standard attribute.
+     */
     private static CloudEventBuilder withTimeAsText(ValidEvent event) {
         return event.time() == null ? withoutTime(event) : withoutTime(event).withExtension("time", event.time());
     }
@@ -137,7 +140,10 @@ public final class CloudEventWriter {
         return event.data() == null ? builder : builder.withData(event.data());
     }
 
-    /** Keeps the text of the data as received. In JSON, any line break can be replaced by a space. */
+    /**
+     * Wraps JSON data so that Jackson writes it as received, but on one line. Replacing line breaks with spaces is
+     * safe, because JSON allows them only as white space.
+     */
     private static RawValue toRawValue(byte[] json) {
         return new RawValue(
                 new String(json, StandardCharsets.UTF_8).replace('\n', ' ').replace('\r', ' '));

@@ -9,7 +9,7 @@ import tools.jackson.core.JsonPointer;
 /**
  * What the receiver requires of every event beyond the CloudEvents specification.
  *
- * @param boundary the events that belong to this receiver
+ * @param boundary the sources from which this receiver accepts events
  * @param requireSubject whether an event without a subject is rejected
  * @param requireSchemaVersion whether an event is rejected unless its data is JSON with an integer schema version
  * @param schemaVersion where events name the schema version of their data
@@ -22,7 +22,7 @@ public record EventRules(
         @DefaultValue SchemaVersion schemaVersion) {
 
     /**
-     * The events that belong to this receiver.
+     * The sources from which this receiver accepts events. An event from any other source is rejected.
      *
      * @param name lower-case letters, digits and hyphens; part of the reason {@code source-outside-<name>-boundary}
      * @param sources the sources that are accepted. One that ends in ":", "/" or "#" is a prefix, "*" is any, others

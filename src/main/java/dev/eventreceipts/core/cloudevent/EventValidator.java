@@ -44,7 +44,9 @@ final class EventValidator {
         /** A producer of CloudEvents, which must follow the configured {@link EventRules}. */
         PRODUCER,
 
-        /** A provider or the receiver itself. Neither knows the configured rules. */
+        /**
+         * A provider or the receiver itself. Their events need no subject or schema version, and may have any source.
+         */
         WEBHOOK
     }
 
@@ -59,7 +61,10 @@ final class EventValidator {
         this.raw = raw;
     }
 
-    /** The event with the delivery that carries it, or its violations in the validation order, each reason once. */
+    /**
+     * Validates the event. Returns the valid event with its delivery, or else its violations in the order of the
+     * checks, with at most one violation for each reason.
+     */
     ReadResult validate(Delivery delivery) {
         checkRequiredAttributes();
         checkSpecVersion();
@@ -311,7 +316,10 @@ final class EventValidator {
         return JsonNodeFactory.instance.stringNode(named.isContainer() ? "(not a single value)" : named.asString());
     }
 
-    /** A LongNode for {@code 1}, {@code 1.0} and {@code 1e0}; null for a fraction. */
+    /**
+     * Converts a whole number to an integer node: a LongNode for {@code 1}, {@code 1.0} and {@code 1e0}; null for a
+     * fraction.
+     */
     private static @Nullable JsonNode toInteger(JsonNode node) {
         BigDecimal number = node.decimalValue();
         try {

@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Computes the ids of the ledger and of rejections. All are {@link UUID}s, so names tell them apart:
+ * Computes the ids of stored events, receipts and rejections. All are {@link UUID}s, so names tell them apart:
  *
  * <ul>
  *   <li>{@link #contentId}: an event's source, id and content.
@@ -71,7 +71,8 @@ public final class Ids {
     }
 
     /**
-     * Like the other overload, but with this data instead of the event's, and including the values of these extensions.
+     * The id of the rejection of a valid event, computed from the given data instead of the event's own data. The
+     * values of the named extensions are also part of the id.
      */
     public static UUID rejectionId(
             @Nullable String producer,
@@ -158,8 +159,8 @@ public final class Ids {
     }
 
     /**
-     * A hash of the event's source, id, type and subject, and of a projection. It differs from
-     * {@link #fingerprintOfData} even if the projection equals the data.
+     * A hash of the event's source, id, type and subject, and of the values that a consumer reads (the projection). It
+     * differs from {@link #fingerprintOfData} even if those values are the whole data.
      */
     public static long fingerprintOfProjection(ValidEvent event, JsonNode projection) {
         return contentHash(id(
@@ -184,9 +185,9 @@ public final class Ids {
     }
 
     /**
-     * The key of an event's row. Unlike the ids above, its first half is the time in microseconds, so that new rows are
-     * adjacent in the index, and so are the old rows that retention deletes. Unlike a sequence, it is known before the
-     * transaction.
+     * The primary key of an event's row. Unlike the other ids of this class, its first half is the time in
+     * microseconds, so that new rows are adjacent in the index, and so are the old rows that retention deletes. Unlike
+     * a sequence, it is known before the transaction.
      *
      * @param contentHash see {@link #contentHash(UUID)}
      */
@@ -201,7 +202,8 @@ public final class Ids {
     }
 
     /**
-     * The id that the messages of one consumer, source and key share.
+     * The id that groups the messages that are ordered together: those with the same consumer, source and ordering key,
+     * such as a customer's id.
      *
      * @param measure what the messages are sorted by. It is part of the id, because event times, counters and arrival
      *     order cannot be compared with each other

@@ -69,7 +69,10 @@ record RawEvent(
         return new RawEvent(attributes, illegalName, true, contentType, delivery.body(), null, null);
     }
 
-    /** A webhook is like binary mode, except that its provider's definition has found the attributes. */
+    /**
+     * Creates the event of a webhook from the attributes that its provider's definition has found. As in binary mode,
+     * the body is the data.
+     */
     static RawEvent fromWebhook(Map<String, Object> attributes, Delivery delivery, @Nullable String contentType) {
         return new RawEvent(attributes, null, true, contentType, delivery.body(), delivery.json(), null);
     }

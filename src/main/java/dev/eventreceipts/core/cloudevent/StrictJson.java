@@ -66,7 +66,7 @@ public final class StrictJson {
         return parse(MAPPER, bytes, (parser, text) -> readTree(parser));
     }
 
-    /** Like {@link #parse(byte[])}, with the limit of tokens. */
+    /** Like {@link #parse(byte[])}, but also returns null for more than {@value #MAX_TOKENS} JSON tokens. */
     static @Nullable JsonNode parseCloudEvent(byte[] bytes) {
         return parseCloudEvent(bytes, (parser, text) -> readTree(parser));
     }

@@ -23,7 +23,8 @@ public record TraceContext(String traceparent, @Nullable String tracestate) {
     private static final Pattern VALID_STATE = Pattern.compile("[ -~]{1,512}");
 
     /**
-     * Reads headers, or the attributes of an event. An invalid value is ignored, and never rejects an event.
+     * Reads the trace context from headers, or from the attributes of an event. An invalid value is ignored, and never
+     * rejects an event.
      *
      * @return null without a valid {@code traceparent}
      */

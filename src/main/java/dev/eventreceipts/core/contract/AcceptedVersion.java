@@ -27,7 +27,7 @@ import tools.jackson.databind.ser.std.ToStringSerializer;
  * @param schema the JSON Schema that the data must satisfy
  * @param avro the schema that Avro data is written with; null if the data must be JSON
  * @param avroId the id of that schema in a registry; such data begins with it
- * @param adapt the fields that are read differently from this version
+ * @param adapt the adapters for fields that have another location or other values in this version
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record AcceptedVersion(
@@ -156,13 +156,13 @@ public record AcceptedVersion(
         return givenDataschema != null && dataschema != null && !givenDataschema.equals(dataschema);
     }
 
-    /** Whether the name is a pattern. */
+    /** Whether this version's name contains a {@code *}, as in {@code 2026-*}, and so stands for many versions. */
     @JsonIgnore
     public boolean isPattern() {
         return name != null && name.contains("*");
     }
 
-    /** Whether the name is a pattern that the version of an event matches. */
+    /** Whether this version's name is a pattern, such as {@code 2026-*}, that the version of an event matches. */
     boolean matches(JsonNode schemaVersion) {
         return isPattern() && !schemaVersion.isNull() && PatternMatchUtils.simpleMatch(name, schemaVersion.asString());
     }

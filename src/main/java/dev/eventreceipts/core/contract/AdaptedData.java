@@ -29,11 +29,12 @@ public final class AdaptedData {
     private AdaptedData() {}
 
     /**
-     * Adapts an event for code that knows only the contract's {@code reads}. Returns the same event if all values are
-     * already in place, or if the data is not JSON.
+     * Returns a copy of the event whose data has each of the contract's fields at its declared pointer, with defaults
+     * and mapped values filled in. The recipient can then read all schema versions in the same way. Returns the same
+     * event if all values are already in place, or if the data is not JSON.
      *
      * @param contract the active contract. If it no longer accepts the event, the values of the receipt are used
-     * @param projection the projection that is stored in the receipt
+     * @param projection the values that the consumer reads, as they are stored in the receipt
      * @param adaptations the defaults and adapters that are stored in the receipt
      */
     public static ValidEvent adapt(
@@ -71,8 +72,8 @@ public final class AdaptedData {
     }
 
     /**
-     * Whether a projected value differs from the value in the data. Null counts as equal to an absent value, because
-     * {@code default: null} only says that a field is optional.
+     * Whether the value that the contract has read for a field differs from the value at the field's pointer. Null
+     * counts as equal to an absent value, because {@code default: null} only says that a field is optional.
      */
     private static boolean differs(JsonNode value, JsonNode given) {
         return !value.isMissingNode() && !(value.isNull() && given.isMissingNode()) && !JsonValues.same(value, given);

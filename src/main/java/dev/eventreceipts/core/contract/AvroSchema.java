@@ -56,7 +56,10 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
 
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
-    /** Matches how Java prints infinity and NaN. The {@code E} of an exponent is a capital. */
+    /**
+     * Recognizes {@code Infinity} and {@code NaN} by their lower-case letters. A finite number has none, because Java
+     * prints its exponent with a capital {@code E}.
+     */
     private static final Pattern NOT_FINITE = Pattern.compile(".*[a-z].*");
 
     private static final Pattern SMALL_INTEGER = Pattern.compile("-?\\d{1,9}");
@@ -64,8 +67,8 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
     private static final int MAX_DEPTH = 64;
 
     /**
-     * The most digits of a decimal, and its largest scale. Stored projections are parsed with Jackson's limit of 1,000
-     * for a number.
+     * The most digits of a decimal, and its largest scale. The values that are stored in a receipt are parsed again
+     * later, and Jackson limits a number to 1,000 digits.
      */
     private static final int MAX_DIGITS = 900;
 

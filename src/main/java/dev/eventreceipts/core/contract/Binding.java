@@ -20,7 +20,8 @@ public interface Binding {
     Result bind(Map<String, Found> fields, JsonNode data);
 
     /**
-     * Why the listener's code cannot read an event, whatever versions and adapters its contract has.
+     * Checks for a problem that no change of the contract can fix, because the listener's own code cannot read the
+     * event.
      *
      * @return null if there is no such reason. Otherwise a violation whose detail includes the fix
      */

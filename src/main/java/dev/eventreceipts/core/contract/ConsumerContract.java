@@ -32,11 +32,13 @@ import tools.jackson.databind.node.StringNode;
  * @param id the consumer's id, part of every receipt's key
  * @param from the producers that it subscribes to; empty for all
  * @param types the event types that it subscribes to; one that ends in {@code *} is a prefix
- * @param when the conditions that an event must meet to be read and delivered; other events are filtered
- * @param resultVersion the version of the projection, at least 1
+ * @param when the conditions that an event must meet to be read and delivered; any other event is <em>filtered</em>: it
+ *     gets a receipt, but is not delivered
+ * @param resultVersion the version of the projection (the values that the consumer reads), at least 1
  * @param accepts the schema versions that it lists; see {@link #acceptedVersions}
  * @param reads the fields that it reads, in the order of the projection
- * @param order how the events of a key reach the target; null if they may overtake each other
+ * @param order how events with the same key, such as a customer's id, are ordered for delivery; null if they may
+ *     overtake each other
  * @param deliverTo the name of the target that gets each recorded event; null if there is none
  * @param binding builds the record of a listener; null for other consumers
  * @param readsBody whether a listener reads the whole body, in addition to any fields that it declares
@@ -99,7 +101,8 @@ public record ConsumerContract(
     }
 
     /**
-     * A file may leave out {@code result-version}, which is then 1, and {@code accepts}.
+     * Creates a contract from the keys of a YAML file. A file may leave out {@code result-version}, which is then 1,
+     * and {@code accepts}.
      *
      * @param versions a short form of {@code accepts}, as a listener writes it
      */
@@ -138,7 +141,7 @@ public record ConsumerContract(
     }
 
     /**
-     * The contract of a listener with these methods.
+     * Combines the contracts of a listener's methods into the contract of the whole listener.
      *
      * @param parts at least one. They must not {@linkplain #overlaps overlap}, and must be equal in {@code id},
      *     {@code from} and {@code order}
@@ -172,14 +175,14 @@ public record ConsumerContract(
                 .toList();
     }
 
-    /** The {@link #parts}, or this contract if it has none. */
+    /** The contract of each method if this is a listener with several methods; otherwise only this contract. */
     public List<ConsumerContract> partsOrSelf() {
         return parts.isEmpty() ? List.of(this) : parts;
     }
 
     /**
-     * The part that reads an event, or this contract if it has no parts. If no part accepts the event's version, this
-     * is the last part for its type.
+     * Finds the contract of the listener method that handles an event. If no method accepts the event's version,
+     * returns the contract of the last method for its type. A contract without {@link #parts} returns itself.
      */
     public ConsumerContract partFor(ValidEvent event) {
         ConsumerContract found = this;
@@ -301,24 +304,28 @@ public record ConsumerContract(
         return from.size() == 1 && (FORWARD_PREFIX + from.get(0)).equals(deliverTo);
     }
 
-    /** Whether a verdict depends on the data. */
+    /** Whether the contract looks at an event's data: for a field, a {@code when} condition or a JSON Schema. */
     private boolean readsData() {
         return !reads.isEmpty()
                 || when.stream().anyMatch(Condition::readsData)
                 || accepts.stream().anyMatch(version -> version.schema() != null);
     }
 
-    /** Whether the consumer may use any part of the data, so that equal projections do not prove a duplicate. */
+    /**
+     * Whether the consumer may use any part of the data, because it reads the body itself or declares no fields. Equal
+     * values in the declared fields then do not prove that an event is a duplicate.
+     */
     boolean readsWholeData() {
         return readsBody || reads.isEmpty();
     }
 
     /**
-     * The verdict on an event of a type that this consumer subscribes to. It has no side effects.
+     * Decides whether this consumer accepts or rejects an event of a type that it subscribes to. This method has no
+     * side effects.
      *
-     * <p>A filtered event, or one of a version that is not accepted, is not validated any further. Otherwise every
-     * violation is listed: {@code dataschema}, then the fields in the order of the contract, then those of the JSON
-     * Schema.
+     * <p>An event that fails a {@code when} condition, or whose version is not accepted, is not validated any further.
+     * Otherwise every violation is listed: {@code dataschema}, then the fields in the order of the contract, then those
+     * of the JSON Schema.
      */
     public Verdict verdict(ValidEvent event) {
         if (parts.isEmpty()) {
@@ -329,7 +336,7 @@ public record ConsumerContract(
             return partFor(event).verdict(event);
         }
         // No method accepts this version. Support for it could later be based on any of the methods, so the event is
-        // filtered only if the conditions of all of them filter it.
+        // skipped only if it fails a "when" condition of every method. Otherwise it is rejected.
         List<Verdict> filtered = ofType.stream()
                 .flatMap(part -> part.filterUnknownVersion(event, part.when).stream())
                 .toList();
@@ -338,7 +345,7 @@ public record ConsumerContract(
                 : rejectVersion(event, versionsOf(ofType));
     }
 
-    /** The verdict with these conditions in place of the contract's own. */
+    /** Like {@link #verdict(ValidEvent)}, but applies the given conditions instead of the contract's {@code when}. */
     Verdict verdict(ValidEvent event, List<Condition> conditions) {
         AcceptedVersion accepted = findVersion(event);
         Violation incompatibility = findIncompatibility(event);
@@ -387,8 +394,9 @@ public record ConsumerContract(
     }
 
     /**
-     * Applies the conditions to an event whose version is not accepted, and returns a verdict if one of them filters
-     * it. A condition whose value is absent is skipped, because the value may have moved in that version.
+     * Applies the {@code when} conditions to an event whose version is not accepted. If the event fails one, returns a
+     * verdict that skips the event instead of rejecting it. A condition whose value is absent is ignored, because the
+     * value may have moved in that version.
      */
     private Optional<Verdict> filterUnknownVersion(ValidEvent event, List<Condition> conditions) {
         return conditions.stream()
@@ -465,8 +473,8 @@ public record ConsumerContract(
     }
 
     /**
-     * Which of the accepted versions an event has. Verdicts, drafts of contracts and the console all use this method.
-     * An exact name or number takes precedence over a pattern.
+     * Finds the accepted schema version that an event has. Validation, drafts of contracts and the console all use this
+     * method, so that they agree. An exact name or number takes precedence over a pattern.
      *
      * @return null if the contract does not accept the event's version
      */

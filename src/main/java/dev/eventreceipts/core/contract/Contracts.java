@@ -52,7 +52,10 @@ public record Contracts(List<ConsumerContract> all) {
                 .findFirst();
     }
 
-    /** For the log: {@code orders@1 changed, billing@1 removed}. */
+    /**
+     * Describes for the log how the contracts differ from an earlier snapshot, such as {@code orders@1 changed,
+     * billing@1 removed}.
+     */
     public String describeChangesSince(Contracts before) {
         StringJoiner changes = new StringJoiner(", ").setEmptyValue("no contract differs");
         for (ConsumerContract contract : all) {

@@ -33,7 +33,10 @@ final class EqualityKeyword extends AbstractKeyword {
                 || value.valueStream().allMatch(seen::add);
     });
 
-    /** Receives the keyword's value in the schema, and the value in the data. */
+    /**
+     * Tests whether the data satisfies the keyword. Its arguments are the keyword's value in the schema, and the value
+     * in the data.
+     */
     private final BiPredicate<JsonNode, JsonNode> allows;
 
     private EqualityKeyword(String name, BiPredicate<JsonNode, JsonNode> allows) {

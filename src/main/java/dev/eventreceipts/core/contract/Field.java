@@ -15,7 +15,7 @@ import tools.jackson.databind.ser.std.ToStringSerializer;
 /**
  * A field that a consumer reads.
  *
- * @param name its name in the projection
+ * @param name the name under which the receipt stores its value
  * @param type its JSON type
  * @param pointer its location in the data; {@code /<field>} if left out
  * @param otherPointers where to look, in this order, if the pointer finds nothing or null
@@ -117,7 +117,10 @@ public record Field(
         return moved == null ? placeIn(data) : moved;
     }
 
-    /** The first of these places that has a value; otherwise the first that has null; otherwise the first of all. */
+    /**
+     * Chooses among a field's alternative pointers. Returns the first at which the data has a value other than null, or
+     * else the first at which it has null, or else the first pointer.
+     */
     public static JsonPointer choosePlace(List<JsonPointer> places, JsonNode data) {
         List<JsonPointer> present =
                 places.stream().filter(place -> !data.at(place).isMissingNode()).toList();

@@ -29,7 +29,7 @@ public final class JsonValues {
     }
 
     /**
-     * Whether two projections agree in every field that both contain.
+     * Whether two JSON objects with the values that a consumer reads agree in every field that both contain.
      *
      * @param one the text of a JSON object, as in {@link Verdict.Accepted#projection}
      */

@@ -25,7 +25,10 @@ final class NetworkntValidator implements JsonSchema.Validator {
     /** Without this limit, a long array of wrong items would make thousands of violations. */
     private static final int MAX_VIOLATIONS = 20;
 
-    /** Longer locations are omitted, because the producer controls their length. */
+    /**
+     * The longest JSON Pointer that a violation reports. Longer ones are omitted, because the producer chooses the
+     * member names in them.
+     */
     private static final int MAX_LOCATION_LENGTH = 200;
 
     /**
@@ -97,7 +100,7 @@ final class NetworkntValidator implements JsonSchema.Validator {
                     .toList();
         } catch (SchemaException | StackOverflowError e) { // a dangling or circular reference
             return List.of(violation("References cannot be followed in " + name, ""));
-        } catch (RuntimeException e) { // must not fail the other events of a batch
+        } catch (RuntimeException e) { // An error in the library must not fail the other events of a batch.
             return List.of(violation("The data cannot be checked against " + name, ""));
         }
     }

@@ -26,7 +26,7 @@ public record Ordering(
     private static final Pattern ATTRIBUTE_NAME = Pattern.compile("[a-z0-9]+");
 
     /**
-     * What one event is ordered by.
+     * The ordering key of one event, such as a customer's id, with the number by which the event is sorted.
      *
      * @param count the value of the field {@code by}; null if the contract names none
      */

@@ -17,8 +17,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Builds the projection of one event from the fields that a contract reads. It never guesses: it does not match similar
- * names, coerce types or apply undeclared defaults.
+ * Reads a contract's fields from one event, and builds the JSON object of their values (the projection). It never
+ * guesses: it does not match similar names, coerce types or apply undeclared defaults.
  */
 final class ProjectionBuilder {
 
@@ -123,14 +123,14 @@ final class ProjectionBuilder {
     }
 
     /**
-     * Whether a value can be stored. This is always true with a binding, which stores only the parts that its record
-     * reads and checks those itself.
+     * Whether a value can be stored. This is always true for a listener, because its {@link Binding} stores only the
+     * parts that the listener's record reads, and checks those itself.
      */
     private boolean isStorable(JsonNode value) {
         return contract.binding() != null || JsonValues.isStorable(value);
     }
 
-    /** Records in the receipt's adaptations that an adapter was applied to a field, and returns the new entry. */
+    /** Notes for the receipt that an {@link Adapter} has moved or mapped a field, and returns the new entry. */
     private ObjectNode noteAdapter(Field field, JsonPointer pointer) {
         return adapters.addObject().put("field", field.name()).put("pointer", pointer.toString());
     }
@@ -168,7 +168,7 @@ final class ProjectionBuilder {
                 new Violation(reason, field.name(), "%s reads %s, which %s.".formatted(contract.id(), place, problem)));
     }
 
-    /** See {@link Verdict.Accepted#adaptations}. */
+    /** The adapters and defaults that were applied, as JSON for the receipt; null if there are none. */
     private @Nullable String adaptations() {
         return adapters.isEmpty() && defaults.isEmpty()
                 ? null

@@ -12,7 +12,7 @@ public sealed interface Verdict {
     String consumer();
 
     /**
-     * The consumer may read the event.
+     * The contract accepts the event, or skips it because of a {@code when} condition (see {@code filteredBy}).
      *
      * @param schemaVersion the contract's integer for the version of the data
      * @param resultVersion the version of the projection
@@ -22,8 +22,10 @@ public sealed interface Verdict {
      * @param deliverTo the target that gets the recorded event; null if there is none
      * @param key the event's ordering key; null if it is delivered without order
      * @param filteredBy the condition of the contract's {@code when} that the event does not meet; null if it meets
-     *     all. A filtered event gets a receipt with an empty projection, and no message
-     * @param readValues what the receipt's fingerprint covers; null if the event is filtered
+     *     all. An event that fails a condition is <em>filtered</em>: it gets a receipt without values, and is not
+     *     delivered
+     * @param readValues the values that are hashed to tell a duplicate from a known id with different content; null if
+     *     the event is filtered
      * @param value the listener's record; null if the consumer has none
      */
     record Accepted(
@@ -47,7 +49,7 @@ public sealed interface Verdict {
     /**
      * All that a consumer can read of an event's data.
      *
-     * @param values the projection, or the whole data
+     * @param values the values of the fields that the consumer declares, or the whole data
      * @param isWholeData whether the values are the whole data, because the consumer declares no fields or reads the
      *     body itself
      */

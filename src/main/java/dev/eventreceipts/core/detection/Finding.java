@@ -23,7 +23,7 @@ public record Finding(
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss 'UTC'").withZone(ZoneOffset.UTC);
 
-    /** The only incident of this kind and subject. */
+    /** Creates a finding without a cause, for an {@link IncidentKind} that has at most one incident per subject. */
     public Finding(IncidentKind kind, String subject, String title, String detail, long count, Instant since) {
         this(kind, subject, "", title, detail, count, since);
     }

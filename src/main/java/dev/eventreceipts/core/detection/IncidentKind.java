@@ -18,7 +18,10 @@ public enum IncidentKind {
     /** A Kafka topic is missing or denied, its shard has changed, or reading it has failed for a minute. */
     TOPIC_UNREADABLE(true),
 
-    /** A message is overdue by a minute, and no other incident explains it. The subject is its target. */
+    /**
+     * An outbox message is overdue by a minute, and no other incident explains it. The incident's subject is the
+     * message's target.
+     */
     CONSUMER_STALLED(false),
 
     /** A target does not answer, or no running instance has it. */
@@ -27,10 +30,13 @@ public enum IncidentKind {
     /** A producer has sent nothing for longer than its {@code expect-every}. */
     PRODUCER_SILENT(true),
 
-    /** An event is failed or uncertain, or has failed several attempts. The subject is its consumer. */
+    /**
+     * An event has the outcome {@code failed} or {@code uncertain}, or several attempts to send it have failed. The
+     * incident's subject is the consumer.
+     */
     EVENTS_FAILING(false),
 
-    /** Rejections are open. */
+    /** Rejected deliveries are stored, and have been neither resolved nor dismissed. */
     EVENTS_REJECTED(false),
 
     /** The check for webhooks that a provider could not deliver keeps failing. */
@@ -42,7 +48,10 @@ public enum IncidentKind {
         this.isCritical = isCritical;
     }
 
-    /** Whether this kind means that events are lost or have stopped. The other kinds are judged by their effect. */
+    /**
+     * Whether every incident of this kind is critical, because events are lost or have stopped flowing. For the other
+     * kinds, the severity depends on the effect of the individual incident.
+     */
     public boolean isAlwaysCritical() {
         return isCritical;
     }

@@ -34,7 +34,10 @@ public sealed interface Candidate {
     /** Returns a copy with the trace context to store. If {@code trace} is null, the delivery's own is kept. */
     Candidate withTrace(@Nullable TraceContext trace);
 
-    /** If a tombstone with any of these ids exists, the candidate was erased and must not be stored again. */
+    /**
+     * The ids under which an erasure may have left a tombstone for this candidate. If any of these tombstones exists,
+     * the candidate was erased and must not be stored again.
+     */
     List<UUID> tombstoneIds();
 
     /** The rejection that stores this candidate's delivery. */
@@ -123,8 +126,9 @@ public sealed interface Candidate {
         }
 
         /**
-         * Gives a webhook a unique id, so that an identity conflict can be recorded as a new event: the provider's id,
-         * a tilde, and a hash that is the same in all retries.
+         * Returns a copy of this webhook with a unique id, so that it can be recorded as a new event although its id is
+         * already recorded with different content. The new id consists of the provider's id, a tilde, and a hash that
+         * is the same in all retries.
          */
         public Valid withUniqueId() {
             Fingerprint parts = new Fingerprint().text(String.valueOf(fingerprints.ofWebhook()));
@@ -159,8 +163,9 @@ public sealed interface Candidate {
         }
 
         /**
-         * The tombstones that a replay checks: only that of the content. If the same source and id were erased and this
-         * stored input remains, the input did not match the erasure, so it belongs to another person.
+         * Returns the tombstone id that a replay checks, which is the id of this exact content. The tombstone of the
+         * source and id is ignored: a stored input that has survived the erasure of an event with the same source and
+         * id did not match that erasure, so it belongs to another person.
          */
         List<UUID> tombstoneIdsForReplay() {
             return List.of(contentId);
@@ -237,8 +242,9 @@ public sealed interface Candidate {
         }
 
         /**
-         * Omits the tombstone of the source and id if the body may be a batch. An invalid batch is stored under the
-         * source and id of one event, and erasing that event must not suppress the other events.
+         * Returns the tombstone ids of this input and of its event's source and id, but omits the latter if the body
+         * may be a batch. An invalid batch is stored under the source and id of one event, and erasing that event must
+         * not suppress the other events.
          */
         @Override
         public List<UUID> tombstoneIds() {

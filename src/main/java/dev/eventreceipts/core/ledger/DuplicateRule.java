@@ -29,10 +29,11 @@ final class DuplicateRule {
     private DuplicateRule() {}
 
     /**
-     * The fingerprints of one event.
+     * The hashes of one event that leave out what may change in a retry; see {@link DuplicateRule}.
      *
      * @param ofWebhook the same for all consumers; null unless the event is a provider's webhook
-     * @param byConsumer for any other event, those of the consumers that accept it and do not filter it
+     * @param byConsumer for any other event, the fingerprint for each consumer that accepts the event and whose
+     *     {@code when} condition it meets
      */
     record Fingerprints(@Nullable Long ofWebhook, Map<String, Long> byConsumer) {
 
@@ -91,7 +92,7 @@ final class DuplicateRule {
         if (!provider.sameIdInAllVersions() || !isSameEvent || !isOtherVersion) {
             return false;
         }
-        // If the consumer filtered the recorded copy but wants this one, this one is not a duplicate.
+        // This copy is not a duplicate if it meets the contract's "when" condition and the recorded copy did not.
         return !receipt.isFiltered() || !meetsConditions(webhook, recorded.consumer());
     }
 
@@ -113,8 +114,9 @@ final class DuplicateRule {
     }
 
     /**
-     * Compares the extensions that do not change in retries, such as Shopify's shop. Ignores an extension that either
-     * event lacks, because the definition may have changed between the two.
+     * Whether the event and the recorded event agree in the CloudEvents extensions that the provider does not change in
+     * retries, such as Shopify's shop. Ignores an extension that either event lacks, because the provider's definition
+     * may have changed between the two.
      */
     private static boolean hasSameExtensions(ProviderDefinition provider, ValidEvent event, KnownReceipt receipt) {
         Map<String, Object> recorded = RecordedEvent.parseExtensions(receipt.extensions());

@@ -31,13 +31,19 @@ public enum EventOutcome {
     DISMISSED,
     /** The consumer has processed it, or an operator has said so. */
     DELIVERED,
-    /** A newer event of its key was delivered, and the consumer wants only the latest. */
+    /**
+     * The event is skipped, because a newer event with the same ordering key was delivered and the consumer wants only
+     * the latest.
+     */
     SUPERSEDED,
-    /** Accepted, and there is no message: the consumer has no target, or retention has removed the message. */
+    /**
+     * The event was accepted, but has no outbox message: the consumer has no target, or retention has removed the
+     * message.
+     */
     RECORDED,
-    /** It does not meet the contract's {@code when}. */
+    /** The event is recorded but not passed on, because it does not meet the contract's {@code when} condition. */
     FILTERED,
-    /** Stored as a rejection, because no consumer subscribed to this type of a provider when it arrived. */
+    /** A provider's event that is stored as a rejection, because no consumer subscribed to its type when it arrived. */
     UNHANDLED;
 
     /**

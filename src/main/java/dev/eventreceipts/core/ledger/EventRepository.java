@@ -12,7 +12,10 @@ import org.springframework.data.repository.Repository;
 /** Reads recorded events. Their data is loaded only if a query asks for the attribute {@code content}. */
 public interface EventRepository extends Repository<RecordedEvent, UUID>, JpaSpecificationExecutor<RecordedEvent> {
 
-    /** The event key that is {@code offset} rows after the given one; empty if fewer rows follow. */
+    /**
+     * Skips {@code offset} events after the given primary key, and returns the key of the next one; empty if there is
+     * none.
+     */
     @Query("select e.id from RecordedEvent e where e.id > ?1 order by e.id limit 1 offset ?2")
     Optional<UUID> findKeyAfter(UUID key, int offset);
 

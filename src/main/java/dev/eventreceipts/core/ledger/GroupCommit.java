@@ -57,7 +57,10 @@ final class GroupCommit implements AutoCloseable {
     /** The writer that began the newest group; null once that group is written. */
     private @Nullable Thread busyWriter;
 
-    /** The {@link System#nanoTime} at which the newest group counts as held up. */
+    /**
+     * The {@link System#nanoTime} from which another writer may begin a group although the newest one is not written
+     * yet.
+     */
     private long heldUpAt;
 
     /** A delivery whose request waits for the outcomes. */
@@ -136,7 +139,7 @@ final class GroupCommit implements AutoCloseable {
                 throw new DatabaseUnavailableException(true, null);
             }
             waiting.add(delivery);
-            if (waiting.size() == 1) { // Otherwise a writer has been woken for this group already.
+            if (waiting.size() == 1) { // If more are waiting, the first of them has already woken a writer.
                 hasWork.signal();
             }
         } finally {
@@ -176,7 +179,7 @@ final class GroupCommit implements AutoCloseable {
             }
             busyWriter = Thread.currentThread();
             heldUpAt = System.nanoTime() + HELD_UP_AFTER.toNanos();
-            if (!waiting.isEmpty()) { // Another writer must be ready in case this group is held up.
+            if (!waiting.isEmpty()) { // Wakes another writer, which takes the rest if this group is slow.
                 hasWork.signal();
             }
             return group;

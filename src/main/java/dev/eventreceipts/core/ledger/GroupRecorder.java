@@ -26,9 +26,9 @@ import java.util.function.Function;
 import org.springframework.dao.ConcurrencyFailureException;
 
 /**
- * Records the events that waited at the same moment, each a {@link Candidate}, in three steps: it claims receipts, lets
- * {@link ResultResolver} decide each candidate's outcome, and stores the duplicate counts and the rejections. Replays
- * use the first two steps.
+ * Records the events that waited at the same moment, each a {@link Candidate}, in three steps: it <em>claims</em>
+ * receipts (inserts those that do not exist yet), lets {@link ResultResolver} decide each candidate's outcome, and
+ * stores the duplicate counts and the rejections. Replays use the first two steps.
  *
  * <p>Receipts are always written before rejections, and rows in the order of their ids. Groups can therefore wait for
  * one another, but never deadlock.
@@ -50,16 +50,19 @@ final class GroupRecorder {
     private final TrafficCounter traffic;
 
     /**
-     * The candidate that has inserted each receipt, by receipt id. The map is kept after a failed call, because its
-     * claims may have been committed. When {@link GroupWriter} then records the same candidate again, the candidate
-     * still counts as the first delivery.
+     * The candidate that has inserted each receipt, by receipt id. The map is kept if recording the group fails,
+     * because the inserts may have been committed. When {@link GroupWriter} then records the same candidate again, the
+     * candidate still counts as the first delivery.
      */
     private final Map<UUID, Candidate.Valid> winners = new HashMap<>();
 
     /** The {@link ReceiptKind} under which the traffic statistics count each new receipt, by receipt id. */
     private final Map<UUID, RegisteredKind> kinds = new HashMap<>();
 
-    /** The times that {@link #timeOf} has assigned. Like {@link #winners}, they are kept after a failed call. */
+    /**
+     * The timestamp that {@link #timeOf} has assigned to each candidate. Like {@link #winners}, the map is kept if
+     * recording the group fails.
+     */
     private final Map<UUID, Instant> times = new HashMap<>();
 
     GroupRecorder(
@@ -130,7 +133,10 @@ final class GroupRecorder {
         return times.computeIfAbsent(id, first -> now.plus(Ledger.EVENT_SPACING.multipliedBy(times.size())));
     }
 
-    /** Claims a receipt for each consumer that accepts an event. Returns the receipts that the events then have. */
+    /**
+     * Inserts a receipt for each consumer that accepts an event, unless it exists. Returns the new and the existing
+     * receipts of the events.
+     */
     private KnownReceipts claimForDeliveries(List<? extends Candidate> group) {
         List<Candidate.Valid> events = group.stream()
                 .filter(Candidate.Valid.class::isInstance)
@@ -148,8 +154,9 @@ final class GroupRecorder {
     }
 
     /**
-     * The fast path: if each event is a first delivery to a single consumer, the claim is the only statement. If any of
-     * the events has a tombstone, this claim inserts nothing, and {@link #claimOrFind} claims the other events.
+     * Inserts the receipts without first looking for existing receipts or tombstones. This is the fast path: if each
+     * event is a first delivery to a single consumer, the insert is the only statement. If any of the events has a
+     * tombstone, nothing is inserted here, and {@link #claimOrFind} inserts the receipts of the other events.
      */
     private void claimWithoutSearch(List<Candidate.Valid> events, KnownReceipts known) {
         Map<UUID, NewReceipt> proposed = proposeForDeliveries(events, known);
@@ -165,8 +172,8 @@ final class GroupRecorder {
     }
 
     /**
-     * Claims each proposed receipt, or loads the existing receipt if the claim loses. It tries again if retention has
-     * removed that receipt between the claim and the query.
+     * Inserts each proposed receipt, or loads the existing receipt with the same id. It tries again if retention has
+     * removed the existing receipt between the insert and the query.
      */
     private void claimOrFind(Map<UUID, NewReceipt> proposed, KnownReceipts known) {
         for (int round = 0; !proposed.isEmpty(); round++) {
@@ -201,8 +208,8 @@ final class GroupRecorder {
     }
 
     /**
-     * Completes the receipts of events that a contract used to filter out. As in a claim, exactly one candidate wins
-     * each receipt.
+     * Updates the receipts of events that a contract's {@code when} condition skipped earlier and now lets through. The
+     * rows are locked, so only one of several concurrent replays updates each receipt.
      */
     private void replaceFiltered(Map<UUID, NewReceipt> proposed, KnownReceipts known) {
         if (proposed.isEmpty()) {
@@ -214,7 +221,7 @@ final class GroupRecorder {
         for (Filtered filtered : locked) {
             NewReceipt receipt = Objects.requireNonNull(proposed.get(filtered.id()));
             KnownReceipt old = Objects.requireNonNull(known.find(filtered.id()));
-            if (old.dataRemoved()) { // The event comes from a rejection, and its message needs the data.
+            if (old.dataRemoved()) { // The outbox message needs the data. The replayed rejection still has it.
                 receipts.restoreData(writer, receipt, now);
             }
             won.add(receipt);
@@ -258,7 +265,7 @@ final class GroupRecorder {
 
     /**
      * Loads tombstones and existing receipts. If the only consumer of an event accepts it, its receipt is loaded later,
-     * and only if the claim fails.
+     * and only if inserting a new one fails.
      */
     private void findForDeliveries(List<? extends Candidate> group, List<Candidate.Valid> events, KnownReceipts known) {
         findErased(group, Candidate::tombstoneIds, known);
@@ -297,16 +304,16 @@ final class GroupRecorder {
     }
 
     /**
-     * Proposes the missing receipts of a replay. They may share an event row of any age, because a replay
-     * {@linkplain ReceiptTable#pauseRetention pauses retention}.
+     * Builds the receipts that a replay has to insert. They may reuse another consumer's event row of any age, because
+     * a replay {@linkplain ReceiptTable#pauseRetention pauses retention}.
      */
     private Map<UUID, NewReceipt> proposeForReplay(List<Candidate.Valid> events, KnownReceipts known) {
         return proposeReceipts(events, known, Instant.MIN);
     }
 
     /**
-     * Proposes a receipt for each consumer that accepts an event and has no known receipt. If several events have the
-     * same source and id, the first one gets the receipt.
+     * Builds a receipt to insert for each consumer that accepts an event and has no known receipt. If several events
+     * have the same source and id, the first one gets the receipt.
      */
     private Map<UUID, NewReceipt> proposeReceipts(
             List<Candidate.Valid> events, KnownReceipts known, Instant shareAfter) {
@@ -326,7 +333,10 @@ final class GroupRecorder {
         return proposed;
     }
 
-    /** Proposes a full receipt for each event that a consumer has filtered before and no longer filters. */
+    /**
+     * Builds a replacement for each receipt whose event did not meet the contract's {@code when} condition when it was
+     * recorded, but meets it now.
+     */
     private static Map<UUID, NewReceipt> proposeReplacements(List<Candidate.Valid> events, KnownReceipts known) {
         Map<UUID, NewReceipt> proposed = new HashMap<>();
         for (Candidate.Valid event : events) {
@@ -349,8 +359,8 @@ final class GroupRecorder {
 
     /**
      * Returns the key of the event row to which the new receipts will refer. Consumers share one row of a producer's
-     * event: if another consumer has stored the event after {@code shareAfter}, this is the key of that row, and the
-     * claim inserts no second one.
+     * event: if another consumer has stored the event after {@code shareAfter}, this is the key of that row, and no
+     * second row is inserted.
      */
     private UUID chooseEventKey(Candidate.Valid event, KnownReceipts known, Instant shareAfter) {
         for (KnownReceipt other : known.withContentOf(event)) {

@@ -118,7 +118,7 @@ final class GroupWriter {
                 throw e;
             }
             return reject(event, UNSTORABLE, recorder);
-        } catch (DataAccessException | TransactionException e) { // This is not the event's fault.
+        } catch (DataAccessException | TransactionException e) { // The database failed, not the event.
             throw e;
         } catch (RuntimeException | StackOverflowError e) {
             if (!(candidate instanceof Candidate.Valid event)) {

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param eventKey the key of the event's row, which contains a hash of its content
  * @param extensions the event's extensions as JSON; null if it has none
- * @param hasRequest whether the event's row has the request for {@code forward-to}
+ * @param hasRequest whether the event's row has the original HTTP request, which {@code forward-to} passes on
  * @param dataRemoved whether retention or an erasure has removed the event's data
- * @param projectionRemoved whether retention or an erasure has removed the receipt's projection
+ * @param projectionRemoved whether retention or an erasure has removed the values that the consumer read
  * @param fingerprint see {@link DuplicateRule}; null if the receipt has none
  */
 record KnownReceipt(
@@ -36,7 +36,7 @@ record KnownReceipt(
         return fingerprint != null && fingerprint.equals(event.fingerprints().of(view.consumer()));
     }
 
-    /** See {@link StoredReceipt#lacksData}. */
+    /** Whether retention or an erasure has removed the event's data, or the values that the consumer read from it. */
     boolean lacksData() {
         return projectionRemoved || dataRemoved;
     }
@@ -45,7 +45,10 @@ record KnownReceipt(
         return view.filteredBy() != null;
     }
 
-    /** Whether this receipt records that the consumer filtered an event with exactly this content. */
+    /**
+     * Whether this receipt records that the contract's {@code when} condition skipped an event with exactly this
+     * content.
+     */
     boolean hasFiltered(Candidate.Valid event) {
         return isFiltered() && hasContentOf(event);
     }

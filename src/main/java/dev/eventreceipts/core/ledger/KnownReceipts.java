@@ -16,15 +16,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The existing receipts of one group's events, and which events are their duplicates according to the
- * {@link DuplicateRule}.
+ * Holds the existing receipts for a group of events that are recorded together, and knows which of these events are
+ * duplicates according to the {@link DuplicateRule}.
  *
  * <p>A small batch can refer to thousands of large receipts. A receipt therefore stays in memory only if an event of
  * the group matches it; otherwise only its id does.
  */
 final class KnownReceipts {
 
-    /** The group's events, by the {@linkplain Ids#lowest(UUID) lowest id} for their source and id. */
+    /**
+     * The events that are being recorded, grouped by source and id. {@link Ids#lowest(UUID)} derives the map's key from
+     * a receipt id too, so the events of a receipt can be looked up.
+     */
     private final Map<UUID, List<Candidate.Valid>> events;
 
     private final Set<UUID> ids = new HashSet<>();

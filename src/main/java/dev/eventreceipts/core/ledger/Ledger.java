@@ -102,8 +102,8 @@ public class Ledger implements AutoCloseable {
      * Records the events of stored inputs. Call it in {@link Database#inWriteTransaction}. Unlike a delivery, a replay
      * counts no duplicates and stores no rejections.
      *
-     * <p>Filtered events are evaluated again, so that they get a projection or are rejected. Missing outbox messages
-     * are added in the order of the events.
+     * <p>Events that a contract's {@code when} condition skipped earlier are evaluated again, and may now be accepted
+     * or rejected. Missing outbox messages are added in the order of the events.
      *
      * @return the outcome of each event, in their order. It is final once the caller's transaction is committed
      */
@@ -145,9 +145,13 @@ public class Ledger implements AutoCloseable {
         return receipts.findReceiptIdsOfEvents(database.shared(), events);
     }
 
-    /** Returns the {@link Ids#lowest(UUID) lowest} ids of those events that have a receipt, rejection or tombstone. */
+    /**
+     * Finds out which of these events have a receipt, a rejection or a tombstone. In the result,
+     * {@link Ids#lowest(UUID)} identifies each such event.
+     */
     public Set<UUID> findKnown(Collection<UUID> events) {
-        // Rejections come first and tombstones last, so that a concurrent replay or erasure cannot hide an event.
+        // A replay adds a receipt for a rejection, and an erasure adds a tombstone. The tables are read in that order,
+        // so that an event is found even if one of these runs concurrently.
         return Stream.of(
                         rejections.findIdsOfEvents(events),
                         findReceiptIds(events),

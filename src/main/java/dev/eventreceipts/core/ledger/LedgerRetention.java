@@ -41,12 +41,15 @@ public class LedgerRetention {
         this.messages = messages;
     }
 
-    /** Events that were recorded up to this time have lost their data, unless an outbox message still needs it. */
+    /**
+     * Returns the time up to which retention has removed the data of recorded events, except for data that an outbox
+     * message still needs.
+     */
     public Instant dataRemovedUntil() {
         return findProgress().time();
     }
 
-    /** Returns the position of the last receipt whose event has lost its data. */
+    /** Returns how far retention has got: the time and id of the last receipt whose event's data it has removed. */
     public Position findProgress() {
         return jdbc.sql("select recorded_at, receipt from event_receipts_retention")
                 .query(LedgerRetention::readProgress)
@@ -54,8 +57,8 @@ public class LedgerRetention {
     }
 
     /**
-     * Locks the position of the last receipt whose event has lost its data. Empty if another instance or a replay has
-     * locked it.
+     * Like {@link #findProgress}, but also locks the row that stores the progress. Returns empty if another instance or
+     * a replay holds a lock on that row.
      */
     public Optional<Position> lockProgress() {
         return jdbc.sql("select recorded_at, receipt from event_receipts_retention for update skip locked")
@@ -108,7 +111,10 @@ public class LedgerRetention {
                 writer, some.stream().map(OldReceipt::id).toList());
     }
 
-    /** Like {@link #expireData}, but removes the fingerprints too. Tombstones recognize duplicates instead. */
+    /**
+     * Like {@link #expireData}, but also removes the receipts' fingerprints, the hashes by which {@link DuplicateRule}
+     * recognizes a changed retry. After an erasure, tombstones recognize duplicates instead.
+     */
     public List<UUID> eraseData(List<OldReceipt> some) {
         List<UUID> all = expireData(some);
         jdbc.sql("update event_receipts_receipt set fingerprint = null where id = any(?)")
@@ -118,8 +124,8 @@ public class LedgerRetention {
     }
 
     /**
-     * Removes the data, subject, extensions and request of these receipts' events, and all consumers' projections of
-     * them.
+     * Removes the data, subject, extensions and request of these receipts' events, and the values that any consumer has
+     * read from them.
      *
      * @return the ids of all receipts of these events. They keep their hashes, and so still recognize duplicates
      */

@@ -8,8 +8,9 @@ import org.springframework.stereotype.Component;
 class LedgerTrafficSql implements KindUsage {
 
     /**
-     * Looks for the first receipt of the kind. {@code order by} and {@code limit} force the database to use the index,
-     * however many receipts it expects the kind to have.
+     * Returns an SQL condition that is true if any receipt refers to the row of the traffic table whose id is in this
+     * column. {@code order by} and {@code limit} force the database to use the index, however many matching receipts it
+     * expects.
      */
     @Override
     public String hasReceiptsSql(String kindIdColumn) {

@@ -24,7 +24,8 @@ public interface MessageTable {
                 when m.failed_at is null then 'pending' else 'retrying' end""";
 
     /**
-     * A message about a receipt, for the target that the consumer's contract names.
+     * An outbox message that is about to be inserted. It sends a receipt's event to the target that the consumer's
+     * contract names.
      *
      * @param arrivedAt when the event was first delivered
      */

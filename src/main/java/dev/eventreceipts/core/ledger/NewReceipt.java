@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A receipt that is about to be claimed, with the event row and the outbox message that the claim inserts if it wins.
+ * A receipt that is about to be inserted, together with its event row and its outbox message. Nothing is inserted if a
+ * receipt with this id exists already.
  *
- * @param candidate the first delivery, if the claim wins
+ * @param candidate the delivered event, which counts as the first delivery if the receipt is inserted
  * @param eventKey the key of the event's row, which may exist already
  * @param producer who delivered the event first; null where no producers are configured
  * @param trace the trace context that each attempt to send the event continues; null if the event has none
@@ -79,7 +80,7 @@ record NewReceipt(
     }
 
     /**
-     * The receipt as the database has it after the claim has won.
+     * The receipt as the database has it after a successful insert.
      *
      * @param hasMessage whether an outbox message was inserted with it
      */

@@ -22,7 +22,10 @@ public class ReceiptQueries {
     /** How many receipts one statement scans if no index supports the search's filter. */
     private static final int SLICE = 10_000;
 
-    /** A subject with this many events is too common to narrow a search. */
+    /**
+     * If a subject has this many events, {@link #findLowestIdsOfSubject} gives up, because their ids would hardly
+     * narrow a search.
+     */
     private static final int MAX_EVENTS_OF_SUBJECT = 1_000;
 
     private final JdbcClient jdbc;
@@ -41,7 +44,8 @@ public class ReceiptQueries {
     }
 
     /**
-     * The positions of the newest receipts of one {@code ReceiptKind} before a position, newest first.
+     * Returns the time and id of the newest receipts before a position, newest first. It reads only the receipts of one
+     * {@code ReceiptKind}: a combination of month, source, type, consumer and so on that the traffic statistics count.
      *
      * @param kind the id of a row of the traffic table
      * @param from the earliest time; null for any
@@ -56,7 +60,7 @@ public class ReceiptQueries {
                 .list();
     }
 
-    /** The positions of the oldest receipts of one {@code ReceiptKind} after a position, oldest first. */
+    /** Like {@link #findNewestOfKind}, but returns the oldest receipts after a position, oldest first. */
     public List<Position> findOldestOfKind(long kind, Position after, int limit) {
         String range = "recorded_at >= :time and (recorded_at > :time or id > :id) order by kind, recorded_at, id";
         return selectOfKind(kind, range, after, limit)
@@ -65,8 +69,9 @@ public class ReceiptQueries {
     }
 
     /**
-     * Builds the query for the receipts of one kind. The kind is passed in an array so that PostgreSQL must sort by it
-     * too, and therefore uses the index on the kind instead of the index on the time.
+     * Builds the query for the receipts that refer to one row of the traffic table. That row's id, {@code kind}, is
+     * passed in an array so that PostgreSQL must sort by it too, and therefore uses the index on that column instead of
+     * the index on the time.
      */
     private JdbcClient.StatementSpec selectOfKind(long kind, String range, Position start, int limit) {
         String select = """
@@ -84,7 +89,8 @@ public class ReceiptQueries {
     }
 
     /**
-     * The {@linkplain Ids#lowest(String, String) lowest ids} of all events with this subject.
+     * Finds the events with this subject, and returns for each the {@linkplain Ids#lowest(String, String) start of the
+     * id range} that contains its receipts.
      *
      * @return empty if there are too many, or if the source and id of one are too long to load
      */

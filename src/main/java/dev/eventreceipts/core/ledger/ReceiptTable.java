@@ -34,7 +34,10 @@ import org.springframework.stereotype.Component;
 @Component
 class ReceiptTable {
 
-    /** What {@link #readView} reads of a receipt {@code r} and its event {@code e}, except {@code message_outcome}. */
+    /**
+     * The columns that {@link #readView} reads from a receipt {@code r} and its event {@code e}, except
+     * {@code message_outcome}.
+     */
     static final String VIEW_COLUMNS = """
             r.id, r.consumer, r.schema_version, r.result_version, r.projection, r.adaptations, r.filtered_by, r.recorded_at,
             r.duplicates, r.last_duplicate_at, r.input_differed, e.source, e.event_id, e.type, e.subject, e.producer, coalesce(e.arrived_at, e.received_at) as arrived_at, e.schema_version as named_version""";
@@ -42,7 +45,9 @@ class ReceiptTable {
     private static final String RECEIPTS = "event_receipts_receipt";
     private static final String EVENTS = "event_receipts_event";
 
-    /** Limits memory use, because a receipt can be as large as an event. */
+    /**
+     * The most receipts that one query loads. This limits memory use, because a receipt can be as large as an event.
+     */
     private static final int RECEIPTS_PER_QUERY = 32;
 
     private final Dialect dialect;
@@ -61,7 +66,8 @@ class ReceiptTable {
     }
 
     /**
-     * The claim: inserts each receipt whose id does not exist yet, together with its event and its outbox message.
+     * Inserts each receipt whose id does not exist yet, together with its event and its outbox message. Of several
+     * concurrent deliveries of one event, the primary key lets only one insert, or <em>claim</em>, the receipt.
      *
      * @param kind returns the id of a receipt's row in the traffic table
      * @param tombstoneIds nothing is inserted if any of these tombstones exists
@@ -143,10 +149,13 @@ class ReceiptTable {
                 .column("fingerprint", Long.class, NewReceipt::fingerprint);
     }
 
-    /** A receipt of a filtered event that the caller's transaction has locked. */
+    /** A receipt whose event the contract's {@code when} condition has skipped, locked by the caller's transaction. */
     record Filtered(UUID id, long kind) {}
 
-    /** Locks those of the receipts that are still filtered. If replays run concurrently, only one gets each receipt. */
+    /**
+     * Locks those of the receipts that are still marked as skipped by the contract's {@code when} condition. If replays
+     * run concurrently, only one gets each receipt.
+     */
     List<Filtered> lockFiltered(SqlWriter writer, Collection<UUID> ids) {
         String select = """
                 select id, kind from event_receipts_receipt where id = any(?) and filtered_by is not null
@@ -154,7 +163,7 @@ class ReceiptTable {
         return writer.jdbc().query(select, DataClassRowMapper.newInstance(Filtered.class), SqlValues.ids(ids));
     }
 
-    /** Gives locked receipts their new verdicts. */
+    /** Overwrites the receipts that {@link #lockFiltered} has locked with the result of the current contract. */
     void replaceFiltered(SqlWriter writer, Collection<NewReceipt> receipts, ToLongFunction<NewReceipt> kind) {
         writer.update(
                 withVerdicts(receipts, kind),

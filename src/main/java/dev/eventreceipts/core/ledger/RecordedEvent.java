@@ -38,7 +38,8 @@ import tools.jackson.databind.node.MissingNode;
 public class RecordedEvent implements Sized {
 
     /**
-     * Converts parsed JSON. Do not parse with it: a producer could send member names that collide in its symbol table.
+     * Converts JSON trees to maps. Do not parse text with this mapper: a producer could send member names whose hashes
+     * collide in Jackson's shared symbol table.
      */
     private static final JsonMapper JSON = JsonMapper.shared();
 

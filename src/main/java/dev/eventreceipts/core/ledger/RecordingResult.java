@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * @param event its attributes; of an invalid event, those that could be read
  * @param receipts one for each consumer that has recorded the event, now or before
  * @param rejections one for each consumer that rejects it, in order of priority for the response: a contract's
- *     rejection comes before an identity conflict
+ *     rejection comes before an identity conflict (a known id with different content)
  * @param erased whether the event was erased before, so that nothing of this delivery is stored
  */
 public record RecordingResult(

@@ -17,8 +17,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the outcome of each candidate of a group after the receipts are claimed: first delivery, duplicate, identity
- * conflict or rejection. It needs no database. {@link KnownReceipts} has compared the contents.
+ * Decides the outcome of each candidate of a group after the new receipts have been inserted: first delivery,
+ * duplicate, identity conflict (a known id with different content) or rejection. It needs no database.
+ * {@link KnownReceipts} has compared the contents.
  *
  * <p>Candidates are decided in order. If a group has several deliveries of one event, the first is recorded, and the
  * others are its duplicates or conflict with it.
@@ -55,7 +56,7 @@ final class ResultResolver {
         this.deliveredAt = deliveredAt;
     }
 
-    /** @param winners the candidate whose claim has won, by receipt id */
+    /** @param winners the candidate that has inserted each new receipt, by receipt id */
     static ResultResolver forDeliveries(KnownReceipts known, Map<UUID, Candidate.Valid> winners, Instant now) {
         return new ResultResolver(known, winners, now);
     }
@@ -109,8 +110,8 @@ final class ResultResolver {
     }
 
     /**
-     * Whether a replay finds that the contract now rejects an event that it filtered before. Such an event gets a
-     * rejection, although it has a receipt.
+     * Whether a replay finds that the contract now rejects an event that its {@code when} condition skipped before.
+     * Such an event gets a rejection, although it has a receipt.
      */
     private boolean isNowRejected(Candidate.Valid event, KnownReceipt receipt, Verdict verdict) {
         boolean isReplay = deliveredAt == null;
@@ -139,7 +140,7 @@ final class ResultResolver {
         return new Violation(Reason.TYPE_NOT_IN_CONTRACT, detail);
     }
 
-    @SuppressWarnings("ReferenceEquality") // Two deliveries can be equal, but only one of them has won.
+    @SuppressWarnings("ReferenceEquality") // Of two equal deliveries, only one has inserted the receipt.
     private boolean hasWon(Candidate.Valid event, KnownReceipt receipt) {
         return winners.get(receipt.id()) == event;
     }

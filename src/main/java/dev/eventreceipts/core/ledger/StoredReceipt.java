@@ -110,7 +110,7 @@ public class StoredReceipt implements Sized {
         return projection;
     }
 
-    /** Whether retention or an erasure has removed the event's data or the projection. */
+    /** Whether retention or an erasure has removed the event's data, or the values that the consumer read from it. */
     public boolean lacksData() {
         return projectionRemoved || event.dataRemoved();
     }

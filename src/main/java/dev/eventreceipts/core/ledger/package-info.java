@@ -43,10 +43,10 @@
  *
  * <h2>Later changes</h2>
  *
- * <p>A replay records stored inputs through {@link dev.eventreceipts.core.ledger.Ledger#replay}. It also gives the
- * receipt of a filtered event its projection, once the contract no longer filters the event.
- * {@link dev.eventreceipts.core.ledger.LedgerRetention} removes what has expired, or what an erasure has found with
- * {@link dev.eventreceipts.core.ledger.LedgerErasure}.
+ * <p>A replay records stored inputs through {@link dev.eventreceipts.core.ledger.Ledger#replay}. If a contract's
+ * {@code when} condition skipped an event and now lets it through, the replay adds the values that the consumer reads
+ * to the existing receipt. {@link dev.eventreceipts.core.ledger.LedgerRetention} removes what has expired, or what an
+ * erasure has found with {@link dev.eventreceipts.core.ledger.LedgerErasure}.
  */
 @NullMarked
 package dev.eventreceipts.core.ledger;

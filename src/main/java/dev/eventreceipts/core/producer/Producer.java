@@ -18,7 +18,7 @@ public sealed interface Producer permits CloudEventsProducer, Provider {
     @Nullable
     Duration expectEvery();
 
-    /** Whether it can authenticate an HTTP request. Otherwise it only sends through Kafka. */
+    /** Whether this producer has credentials for HTTP requests. Without them, it only sends through Kafka. */
     boolean hasCredentials();
 
     /** Whether this producer may send events with the given {@code source}. */
@@ -26,7 +26,7 @@ public sealed interface Producer permits CloudEventsProducer, Provider {
         return EventRules.contains(sources(), source);
     }
 
-    /** The settings that apply to the HTTP requests of both kinds of producers. */
+    /** The settings that apply to the HTTP requests of providers and of producers of CloudEvents alike. */
     record HttpAccess(
             List<String> tokenHashes,
             @Nullable String tokenHeader,

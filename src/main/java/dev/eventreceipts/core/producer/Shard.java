@@ -8,7 +8,7 @@ import org.springframework.util.Assert;
 
 /**
  * The partitions of a Kafka topic that one database reads. Of eight partitions, shard 1/4 has 0 and 4, shard 2/4 has 1
- * and 5, and so on. This rule must never change, because keys would move to other databases.
+ * and 5, and so on. This rule must never change, because the records of a Kafka key would then go to another database.
  *
  * @param number from 1 to the count
  */

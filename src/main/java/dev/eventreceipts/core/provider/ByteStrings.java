@@ -34,7 +34,7 @@ final class ByteStrings {
         return byteString.getBytes(ISO_8859_1);
     }
 
-    /** The UTF-8 bytes of a string. */
+    /** Encodes text in UTF-8, and returns the result as a string with one character for each byte. */
     static String encode(String text) {
         if (text.isEmpty()) {
             return text;
@@ -42,7 +42,7 @@ final class ByteStrings {
         return LONE_SURROGATE.matcher(text).find() ? INVALID_BYTES : of(text.getBytes(UTF_8));
     }
 
-    /** The text that has these UTF-8 bytes. */
+    /** Decodes a string that has one character for each UTF-8 byte. This is the reverse of {@link #encode}. */
     static String decode(String byteString) {
         return Objects.requireNonNullElse(StrictJson.decodeUtf8(toBytes(byteString)), INVALID_TEXT);
     }

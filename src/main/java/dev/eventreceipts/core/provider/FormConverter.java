@@ -56,7 +56,10 @@ final class FormConverter {
         return inner != null && inner.isContainer() ? only : null;
     }
 
-    /** The embedded JSON, or else an object with a member for each field. */
+    /**
+     * Converts a form to JSON. If its only field contains a JSON object or array, that is the result. Otherwise the
+     * result is an object with a member for each field.
+     */
     static byte[] toJson(byte[] form) {
         return Objects.requireNonNullElseGet(findEmbeddedJson(form), () -> toJson(fields(ByteStrings.of(form))));
     }

@@ -48,7 +48,10 @@ public final class IncomingWebhook {
     private final @Nullable String url;
     private final byte[] body;
 
-    /** See {@link WebhookContext#outerValues}. */
+    /**
+     * The values for attributes that are in neither the event's data nor a header, by the name of their placeholder.
+     * See {@link WebhookContext#outerValues}.
+     */
     private final Map<String, String> outerValues;
 
     /**
@@ -83,7 +86,7 @@ public final class IncomingWebhook {
         this.outerValues = outerValues;
     }
 
-    /** The reverse of {@link #toDelivery}. */
+    /** Rebuilds a webhook from a delivery, so that templates can read it. The reverse of {@link #toDelivery}. */
     static IncomingWebhook fromDelivery(Delivery delivery) {
         var request = new IncomingWebhook(
                 name -> CollectionUtils.firstElement(delivery.headers(name)),
@@ -95,7 +98,10 @@ public final class IncomingWebhook {
         return request;
     }
 
-    /** A delivery with the body as JSON, the outer values, and those of the named headers that the request has. */
+    /**
+     * Creates a delivery with the body as JSON, the {@link #outerValues}, and those of the named headers that the
+     * request has.
+     */
     Delivery toDelivery(String producer, Stream<String> headerNames) {
         JsonNode parsed = json();
         Stream<Header> contentType = Stream.of(new Header("Content-Type", "application/json"));
@@ -183,7 +189,8 @@ public final class IncomingWebhook {
     }
 
     /**
-     * The same request with only the signed part of its form, as JSON: {@code {fields}} signs a repeated value once.
+     * Returns a copy whose body is the form as JSON, without repetitions of the same value in a field. A signature over
+     * {@code {fields}} covers such a value only once, so the repetitions are not authenticated.
      */
     IncomingWebhook withSignedFields() {
         MultiValueMap<String, String> fields = FormConverter.fields(ByteStrings.of(body));
@@ -241,7 +248,8 @@ public final class IncomingWebhook {
 
     /**
      * Like {@link #time}, but also reads seconds with a fraction, and the formats that {@link ProviderTimeParser}
-     * converts. A signed time must not have these forms, because a dot or a space could be mistaken for a separator.
+     * converts. These forms are allowed for an event's time, but not for a signature's timestamp, because a dot or a
+     * space could be mistaken for a separator in the signed text.
      */
     @Nullable
     String eventTime(@Nullable Template template) {
@@ -269,7 +277,10 @@ public final class IncomingWebhook {
                 .orElse(null);
     }
 
-    /** Returns a {@linkplain ByteStrings byte string}, which is empty if the request has no such value. */
+    /**
+     * Reads the value that a template refers to, such as a header or a member of the body. Returns a
+     * {@linkplain ByteStrings byte string}, which is empty if the request has no such value.
+     */
     String value(Reference reference) {
         return switch (reference.kind()) {
             case HEADER -> headerOrPart(reference);
@@ -314,8 +325,8 @@ public final class IncomingWebhook {
     }
 
     /**
-     * The configured URL with the request's query. If both queries have the same fields, the configured spelling is
-     * used, because HubSpot signs some characters decoded.
+     * The URL that the provider has signed: the configured URL with the request's query. If both queries have the same
+     * fields, the configured spelling is used, because HubSpot signs some characters decoded.
      */
     private String signedUrl() {
         String configured = Objects.toString(url, "");

@@ -50,9 +50,10 @@ final class LenientListReader {
     private LenientListReader() {}
 
     /**
-     * The body as JSON, with the bytes of each odd item in a {@link BinaryNode}.
+     * Parses the body. Each item of the list that is not strict JSON becomes a {@link BinaryNode} with its raw bytes.
      *
-     * @param nested JSON Pointers to lists within an item. If only their items are odd, the rest of the item is read
+     * @param nested JSON Pointers to lists within an item. If only their items are malformed, the rest of the item is
+     *     read
      * @return null if there is no such list, or if the text around it is not strict JSON
      */
     static @Nullable JsonNode parse(byte[] body, JsonPointer list, List<String> nested) {
@@ -95,7 +96,10 @@ final class LenientListReader {
         return BinaryNode.valueOf(item);
     }
 
-    /** Puts the bytes of an event's odd items back into its JSON, where Jackson has written them in Base64. */
+    /**
+     * Puts the original bytes of malformed list items back into an event's serialized JSON. {@link #parse} has stored
+     * those items as binary nodes, which Jackson writes in Base64.
+     */
     static byte[] restore(JsonNode event, byte[] json) {
         Map<String, String> items = new HashMap<>();
         findIn(event).forEach(item -> items.put(item.toString(), new String(item.binaryValue(), ISO_8859_1)));

@@ -16,7 +16,10 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class NestedListSplitter {
 
-    /** The JSON around a list is copied for each item. Above this many copied characters, events are not split. */
+    /**
+     * The most characters that splitting one request may copy, because the JSON around a list is copied for each item.
+     * Once the limit is exceeded, the remaining events are not split.
+     */
     private static final long MAX_COPIED = 4 << 20;
 
     private long copied;

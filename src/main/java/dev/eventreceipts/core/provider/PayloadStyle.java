@@ -26,7 +26,7 @@ public record PayloadStyle(
         Assert.isTrue(object.isEmpty() || object.startsWith("/"), "object must be a JSON Pointer, such as /data");
     }
 
-    /** This style, with camel case unless it has names of its own. */
+    /** Returns this style, with camel case as the naming of fields if it specifies none. */
     public PayloadStyle orCamelCase() {
         return names == null ? new PayloadStyle(object, Names.CAMEL_CASE, times) : this;
     }

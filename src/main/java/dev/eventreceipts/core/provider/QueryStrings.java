@@ -22,7 +22,10 @@ final class QueryStrings {
 
     private static final Pattern METHOD_OVERRIDE = Pattern.compile("\\W*[_.]method\\b", Pattern.CASE_INSENSITIVE);
 
-    /** Matches leading punctuation, everything from a NUL or a bracket on, and any other punctuation. */
+    /**
+     * Matches what is ignored when parameter names are compared: leading punctuation, everything from a NUL or a
+     * bracket on, and any other punctuation.
+     */
     private static final Pattern IGNORED_IN_NAME = Pattern.compile("(?s)^\\W+|[\\x00\\[].*|[\\W_]");
 
     private QueryStrings() {}
@@ -44,8 +47,9 @@ final class QueryStrings {
     }
 
     /**
-     * The parameters that no server can take for one of the URL's own parameters, or for an override of the HTTP
-     * method. Some servers also split a query at semicolons.
+     * Removes each parameter that a server could mistake for one that the URL already has, or for an override of the
+     * HTTP method, such as {@code _method}. Names after a semicolon are checked too, because some servers split a query
+     * there.
      */
     static String withoutOverrides(@Nullable String query, String url) {
         List<String> own = FormConverter.fields(of(url)).keySet().stream()

@@ -88,7 +88,10 @@ record Reference(
         return kind == Kind.HEADER;
     }
 
-    /** Whether the value is in neither the event nor a header, so that each delivery needs a copy of it. */
+    /**
+     * Whether the value is in neither the event's data nor a header, such as {@code ../live}. Each delivery that is
+     * split from the request needs its own copy of such a value.
+     */
     boolean isOuterValue() {
         return kind == Kind.OUTER_POINTER || kind == Kind.SIGNED_QUERY;
     }

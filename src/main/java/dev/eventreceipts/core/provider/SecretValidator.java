@@ -22,7 +22,8 @@ public final class SecretValidator {
             Pattern.DOTALL);
 
     /**
-     * Matches a secret such as 12e34 after YAML has read it as a number and a placeholder has made it a string again.
+     * Matches a secret such as 12e34 after YAML has read it as a number and a property placeholder has made it a string
+     * again, such as {@code 1.2E35}.
      */
     private static final Pattern NUMBER = Pattern.compile("-?(Infinity|\\d\\.\\d+E-?\\d+)");
 

@@ -67,7 +67,7 @@ public record SignatureScheme(
             "SHA384withRSA", "RSA",
             "SHA512withRSA", "RSA");
 
-    /** Precedes the 32 bytes of an Ed25519 key in an X.509 public key (RFC 8410 section 4). */
+    /** The bytes, in hex, that precede the 32 bytes of an Ed25519 key in an X.509 public key (RFC 8410 section 4). */
     private static final String X509_PREFIX = "302a300506032b6570032100";
 
     private static final Pattern PEM_MARKERS_AND_SPACE = Pattern.compile("-----[A-Z ]+-----|\\s");
@@ -187,7 +187,7 @@ public record SignatureScheme(
         }
     }
 
-    /** What a request contains if this scheme {@link #sendsSecret}. */
+    /** Formats the secret as it appears in a request, for a provider that sends the secret instead of a signature. */
     String formatSecret(Key secret) {
         byte[] bytes = secret.getEncoded();
         return usesBasicAuthentication() ? value.format(bytes) : value.wrap(new String(bytes, UTF_8));

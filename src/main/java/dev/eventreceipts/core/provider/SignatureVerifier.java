@@ -224,7 +224,10 @@ public final class SignatureVerifier {
                 : Instant.parse(Objects.requireNonNullElse(request.time(scheme.timestamp()), text + "Z"));
     }
 
-    /** The scheme with which an authentic request is signed. The signature's age does not matter. */
+    /**
+     * Finds out whether an authentic request is signed with the definition's {@code signature} or with its
+     * {@code other-signature}. The signature's age does not matter.
+     */
     SchemeChoice findScheme(IncomingWebhook request, List<String> secrets) {
         if (schemes.size() < 2) {
             return SchemeChoice.PRIMARY;

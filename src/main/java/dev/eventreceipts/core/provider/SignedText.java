@@ -29,7 +29,8 @@ final class SignedText {
     private SignedText() {}
 
     /**
-     * Finds a value that may contain a part of its neighbour, or whose content the signature does not cover.
+     * Finds a value in the signed text that an attacker could have changed without breaking the signature. Either text
+     * may have moved into it from the adjacent value, or it is a JSON object or array, which is not signed.
      *
      * @return its placeholder; null if there is none
      */
@@ -50,7 +51,7 @@ final class SignedText {
                 isAmbiguous = false;
             } else if (isTimestamp(scheme, value)) {
                 isAmbiguous = touchesBody && continuesTime(request);
-            } else { // Only the separator towards the free text matters.
+            } else { // The value must not contain the separator on the side that faces the free-text placeholder.
                 String text = ByteStrings.decode(Objects.toString(value.fill(request::value), ""));
                 isAmbiguous = contains(text, content.textBefore(i < free ? i + 1 : i));
             }

@@ -64,7 +64,10 @@ public final class SigningKeyFactory {
                 .toList();
     }
 
-    /** The key that signs what this secret verifies; empty if the secret is a public key, or fits no scheme. */
+    /**
+     * Returns the key for making signatures that this secret verifies; empty if the secret is a public key, or fits no
+     * scheme.
+     */
     public Optional<SigningKey> findSigningKey(String secret) {
         return findSigningKeys(List.of(secret), SchemeChoice.PRIMARY).findFirst();
     }
@@ -95,7 +98,8 @@ public final class SigningKeyFactory {
     }
 
     /**
-     * Whether the receiver cannot sign, because it has only public keys. Without secrets, the primary scheme decides.
+     * Whether the receiver cannot sign, because it has only public keys. If there are no secrets, returns whether the
+     * definition's {@code signature} uses a public key.
      */
     boolean hasOnlyPublicKeys(List<String> secrets) {
         return secrets.isEmpty()

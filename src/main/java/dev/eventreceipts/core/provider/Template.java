@@ -76,7 +76,7 @@ public final class Template {
         return sections.stream().filter(each -> !each.isOptional).flatMap(each -> each.placeholders.stream());
     }
 
-    /** The alternatives of all placeholders. */
+    /** Every reference in the placeholders. For example, {@code {X-Id|/id}} has two. */
     List<Reference> references() {
         return references;
     }
@@ -89,7 +89,7 @@ public final class Template {
         return references.stream().anyMatch(each -> each.kind() == kind);
     }
 
-    /** Whether it has a placeholder such as {@code {url}}, without alternatives. */
+    /** Whether a placeholder consists of only one reference of this {@link Kind}, such as {@code {url}}. */
     boolean hasPlaceholder(Kind kind) {
         return placeholders.stream().anyMatch(each -> each.is(kind));
     }
@@ -191,7 +191,7 @@ public final class Template {
             List<Reference> alternatives,
             @Nullable Condition condition) {
 
-        /** Whether this placeholder is just one reference of this kind. */
+        /** Whether this placeholder is one reference of this {@link Kind}, without alternatives or a condition. */
         boolean is(Kind kind) {
             return condition == null
                     && alternatives.size() == 1
@@ -228,7 +228,7 @@ public final class Template {
         }
     }
 
-    /** {@code =operand} or {@code !=operand}. */
+    /** The test in a placeholder such as <code>{/type=ping}</code>: {@code =operand} or {@code !=operand}. */
     record Condition(boolean mustEqual, String operand) {
 
         boolean holdsFor(String value) {

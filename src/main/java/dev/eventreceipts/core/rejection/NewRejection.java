@@ -27,7 +27,8 @@ public record NewRejection(
         Instant firstSeenAt) {
 
     /**
-     * The id of the rejection of a valid event that a consumer rejects, or to whose type no consumer subscribes.
+     * Computes the rejection id for a valid event: one that a consumer rejects, or to whose type no consumer
+     * subscribes.
      *
      * @param provider null unless the producer is a provider. A provider's retries share one rejection
      */

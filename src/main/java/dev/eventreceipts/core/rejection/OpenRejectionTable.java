@@ -106,7 +106,8 @@ public class OpenRejectionTable {
     }
 
     /**
-     * Records that a replay of these locked rejections was rejected.
+     * Counts a failed replay for each of these rejections, and stores its time and reason. The caller must have locked
+     * the rows.
      *
      * @param reasons for each rejection, why its replay was rejected
      */

@@ -182,12 +182,15 @@ public class Rejection implements Sized {
         return resolution;
     }
 
-    /** Whether it is open only because its type was {@linkplain UnhandledTypePolicy unhandled} when it arrived. */
+    /**
+     * Whether this rejection is open only because no consumer subscribed to the provider's event type when the event
+     * arrived. See {@link UnhandledTypePolicy}.
+     */
     public boolean isUnhandled() {
         return unhandled && resolution == Resolution.OPEN;
     }
 
-    /** The receipts that resolved it. */
+    /** The ids of the receipts that were recorded for the input later, and so resolved this rejection. */
     public List<UUID> receipts() {
         return receipts == null ? List.of() : List.of(receipts);
     }

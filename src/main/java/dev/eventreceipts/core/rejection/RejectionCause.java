@@ -4,7 +4,7 @@ import dev.eventreceipts.core.cloudevent.Reason;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 
-/** What the rejections of one incident have in common. An empty string counts as null. */
+/** The values by which rejections are grouped into incidents. An empty string counts as null. */
 public record RejectionCause(
         String reason,
         @Nullable String consumer,
@@ -27,7 +27,10 @@ public record RejectionCause(
         return reason.equals(Reason.SCHEMA_VERSION_NOT_ACCEPTED.code());
     }
 
-    /** The value of the column {@code cause}. */
+    /**
+     * A hash of all components. The indexed column {@code cause} stores it, so that queries can find the rejections
+     * with this cause.
+     */
     public long hash() {
         return Rejection.hash(reason, consumer, producer, schemaVersion, type);
     }

@@ -27,7 +27,10 @@ import org.springframework.stereotype.Component;
 @Component
 public class RejectionQueries {
 
-    /** The most causes that a query returns. Senders choose types and versions, so they can create any number. */
+    /**
+     * The most {@link RejectionCause}s that a query returns. Senders choose types and versions, so they can create any
+     * number.
+     */
     public static final int MAX_CAUSES = 10_000;
 
     /** How many rejections one statement scans if no index supports the filter. Reading them from disk took 0.35 s. */
@@ -134,16 +137,17 @@ public class RejectionQueries {
     }
 
     /**
-     * Counts the open rejections of up to {@link #MAX_CAUSES} causes, without unhandled events. Rejections by consumers
-     * come first, then invalid events, then types without a subscriber. Within each part, the highest count is first.
+     * Counts the open rejections per {@link RejectionCause}, for up to {@link #MAX_CAUSES} causes. The events that
+     * {@link #countUnhandledByCause} counts are left out. Rejections by consumers come first, then invalid events, then
+     * types without a subscriber. Within each part, the highest count is first.
      */
     public Map<RejectionCause, Long> countOpenByCause() {
         return countByCause(false);
     }
 
     /**
-     * Counts the {@linkplain Rejection#isUnhandled unhandled} events of up to {@link #MAX_CAUSES} causes, the largest
-     * first.
+     * Counts the providers' events that are stored {@linkplain Rejection#isUnhandled only because no consumer
+     * subscribed to their type}. Returns up to {@link #MAX_CAUSES} causes, the highest count first.
      */
     public Map<RejectionCause, Long> countUnhandledByCause() {
         return countByCause(true);
@@ -169,7 +173,7 @@ public class RejectionQueries {
     /** How many rejections have one cause, and when they were seen. */
     public record CauseCount(long count, Instant firstSeenAt, Instant lastSeenAt) {}
 
-    /** Empty if no rejection has this cause and one of these resolutions. */
+    /** Counts the rejections that have this cause and one of these resolutions; empty if there are none. */
     public Optional<CauseCount> countCause(RejectionCause cause, List<Resolution> resolutions) {
         String select = """
                 select c.*
@@ -210,7 +214,10 @@ public class RejectionQueries {
             Instant firstSeenAt,
             Instant lastSeenAt) {}
 
-    /** The 5,000 largest groups of rejections that have a type and a source. Reads one row for each. */
+    /**
+     * Counts rejections by {@link RejectionCause} and source. Returns the 5,000 largest groups, except for those
+     * without a type or a source. Only one table row is read for each group.
+     */
     public List<SourceCount> countBySource() {
         return jdbc.sql("""
                         select r.consumer, r.producer, left(r.type, 1000), left(r.source, 1000), r.schema_version, r.reason,

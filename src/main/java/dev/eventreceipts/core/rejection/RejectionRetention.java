@@ -64,7 +64,8 @@ public class RejectionRetention {
     }
 
     /**
-     * Deletes the oldest {@linkplain UnhandledTypePolicy unhandled} events from before a time, and returns how many.
+     * Deletes the oldest events from before a time that are stored {@linkplain UnhandledTypePolicy only because no
+     * consumer subscribed to their type}, and returns how many.
      */
     public int removeUnhandled(Instant before, int limit) {
         String lock = """

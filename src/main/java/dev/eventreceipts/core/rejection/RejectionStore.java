@@ -33,8 +33,9 @@ public class RejectionStore {
     private static final String TABLE = "event_receipts_rejection";
 
     /**
-     * Counts one more delivery of a rejected input, and reopens the rejection. An open rejection never becomes
-     * unhandled here, because it is waiting for a person's decision.
+     * Counts one more delivery of a rejected input, and reopens the rejection. The flag {@code unhandled} (see
+     * {@link UnhandledTypePolicy}) lets a rejection expire without an incident. It is never newly set on an open
+     * rejection, because that is waiting for a person's decision.
      */
     private static final String COUNT_DELIVERY = """
             update event_receipts_rejection set seen = seen + 1, last_seen_at = ?, offered_to = ?,

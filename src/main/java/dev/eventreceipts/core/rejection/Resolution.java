@@ -8,11 +8,11 @@ import java.util.stream.Stream;
 
 /** Whether a rejection is open, or how it was closed. */
 public enum Resolution {
-    /** It waits for a replay or a decision. */
+    /** The rejection waits for a replay or for a person's decision. */
     OPEN,
-    /** Its events have been recorded since. */
+    /** The rejected events have been recorded since, for example by a replay. */
     RESOLVED,
-    /** A person has decided that it is not needed. */
+    /** A person has decided that the rejected input is not needed. */
     DISMISSED;
 
     @EnumeratedValue

@@ -18,7 +18,8 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
 /**
- * Recognises a provider's event types to which no consumer subscribes. Such events open no incident, and expire by age.
+ * Recognises a provider's event types to which no consumer subscribes. Events of such a type are called
+ * <em>unhandled</em>. They are stored as rejections, but open no incident, and expire by age.
  *
  * <p>An event is classified when it is stored, and later contracts do not change that. A new subscriber therefore opens
  * no incident about old events, and retention does not depend on what one instance knows about the contracts.
@@ -50,14 +51,17 @@ public class UnhandledTypePolicy implements SmartInitializingSingleton {
         this.clock = clock;
     }
 
-    /** Whether an event that has just been rejected is unhandled. */
+    /**
+     * Whether an event that has just been rejected is unhandled: it has a provider's type to which no consumer
+     * subscribes, and needs no incident.
+     */
     public boolean contains(RejectionDetails rejection, @Nullable String type, @Nullable String producer) {
         return contains(new RejectionCause(rejection.reason(), rejection.consumer(), producer, null, type));
     }
 
     /**
-     * Whether an event that is rejected now with this cause is unhandled. For stored events, see
-     * {@link Rejection#isUnhandled}.
+     * Whether an event that is rejected now with this cause is unhandled: it has a provider's type to which no consumer
+     * subscribes, and needs no incident. For stored events, see {@link Rejection#isUnhandled}.
      */
     public boolean contains(RejectionCause cause) {
         return hadNoSubscriber(cause) && !isSubscribedSinceDismissal(cause);
@@ -65,7 +69,7 @@ public class UnhandledTypePolicy implements SmartInitializingSingleton {
 
     /**
      * Records that a person has dismissed an incident. If the incident is about a provider's type that has lost its
-     * subscribers, later events of that type are unhandled.
+     * subscribers, later events of that type no longer open an incident.
      */
     public void noteDismissal(RejectionCause cause) {
         if (hadNoSubscriber(cause) && !contains(cause)) {

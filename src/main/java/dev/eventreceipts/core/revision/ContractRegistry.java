@@ -19,7 +19,10 @@ import org.springframework.stereotype.Component;
 @Component
 public class ContractRegistry {
 
-    /** How far apart the end of one consumer and the start of another may be, if the second one replaces the first. */
+    /**
+     * A consumer counts as the successor of another only if it began to get their common events within this time of the
+     * other's end. See {@link #findPredecessors}.
+     */
     private static final Duration MAX_HANDOVER = Duration.ofDays(1);
 
     private final LocalContractRegistry own;
@@ -36,17 +39,17 @@ public class ContractRegistry {
     }
 
     /**
-     * The active contracts, guaranteed to be up to date. Use this method for verdicts that are recorded.
+     * The active contracts, guaranteed to be up to date. Use this method to validate events that will be recorded.
      *
      * @throws DatabaseUnavailableException if this instance cannot reach the database, so that its snapshot may be
      *     outdated
-     * @throws ProblemException with 503 if this instance is not ready yet, and declares something that is not active
+     * @throws ProblemException with 503 if this instance is not ready yet, and declares a contract that is not active
      */
     public Contracts confirmed() {
         return shared.confirmed().snapshot;
     }
 
-    /** The active snapshot; if the database is unavailable, the last known one. */
+    /** The active contracts; if the database is unavailable, those that were loaded last. */
     public Contracts current() {
         return shared.lastKnown().snapshot;
     }
@@ -61,14 +64,14 @@ public class ContractRegistry {
         return Optional.ofNullable(shared.lastKnown().declarations.get(consumer));
     }
 
-    /** The revisions of a consumer, even if it has ended. */
+    /** All stored versions of a consumer's contract, even if the consumer no longer exists. */
     public History history(String consumer) {
         return shared.lastKnown().history(consumer);
     }
 
     /**
-     * The periods of all consumers' revisions, each consumer's oldest first. This never queries the database. The
-     * result is at least as new as any snapshot that the caller has.
+     * Returns when each version of each contract was active, each consumer's oldest version first. This never queries
+     * the database. The result is at least as new as any snapshot that the caller has.
      */
     public List<RevisionPeriod> periods() {
         return shared.cached().periods;
@@ -80,7 +83,8 @@ public class ContractRegistry {
      */
     public List<String> findPredecessors(String consumer, Instant now) {
         ActiveRevisions known = shared.cached();
-        // During a rollout, the old consumer is still active, so the new release uses its own declarations.
+        // During a rollout, the replaced consumer is still active and would not be found. An instance that declares the
+        // new consumer therefore looks at its own contracts instead of the active ones.
         Contracts present = own.declarations().containsKey(consumer) ? own.current() : known.snapshot;
         ConsumerContract contract = present.find(consumer).orElse(null);
         if (contract == null) {
@@ -122,7 +126,10 @@ public class ContractRegistry {
                 .findFirst();
     }
 
-    /** Whether this instance declares the consumer as a listener, but a different declaration is active. */
+    /**
+     * Whether this instance declares the consumer as a listener, but the active contract is a different one, for
+     * example that of a newer release.
+     */
     public boolean hasOtherListener(String consumer) {
         Declaration declared = own.declarations().get(consumer);
         return declared != null

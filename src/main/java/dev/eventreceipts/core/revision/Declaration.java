@@ -13,7 +13,7 @@ import java.util.List;
  *
  * @param text the contract in YAML, with its author's comments
  * @param origin where it is declared, such as the path of a file
- * @param isListener whether methods declare it. The origin then {@linkplain #methodsIn lists them}
+ * @param isListener whether annotated listener methods declare it. The origin then {@linkplain #methodsIn lists them}
  * @param hash a hash of the contract and its schemas, without a file's comments. Instances compare contracts by it
  */
 public record Declaration(ConsumerContract contract, String text, String origin, boolean isListener, String hash) {
@@ -21,7 +21,10 @@ public record Declaration(ConsumerContract contract, String text, String origin,
     /** The origin of the contract that the program uses until others are configured. */
     static final String SAMPLE = "the sample";
 
-    /** What log and console say about a listener that {@link ConsumerContract#readsBody}. */
+    /**
+     * The warning in the log and the console about a listener that {@linkplain ConsumerContract#readsBody reads the
+     * event's body itself}.
+     */
     public static final String BODY_WARNING = "The method reads the body itself, and the receiver's check does not"
             + " cover that. Before you accept another version, make sure that the method's own code can read it.";
 
@@ -45,7 +48,9 @@ public record Declaration(ConsumerContract contract, String text, String origin,
         return new Declaration(contract, contract.toYaml(), String.join(BETWEEN_METHODS, methods), true);
     }
 
-    /** The methods in a listener's origin, in the order of its contract's parts. */
+    /**
+     * Splits a listener's {@code origin} into the names of its methods, in the order of {@link ConsumerContract#parts}.
+     */
     static List<String> methodsIn(String origin) {
         return List.of(origin.split(BETWEEN_METHODS));
     }

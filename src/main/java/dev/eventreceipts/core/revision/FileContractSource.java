@@ -37,10 +37,16 @@ class FileContractSource implements ContractSource {
      */
     private volatile @Nullable List<Declaration> withoutFiles;
 
-    /** The result of the last scan. It may be incomplete, because an editor may still be writing. */
+    /**
+     * The files that the last scan of the directory has found. They may be incomplete, because an editor may still be
+     * writing.
+     */
     private DirectoryContent lastSeen;
 
-    /** The last result on which two consecutive scans agreed. The declarations come from this. */
+    /**
+     * The files as they were when two consecutive scans of the directory last agreed. The contracts are parsed from
+     * these.
+     */
     private volatile DirectoryContent content;
 
     FileContractSource(ContractProperties properties, ProducerRegistry producers, Host host) throws IOException {

@@ -4,20 +4,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The revisions of one consumer.
+ * All stored versions ({@link Revision}s) of one consumer's contract.
  *
  * @param revisions oldest first; empty if the consumer has never existed
  */
 public record History(String consumer, List<Revision> revisions) {
 
-    /** Empty if the consumer does not exist now. */
+    /** The version of the contract that applies now; empty if the consumer has ended or has never existed. */
     public Optional<Revision> active() {
         return revisions.stream().reduce((earlier, later) -> later).filter(last -> !last.isEnd());
     }
 
     /**
-     * The first revision with this declaration. Its number shows which of two declarations is newer, even if the older
-     * one is deployed again.
+     * Finds the first {@link Revision} that stored the contract with this hash. Its number shows which of two contracts
+     * is newer, even if the older one is deployed again.
      *
      * @param declaration see {@link Declaration#hash}
      */

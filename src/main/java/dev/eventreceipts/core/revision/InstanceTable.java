@@ -37,8 +37,9 @@ public class InstanceTable {
      * A running instance.
      *
      * @param id changes with each startup
-     * @param usesCache whether it validates against its cached revisions, which therefore must not change now
-     * @param wantsChange whether it asks the others to stop using their caches
+     * @param usesCache whether it validates deliveries against its cached contracts, which therefore must not change
+     *     now
+     * @param wantsChange whether it asks the others to stop using their caches, so that it can change a contract
      */
     public record Instance(
             UUID id,
@@ -163,7 +164,10 @@ public class InstanceTable {
         delete("id = ?", ownId);
     }
 
-    /** Removes the rows of killed instances. An embedded database has only one instance, so all its rows are stale. */
+    /**
+     * Removes the rows of killed instances. An embedded database has only one instance, so all its rows are left over
+     * from earlier runs.
+     */
     void removeDead() {
         delete(database.dialect().writersTakeTurns() ? "true" : "expires_at < current_timestamp - interval '1' hour");
     }

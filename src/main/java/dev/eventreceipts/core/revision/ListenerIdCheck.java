@@ -83,8 +83,8 @@ class ListenerIdCheck implements SmartInitializingSingleton {
     }
 
     /**
-     * Updates the method names in the stored revisions. Renaming a method adds no revision, but later releases must be
-     * compared with the current name.
+     * Updates the listener method names that are stored with the contracts. Renaming a method adds no {@link Revision},
+     * but {@link #check} must compare later releases with the current name.
      */
     void storeRenamedMethods(ActiveRevisions known) {
         own.declarations()

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
 /**
- * What this instance declares, from all its {@link ContractSource}s. A change takes effect as a whole, or not at all if
- * any contract is invalid.
+ * Holds the contracts that this instance declares, from all its {@link ContractSource}s. A change takes effect as a
+ * whole, or not at all if any contract is invalid.
  */
 @Component
 class LocalContractRegistry implements MeterBinder {
@@ -58,7 +58,7 @@ class LocalContractRegistry implements MeterBinder {
         return origin;
     }
 
-    /** Why the last change has not taken effect; empty if it has. */
+    /** Why the last change of the contracts has not taken effect; empty if it has. */
     Optional<String> problem() {
         return Optional.ofNullable(problem);
     }

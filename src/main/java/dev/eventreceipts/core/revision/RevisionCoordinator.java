@@ -24,7 +24,7 @@ import org.springframework.stereotype.Component;
 import org.springframework.transaction.TransactionException;
 
 /**
- * Activates each revision on all instances at the same moment: when it is committed.
+ * Activates each new contract version ({@link Revision}) on all instances at the same moment: when it is committed.
  *
  * <p>Each instance caches the revisions, and announces that in its heartbeat. The announcement is a lease, which
  * expires after the instance timeout. An instance that wants to add a revision asks the others to release their leases,
@@ -38,8 +38,8 @@ import org.springframework.transaction.TransactionException;
 class RevisionCoordinator implements SmartLifecycle {
 
     /**
-     * How long a delivery waits for this instance to join. It is short because GitHub gives up after ten seconds, and
-     * never retries.
+     * How long a delivery that arrives during startup waits for {@link #start} to activate this instance's contracts.
+     * It is short because GitHub gives up after ten seconds, and never retries.
      */
     private static final Duration MAX_WAIT_FOR_JOIN = Duration.ofSeconds(5);
 
@@ -53,7 +53,10 @@ class RevisionCoordinator implements SmartLifecycle {
     private final Database database;
     private final long timeoutNanos;
 
-    /** Guards reading the table into the cache. Unlike this bean's monitor, it is never held during a wait. */
+    /**
+     * Guards loading the contracts into the cache. Unlike this bean's monitor, it is never held while waiting for other
+     * instances.
+     */
     private final Lock loading = new ReentrantLock();
 
     private volatile ActiveRevisions cache;
@@ -92,9 +95,9 @@ class RevisionCoordinator implements SmartLifecycle {
     }
 
     /**
-     * Returns the active revisions for validating a delivery. The web server starts before the application is ready, so
+     * Returns the active contracts for validating a delivery. The web server starts before the application is ready, so
      * an early delivery may be meant for a contract that is not active yet. If this instance declares such a contract,
-     * the delivery waits until the instance has joined.
+     * the delivery waits until {@link #start} has finished.
      *
      * @see ContractRegistry#confirmed
      */
@@ -140,7 +143,7 @@ class RevisionCoordinator implements SmartLifecycle {
         return cache;
     }
 
-    /** The active revisions. Without the database, it returns the revisions that were active last. */
+    /** Returns the active contracts; if the database is unavailable, those that were loaded last. */
     ActiveRevisions lastKnown() {
         try {
             return isDisconnected ? cache : readActive();
@@ -149,7 +152,7 @@ class RevisionCoordinator implements SmartLifecycle {
         }
     }
 
-    /** The revisions that were loaded last. */
+    /** Returns the contracts that were loaded last, without a query. */
     ActiveRevisions cached() {
         return cache;
     }
@@ -190,8 +193,8 @@ class RevisionCoordinator implements SmartLifecycle {
     }
 
     /**
-     * Joins the running instances. Returns when this instance's declarations are active, or when new heartbeats show
-     * that the instance with a newer declaration is still alive.
+     * Registers this instance and activates the contracts that it declares. If another instance has a newer contract,
+     * that one stays active, and this method returns once new heartbeats show that the other instance is still alive.
      */
     @Override
     public synchronized void start() {
@@ -251,7 +254,7 @@ class RevisionCoordinator implements SmartLifecycle {
         }
     }
 
-    /** Sends a heartbeat, and makes the changes that the declarations of the running instances require. */
+    /** Sends a heartbeat, and updates the stored contracts to match what the running instances declare. */
     private List<Instance> synchronize() {
         List<Instance> running = heartbeat(false);
         if (!findDueChanges(cache.histories, running).isEmpty()) {
@@ -266,8 +269,9 @@ class RevisionCoordinator implements SmartLifecycle {
     }
 
     /**
-     * Renews the lease, or releases it if any instance wants a change. Each instance writes its own row before it reads
-     * the others, so of two concurrent instances, at least one sees the other.
+     * Sends a heartbeat and returns the running instances. The heartbeat renews this instance's lease, its right to use
+     * cached contracts without a query, or releases the lease if any instance wants to change a contract. Each instance
+     * writes its own row before it reads the others, so of two concurrent instances, at least one sees the other.
      */
     private List<Instance> heartbeat(boolean wantsChange) {
         while (true) {
@@ -304,8 +308,8 @@ class RevisionCoordinator implements SmartLifecycle {
     }
 
     /**
-     * Adds the revisions that are due, in a write transaction, once no instance has a lease. That takes a second at
-     * most, or the timeout of an instance that was just killed.
+     * Writes the pending contract changes in a transaction, once no instance uses its cached contracts any more. The
+     * wait takes a second at most, or the timeout of an instance that was just killed.
      */
     private void writeDueChanges() {
         try {
@@ -344,8 +348,8 @@ class RevisionCoordinator implements SmartLifecycle {
     }
 
     /**
-     * Releases the lease and deregisters this instance. Deliveries continue during the web server's graceful shutdown,
-     * and check the table of revisions instead.
+     * Deregisters this instance, which may then no longer rely on its cached contracts. Deliveries continue during the
+     * web server's graceful shutdown, and check the database for contract changes.
      */
     @Override
     public synchronized void stop() {

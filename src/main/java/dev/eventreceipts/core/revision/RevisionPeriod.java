@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a revision was active, and which events it selected.
+ * When one version of a contract (a {@link Revision}) was active, and to which events it subscribed.
  *
  * @param to {@link Instant#MAX} for the last revision of a consumer
  * @param subscription only the id, producers and types of the contract; null if the revision has ended the consumer

@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Decides which revision of a consumer comes next, from what one instance knows at one moment. The newest declaration
- * of any running instance is active.
+ * Decides whether a consumer's contract needs a new {@link Revision}, from what one instance knows at one moment. Of
+ * the contracts that the running instances declare for a consumer, the newest becomes active.
  *
  * @param own what this instance declares, by consumer
  * @param running all running instances, including this one
@@ -29,7 +29,7 @@ record RevisionRules(
 
     sealed interface Change {}
 
-    /** Adds a revision that activates a declaration. */
+    /** Stores a declared contract as the consumer's next {@link Revision}, which makes it active. */
     record Activate(String text, Map<String, String> schemas, Source source, String reason) implements Change {}
 
     /** Notes that no running instance declares the consumer, which will therefore end. */
@@ -38,7 +38,7 @@ record RevisionRules(
     /** Notes that an instance declares the consumer again. */
     record CancelEnd() implements Change {}
 
-    /** Adds a revision that ends the consumer. */
+    /** Ends the consumer by storing a {@link Revision} without a contract. */
     record End() implements Change {}
 
     /** The change that is due for a consumer; empty if there is none. */
@@ -80,7 +80,10 @@ record RevisionRules(
                 : activate(history, newest.text(), newest.schemas(), newest.source(), reason);
     }
 
-    /** Handles a consumer that no running instance declares. The sample contract gets no grace period. */
+    /**
+     * Schedules the end of a consumer that no running instance declares, or ends it once {@code keepUndeclared} has
+     * passed. The sample contract ends immediately.
+     */
     private Optional<Change> expire(Revision active) {
         Instant end = Objects.requireNonNullElse(active.undeclaredSince(), now).plus(keepUndeclared);
         if (!end.isAfter(now) || active.source().origin().equals(Declaration.SAMPLE)) {
@@ -89,7 +92,10 @@ record RevisionRules(
         return active.undeclaredSince() == null ? Optional.of(new ScheduleEnd(end)) : Optional.empty();
     }
 
-    /** The new revision names the host of the oldest instance that has the declaration. */
+    /**
+     * Creates the change that activates a contract. It records the host of the oldest instance that declares the
+     * contract.
+     */
     private Optional<Change> activate(
             History history, String text, Map<String, String> schemas, Source source, String reason) {
         String host = running.stream()

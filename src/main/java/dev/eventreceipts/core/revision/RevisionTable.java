@@ -13,7 +13,10 @@ import org.springframework.stereotype.Component;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The table of revisions. Rows are added only when a contract changes, so it stays small. */
+/**
+ * Reads and writes the table of contract versions ({@link Revision}s). Rows are added only when a contract changes, so
+ * it stays small.
+ */
 @Component
 class RevisionTable {
 
@@ -69,7 +72,7 @@ class RevisionTable {
                         + " from event_receipts_revision");
     }
 
-    /** Adds a consumer's next revision, in the caller's transaction. */
+    /** Stores the next version of a consumer's contract, in the caller's transaction. */
     void add(History history, String text, Map<String, String> schemas, Source source, String reason) {
         database.shared()
                 .jdbc()
@@ -87,7 +90,10 @@ class RevisionTable {
                         reason);
     }
 
-    /** Sets the origin of the revisions that have this declaration, in the caller's transaction. */
+    /**
+     * Updates where a contract is declared, such as the names of a listener's methods, in all stored versions with the
+     * same hash. Works in the caller's transaction.
+     */
     void updateOrigin(Declaration declared) {
         database.shared()
                 .jdbc()

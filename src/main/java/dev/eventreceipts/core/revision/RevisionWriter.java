@@ -51,7 +51,7 @@ class RevisionWriter {
                 properties.keepUndeclaredConsumers(), isOnlyInstance ? Duration.ZERO : Duration.ofMinutes(10));
     }
 
-    /** The changes that are due for all consumers. Run them in a write transaction. */
+    /** Returns a task for each consumer whose stored contract must change. Run the tasks in a write transaction. */
     List<Runnable> findDue(
             Map<String, History> histories,
             Map<String, Declaration> own,

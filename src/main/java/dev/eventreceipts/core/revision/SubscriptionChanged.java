@@ -1,7 +1,7 @@
 package dev.eventreceipts.core.revision;
 
 /**
- * A consumer is new, or its {@code types}, {@code from} or {@code when} have changed. Only the instance that activates
- * the revision publishes this application event.
+ * Published when a consumer is new, or when its contract's {@code types}, {@code from} or {@code when} have changed.
+ * Only the instance that activates the contract publishes this application event.
  */
 public record SubscriptionChanged(String consumer) {}

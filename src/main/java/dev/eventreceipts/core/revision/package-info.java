@@ -1,5 +1,5 @@
 /**
- * Decides which revision of each contract is active, and keeps that the same on all instances.
+ * Decides which version, or <em>revision</em>, of each contract is active, and keeps that the same on all instances.
  *
  * <ol>
  *   <li>Each {@code ContractSource} (files, listeners, {@code forward-to}) declares contracts, and

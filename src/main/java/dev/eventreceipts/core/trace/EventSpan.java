@@ -97,7 +97,7 @@ public final class EventSpan {
         MDC.put("eventSource", printable(event.source()));
         MDC.put("consumer", consumer);
         if (parent != null) {
-            MDC.put("traceId", parent.traceId()); // A tracer would set the same key.
+            MDC.put("traceId", parent.traceId()); // Lets logs show the trace id even without a tracer.
         }
         try {
             observation.scoped(work);

@@ -17,7 +17,7 @@ public enum GapCause {
         this.explanation = explanation;
     }
 
-    /** Complete sentences for the incident. */
+    /** Explains this cause in complete sentences, for the description of the incident. */
     String explanation() {
         return explanation;
     }

@@ -14,31 +14,37 @@ import org.jspecify.annotations.Nullable;
  */
 final class KindsOfMonth {
 
-    /** How many kinds may differ only in their shape. */
+    /** The most {@link ReceiptKind}s that may differ only in their shape, the hash of the event's JSON structure. */
     static final int MAX_SHAPES = 100;
 
     /**
-     * How many kinds a month may have before new kinds omit the source. From half this number on, they omit the shape.
+     * How many {@link ReceiptKind}s a month may have before new ones no longer distinguish events by source. From half
+     * this number on, they no longer distinguish events by JSON structure.
      */
     static final int MAX_KINDS = 4_000;
 
-    /** How many kinds without a source each producer may have. */
+    /** The most {@link ReceiptKind}s per producer whose source is replaced by {@link ReceiptKind#OTHER_SOURCES}. */
     private static final int MAX_WITHOUT_SOURCE = 1_000;
 
     private final Map<ReceiptKind, RegisteredKind> known = new HashMap<>();
 
-    /** For each kind without its shape, how many shapes it has. */
+    /** How many known {@link ReceiptKind}s differ from the key in nothing but the event's JSON structure. */
     private final Map<ReceiptKind, Integer> shapes = new HashMap<>();
 
-    /** For each producer, how many kinds without a source it has. */
+    /**
+     * For each producer, how many of its kinds have the placeholder {@link ReceiptKind#OTHER_SOURCES} as their source.
+     */
     private final Map<@Nullable String, Integer> withoutSource = new HashMap<>();
 
-    /** @param stored the kinds that the month has already */
+    /** @param stored the month's existing rows in the traffic table */
     KindsOfMonth(List<ReceiptKind> stored) {
         stored.forEach(this::add);
     }
 
-    /** Returns the kind under which a receipt is counted: the given kind, or a less specific one beyond the limits. */
+    /**
+     * Returns the {@link ReceiptKind} under which a receipt is counted. That is the given one or, if the month has
+     * reached its limits, a less specific one, for example without the source.
+     */
     RegisteredKind admit(ReceiptKind kind) {
         RegisteredKind registered = known.get(kind);
         return registered != null ? registered : add(withinLimits(kind));

@@ -1,9 +1,11 @@
 package dev.eventreceipts.core.traffic;
 
-/** What is counted for each minute. Replays are not counted. */
+/**
+ * The quantities that the traffic statistics sum up per minute, for each producer or consumer. Replays are not counted.
+ */
 public enum Measure {
 
-    // For a producer. An event counts once, however many consumers subscribe to it.
+    // These are counted per producer. An event counts once, however many consumers subscribe to it.
 
     ACCEPTED,
     DUPLICATE,
@@ -20,7 +22,7 @@ public enum Measure {
     /** Events that were answered with 503, because the database was unavailable or overloaded. */
     UNAVAILABLE,
 
-    // For a consumer.
+    // These are counted per consumer.
 
     ACCEPTED_BY_CONSUMER,
     REJECTED_BY_CONSUMER,

@@ -5,7 +5,10 @@ import java.util.Collection;
 import java.util.TreeSet;
 import java.util.UUID;
 
-/** The count and a sample of one kind's new receipts, until they are flushed to the traffic table. Not thread-safe. */
+/**
+ * Holds the number of new receipts of one {@link ReceiptKind} and a sample of their ids, until they are written to the
+ * traffic table. Not thread-safe.
+ */
 final class PendingCount {
 
     /** How many receipt ids the sample keeps. Ids come from SHA-256, so the smallest ones are a random sample. */

@@ -31,7 +31,10 @@ import org.springframework.stereotype.Component;
 @Component
 public class ProducerActivity implements AutoCloseable {
 
-    /** How long one instance's {@code expect-every} also applies to instances without it, as during a rollout. */
+    /**
+     * How long a producer's {@code expect-every} setting stays valid after an instance has written it to the database.
+     * Meanwhile, instances that lack the setting, as during a rollout, also report a silent producer.
+     */
     private static final Duration LEASE = Duration.ofSeconds(30);
 
     /**
@@ -131,7 +134,7 @@ public class ProducerActivity implements AutoCloseable {
     }
 
     /**
-     * Records that the events of a gap have been redelivered, which closes its incident.
+     * Records that the events that were missed during a {@link Gap} have been redelivered, which closes its incident.
      *
      * @return false if the gap has grown or was closed since it was read
      */

@@ -35,8 +35,8 @@ record ProducerState(
     private static final Duration TIME_UNTIL_WRONG = Duration.ofMinutes(1);
 
     /**
-     * How long no request must have failed before a valid request clears an unconfirmed {@link Mismatch}. Earlier, a
-     * rolling restart may still be changing the secret.
+     * Requests with wrong credentials that have not opened an incident are forgotten when a valid request arrives this
+     * long after the last of them. Before that, a rolling restart may still be changing the secret.
      */
     private static final Duration TIME_UNTIL_RIGHT = Duration.ofHours(1);
 
@@ -46,7 +46,8 @@ record ProducerState(
      *
      * @param after the time of the last event before the series. A killed instance loses the failures that it has not
      *     written yet, so there may have been failures between this time and the first known one
-     * @param isConfirmed whether the secret has been wrong during the series, which then lasts until it is closed
+     * @param isConfirmed whether {@link ProducerState#isSecretWrong} has been true during the series. The series then
+     *     lasts until its incident is closed
      */
     record Mismatch(Requests requests, Instant after, boolean isConfirmed) {
 
@@ -138,8 +139,9 @@ record ProducerState(
     }
 
     /**
-     * Adds requests with wrong credentials. Instances write up to a second late, so these may precede the last event.
-     * They then count only in the {@link Mismatch}, because they do not show that the secret is wrong now.
+     * Adds requests with wrong credentials. Instances report them up to a second late, so they may be older than the
+     * last valid delivery. In that case they are added to the {@link Mismatch} but not to {@code failures}, because
+     * they do not show that the secret is wrong now.
      */
     ProducerState withFailures(Requests more) {
         Instant after = mismatch.requests.count == 0 ? silentSince() : mismatch.after;

@@ -22,7 +22,7 @@ import tools.jackson.databind.JsonNode;
  *     {@link #OTHER_SOURCES}
  * @param schemaVersion the contract's integer for the version of the data
  * @param versionName the producer's name for the version; null if the version was not given as text
- * @param filtered whether the consumer has filtered the events
+ * @param filtered whether the contract's {@code when} condition has skipped the events
  * @param shape a hash of the JSON structure, see {@link #shapeOf}; 0 beyond the limits of {@link KindsOfMonth}
  */
 public record ReceiptKind(
@@ -68,12 +68,15 @@ public record ReceiptKind(
                 period, OTHER_SOURCES, type, schemaVersion, versionName, producer, consumer, filtered, 0);
     }
 
-    /** The kind that counts the events of this consumer and month that have no kind of their own. */
+    /**
+     * Returns the catch-all kind of this consumer and month, which has no source, type, version or producer. It counts
+     * the events that exceed the limits of {@link KindsOfMonth}.
+     */
     ReceiptKind toOverflow() {
         return new ReceiptKind(period, "", "", 0, null, null, consumer, filtered, 0);
     }
 
-    /** The key of its row. */
+    /** The primary key of this kind's row in the traffic table, a hash of all components. */
     public long id() {
         Fingerprint hash = new Fingerprint().text(period + " " + schemaVersion + " " + shape);
         hash.text(source).text(type).text(producer).text(consumer);
@@ -87,8 +90,9 @@ public record ReceiptKind(
     }
 
     /**
-     * Whether it counts the events that have no kind of their own, because their producer has too many types and
-     * versions, or these names are too long. They may have any source, type, schema version and producer.
+     * Whether this is the catch-all row for events that are not counted separately, because their producer has too many
+     * types and versions, or these names are too long. Such events may have any source, type, schema version and
+     * producer.
      */
     public boolean isOverflow() {
         return source.isEmpty();
@@ -105,8 +109,8 @@ public record ReceiptKind(
     }
 
     /**
-     * The source that an event counts under. All tenants of a producer share one, such as {@code urn:webhook:stripe/*}:
-     * thousands of tenants would exceed a month's limit of kinds.
+     * Returns the source under which the traffic statistics count an event. All tenants of a producer share one, such
+     * as {@code urn:webhook:stripe/*}, because thousands of tenants would exceed the monthly limit of rows.
      */
     public static String sourceOf(ValidEvent event) {
         String tenant = event.attribute(ValidEvent.TENANT);
@@ -126,7 +130,10 @@ public record ReceiptKind(
         return LocalDate.ofInstant(time, ZoneOffset.UTC).withDayOfMonth(1);
     }
 
-    /** A hash of the {@code dataschema}, member names and JSON types. Order and the length of lists do not count. */
+    /**
+     * Hashes the structure of an event's data: its {@code dataschema}, member names and JSON types. The values, their
+     * order and the length of arrays do not affect the hash.
+     */
     public static long shapeOf(ValidEvent event) {
         return shape(event.json()) + Objects.hashCode(event.dataschema());
     }

@@ -1,7 +1,7 @@
 package dev.eventreceipts.core.traffic;
 
 /**
- * A kind that has a row in the traffic table.
+ * A {@link ReceiptKind} that has a row in the traffic table.
  *
  * @param id {@link ReceiptKind#id}, which is computed only once
  */

@@ -54,7 +54,8 @@ public class Traffic {
             @Nullable Instant to) {}
 
     /**
-     * A kind with its counts.
+     * A row of the traffic table: how many receipts have one {@link ReceiptKind}, and when the first and the last were
+     * recorded.
      *
      * @param events how many receipts were recorded, including those that retention has removed since
      */
@@ -81,7 +82,7 @@ public class Traffic {
                 .sum();
     }
 
-    /** The kinds that may have matching receipts, the newest month first. */
+    /** Returns the rows of the traffic table that may count receipts matching the filter, the newest month first. */
     public List<Row> find(Filter filter) {
         var firstMonth = ReceiptKind.periodOf(Objects.requireNonNullElse(filter.from, Instant.EPOCH));
         var lastMonth = ReceiptKind.periodOf(Position.END.before(filter.to).time());
@@ -107,8 +108,8 @@ public class Traffic {
     }
 
     /**
-     * The {@linkplain Ids#lowest(String, String) lowest ids} that an event with this id may have, one for each source
-     * that matches.
+     * Finds where the receipts of an event may be if its source is unknown. For each source that matches the filter,
+     * returns the {@linkplain Ids#lowest(String, String) start of the id range} for that source and this event id.
      *
      * @return null if there are too many sources to know them all
      */
@@ -121,7 +122,10 @@ public class Traffic {
         return kinds.stream().allMatch(ReceiptKind::hasOneSource) ? ids.toList() : null;
     }
 
-    /** Up to 100 receipts of a kind, chosen at random. Retention may have removed some. */
+    /**
+     * Returns the ids of up to 100 of the receipts that this row counts, chosen at random. Retention may have removed
+     * some.
+     */
     public List<UUID> sample(Row row) {
         return jdbc.sql("select sample from event_receipts_traffic where id = ?")
                 .param(row.id)
@@ -167,7 +171,10 @@ public class Traffic {
     /** When a consumer last recorded an event of a producer. */
     public record LastReceipt(@Nullable String producer, String consumer, boolean filtered, Instant at) {}
 
-    /** The last filtered and unfiltered receipt of each producer and consumer, in this month and the one before. */
+    /**
+     * Finds when each consumer last recorded an event of each producer, in this month and the one before. Events that
+     * the contract's {@code when} condition has skipped are reported separately.
+     */
     public List<LastReceipt> findLastReceipts(Instant now) {
         return jdbc.sql("""
                         select producer, consumer, filtered, max(last_at) from event_receipts_traffic
@@ -181,7 +188,7 @@ public class Traffic {
                 .list();
     }
 
-    /** Removes the kinds of the months before this time that have no receipt any more. */
+    /** Deletes the traffic table's rows for the months before this time, unless a receipt still refers to them. */
     public void removeUnusedKinds(Instant before) {
         jdbc.sql("delete from event_receipts_traffic t where period < ? and not " + usage.hasReceiptsSql("t.id"))
                 .param(ReceiptKind.periodOf(before))

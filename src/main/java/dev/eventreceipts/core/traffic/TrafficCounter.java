@@ -46,7 +46,10 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Component
 public class TrafficCounter implements AutoCloseable {
 
-    /** Limits a flush's waits, because readers wait for the flush, and a hanging instance may have locked the rows. */
+    /**
+     * How long writing the counts may wait for a lock or a statement. Queries of the statistics write the counts first,
+     * and must not hang if an unresponsive instance has locked the rows.
+     */
     private static final int FLUSH_TIMEOUT_SECONDS = 2;
 
     private static final String INSERT_KIND = """
@@ -70,10 +73,13 @@ public class TrafficCounter implements AutoCloseable {
     private LocalDate month = LocalDate.MIN;
     private KindsOfMonth kindsOfMonth = new KindsOfMonth(List.of());
 
-    /** The ids of the kinds whose rows are known to be committed. */
+    /** The ids of the traffic table's rows that are known to be committed, so that {@link #register} can skip them. */
     private final Set<Long> committedKinds = new HashSet<>();
 
-    /** The receipt counts that are not flushed yet, by the id of their kind. All instances lock rows in this order. */
+    /**
+     * The receipt counts that are not flushed yet, by the id of their row in the traffic table. The map is sorted, so
+     * that all instances lock the rows in the same order.
+     */
     private final NavigableMap<Long, PendingCount> pendingCounts = new TreeMap<>();
 
     /** The key of a row in the table of minutes. */
@@ -94,8 +100,8 @@ public class TrafficCounter implements AutoCloseable {
     }
 
     /**
-     * Makes sure that the traffic table has a row for the kind of each receipt that is about to be written. This needs
-     * the database only for a kind that is new to this instance.
+     * Makes sure that the traffic table has a row for the {@link ReceiptKind} of each receipt that is about to be
+     * written. This needs the database only for a kind that is new to this instance.
      *
      * @param writer the writer that will insert the receipts
      * @param kinds by the id of the receipt
@@ -140,7 +146,8 @@ public class TrafficCounter implements AutoCloseable {
     }
 
     /**
-     * Subtracts receipts from the counts, because they now belong to another kind. Works in the caller's transaction.
+     * Subtracts receipts from the rows that have counted them. A replay does this when it changes receipts, which are
+     * then counted in other rows. Works in the caller's transaction.
      *
      * @param kinds for each receipt, the id of the row that has counted it
      */
@@ -170,7 +177,8 @@ public class TrafficCounter implements AutoCloseable {
             return;
         }
         try {
-            // Readers flush too. They must not queue up here during an outage.
+            // Queries also flush the counts before they read. The wait is limited, so that they do not pile up while
+            // the database is unavailable.
             if (flushing.tryLock(FLUSH_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 try {
                     flushCounts();
@@ -211,7 +219,7 @@ public class TrafficCounter implements AutoCloseable {
         try {
             transactions.executeWithoutResult(status -> {
                 dialect.limitIdleTime(jdbc, Database.MAX_IDLE_TIME);
-                insertMissingKinds(jdbc, takenCounts); // A failover may have lost a row.
+                insertMissingKinds(jdbc, takenCounts); // A database failover may have lost a row inserted earlier.
                 takenCounts.forEach(this::addToKind);
                 if (!takenMinutes.isEmpty()) {
                     addToMinutes(takenMinutes);
@@ -229,8 +237,8 @@ public class TrafficCounter implements AutoCloseable {
     }
 
     /**
-     * Inserts the rows of kinds that have none. It selects first, because inserting an existing row would wait for an
-     * instance that is flushing its counts to that row.
+     * Inserts a row into the traffic table for each {@link ReceiptKind} that has none. It selects first, because
+     * inserting an existing row would wait for an instance that is flushing its counts to that row.
      */
     private void insertMissingKinds(JdbcTemplate connection, Collection<PendingCount> wanted) {
         if (wanted.isEmpty()) {

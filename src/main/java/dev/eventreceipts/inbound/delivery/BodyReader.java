@@ -32,7 +32,9 @@ import org.springframework.stereotype.Component;
 @Component
 final class BodyReader {
 
-    /** Bodies are read in chunks of this size. A smaller body needs no reservation until it is verified. */
+    /**
+     * Bodies are read in chunks of this size. A smaller body reserves no heap until its sender has been authenticated.
+     */
     private static final int CHUNK_SIZE = 16 * 1024;
 
     /** Heap bytes per body byte while a body of many short JSON tokens is processed (measured). */
@@ -41,16 +43,16 @@ final class BodyReader {
     /** Heap bytes per body byte for Avro, where a single byte can stand for a whole record with its field names. */
     private static final int AVRO_FACTOR = 250;
 
-    /** Heap bytes per body byte for the copies of a webhook. */
+    /** Heap bytes per body byte for the copies of a webhook's body that are made while it is processed. */
     private static final int WEBHOOK_FACTOR = 6;
 
     /** Heap bytes for an object or array in a JSON tree. */
     private static final int CONTAINER_BYTES = 160;
 
-    /** Heap bytes for the node that follows a separator. */
+    /** Estimated heap bytes for each parsed value, which is counted by a separator such as a comma or a colon. */
     private static final int NODE_BYTES = 60;
 
-    /** Each event of a list counts as at least this many bytes against the size limit. */
+    /** The assumed minimum size of an event. The size limit divided by it limits the events in one webhook. */
     private static final int MIN_EVENT_BYTES = 64;
 
     /** The most events that one request may contain. No provider sends that many at once. */
@@ -102,8 +104,8 @@ final class BodyReader {
     }
 
     /**
-     * Like {@link #read}. The number of JSON tokens in a webhook is not limited, so it is admitted only if it is sure
-     * to fit the heap.
+     * Reads the body of a webhook, like {@link #read}. The number of JSON tokens in a webhook is not limited, so
+     * {@link Body#admit} rejects the body if its estimated memory exceeds a third of the heap.
      */
     Body readWebhook(HttpServletRequest request, ProviderDefinition provider) {
         long limit = provider.parsesBeforeVerifying() ? limits.maxBytesParsedUnverified() : limits.maxBytesOfWebhooks();
@@ -253,7 +255,7 @@ final class BodyReader {
 
         /**
          * @param memory the heap bytes that the body is estimated to need
-         * @param maxMemory the estimate above which the body is not admitted
+         * @param maxMemory the estimate above which {@link #admit} rejects the body
          */
         private Body(byte[] bytes, Upload upload, long memory, long maxMemory) {
             this.bytes = bytes;
@@ -299,7 +301,7 @@ final class BodyReader {
         }
     }
 
-    /** A share of the heap, in kilobytes. */
+    /** A share of the heap, counted in kilobytes, from which bodies reserve the memory that they need. */
     private static final class Budget {
 
         private final int total;
@@ -312,7 +314,7 @@ final class BodyReader {
 
         /**
          * Reserves memory, and returns the kilobytes to pass to {@link #release}. A reservation is capped at two thirds
-         * of the budget, so that huge bodies are admitted, but only one at a time.
+         * of the budget, so that huge bodies still get a reservation, but only one at a time.
          */
         int reserve(long bytes) {
             int wanted = (int) Math.min(bytes / KILOBYTE, 2L * total / 3);

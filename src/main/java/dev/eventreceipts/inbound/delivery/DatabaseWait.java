@@ -26,8 +26,9 @@ interface DatabaseWait {
     }
 
     /**
-     * Retries all steps until one deadline, so that the timeouts of the pool, the socket and the statements can stay
-     * short. If a failed attempt was committed after all, the ledger deduplicates the next one.
+     * Retries a step while the database is unavailable, until a deadline that all steps share. That way, the timeouts
+     * of the pool, the socket and the statements can stay short. If a failed attempt was committed after all, the
+     * ledger deduplicates the next one.
      */
     final class Retrying implements DatabaseWait {
 

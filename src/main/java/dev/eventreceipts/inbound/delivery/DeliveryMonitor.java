@@ -105,14 +105,17 @@ class DeliveryMonitor {
         }
     }
 
-    /** Starts a span for each candidate. The caller must {@linkplain LedgerCall#end end} the call. */
+    /**
+     * Starts a tracing span for each {@link Candidate} that is about to be recorded. The caller must
+     * {@linkplain LedgerCall#end end} the call.
+     */
     LedgerCall startLedgerCall(List<? extends Candidate> candidates) {
         return new LedgerCall(candidates.stream()
                 .map(candidate -> new DeliverySpan(observations, candidate))
                 .toList());
     }
 
-    /** Observes the candidates that are passed to the ledger together. */
+    /** Traces and counts the events and invalid deliveries that are passed to the ledger in one call. */
     final class LedgerCall {
 
         private final List<DeliverySpan> spans;
@@ -121,7 +124,9 @@ class DeliveryMonitor {
             this.spans = spans;
         }
 
-        /** The candidates with the trace contexts that the ledger must store. */
+        /**
+         * Returns each {@link Candidate} with the trace context of its span, so that the ledger stores that context.
+         */
         List<Candidate> tracedCandidates() {
             return spans.stream().map(DeliverySpan::candidate).toList();
         }
@@ -156,7 +161,10 @@ class DeliveryMonitor {
         countTrafficOfConsumers(outcome);
     }
 
-    /** An event counts once for its producer, however many consumers it has. */
+    /**
+     * Chooses the traffic counter of the producer to which an event is added. The event counts once, however many
+     * consumers it has.
+     */
     private Measure measureOf(@Nullable String producer, RecordingResult outcome) {
         List<RejectionDetails> rejections = outcome.rejections();
         if (rejections.isEmpty()) {

@@ -33,7 +33,7 @@ public final class DeliveryResponseFactory {
      * The response to an event that every consumer has recorded, in this delivery or an earlier one.
      *
      * @param status the HTTP status, for an event of a batch only
-     * @param effect whether this delivery was the first for a consumer
+     * @param effect whether at least one consumer has recorded the event for the first time
      * @param erased whether the event was erased, so that nothing of this delivery is stored
      */
     public record Recorded(
@@ -145,7 +145,10 @@ public final class DeliveryResponseFactory {
         return new Response(statuses.size() > 1 ? 207 : 200, null, new BatchResponse(items));
     }
 
-    /** A {@link Recorded} with this status, or the problem of the first rejection. */
+    /**
+     * Creates the response body for one event: a {@link Recorded} with the given status or, if the event was rejected,
+     * the problem detail of its first rejection.
+     */
     private static Object body(RecordingResult outcome, @Nullable Integer status) {
         List<ReceiptView> receipts = new ArrayList<>(1);
         outcome.receipts().forEach(entry -> receipts.add(entry.receipt()));

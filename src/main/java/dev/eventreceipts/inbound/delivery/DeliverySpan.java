@@ -20,7 +20,7 @@ final class DeliverySpan {
     private final EventSpan span;
     private final Candidate candidate;
 
-    /** Null as long as nothing is known to be recorded. */
+    /** The ledger's result; null until the commit is confirmed. */
     private @Nullable RecordingResult outcome;
 
     /** Starts the span. */
@@ -41,7 +41,7 @@ final class DeliverySpan {
         return new EventSpan(registry, "delivery", invalid.result().event(), "", delivery.trace());
     }
 
-    /** The candidate with this span's trace context, which the ledger stores. */
+    /** Returns the {@link Candidate} with this span's trace context, so that the ledger stores that context. */
     Candidate candidate() {
         return candidate;
     }

@@ -18,7 +18,7 @@ record Preferences(Map<String, String> values) {
 
     private static final String QUOTED = "\"(?:[^\"\\\\]++|\\\\.)*+\"?+";
 
-    /** A name, its value, and the parameters up to the next comma outside quotes. */
+    /** Matches one preference: its name, its value, and the parameters up to the next comma outside quotes. */
     private static final Pattern PREFERENCE = Pattern.compile(
             "([^\\s,;=\"]++)\\s*+(?:=\\s*+(QUOTED|[^\\s,;\"]*+))?+(?:QUOTED|[^,\"]++)*+".replace("QUOTED", QUOTED));
 
@@ -30,7 +30,7 @@ record Preferences(Map<String, String> values) {
         return parse(Collections.list(request.getHeaders("Prefer")));
     }
 
-    /** If a preference occurs twice, the first occurrence counts. */
+    /** Parses the values of {@code Prefer} headers. If a preference occurs twice, the first occurrence counts. */
     static Preferences parse(List<String> headers) {
         Map<String, String> values = new HashMap<>();
         for (String header : headers) {

@@ -116,7 +116,7 @@ public class ProducerAuthentication {
         return path.startsWith("/webhooks/") || isPostToRoot(request);
     }
 
-    /** Whether a sender was given the receiver's URL without {@code /events}. */
+    /** Whether the request is {@code POST /}, which suggests that the sender's URL lacks {@code /events}. */
     public static boolean isPostToRoot(HttpServletRequest request) {
         String path = AccessRules.path(request);
         return request.getMethod().equals("POST") && (path.isEmpty() || path.equals("/"));
@@ -249,7 +249,8 @@ public class ProducerAuthentication {
         if (failure == null) {
             return;
         }
-        // A request without any signature, or for an unknown tenant, does not come from the provider.
+        // Notes the failure as a sign of a wrong secret, unless the request has no signature or is for an unknown
+        // tenant. Such a request does not come from the provider.
         boolean hasSignature = !failure.reason().equals("no-credentials");
         boolean isUnknownTenant = provider.hasTenants() && secrets.isEmpty();
         if (hasSignature && !isUnknownTenant) {
@@ -259,8 +260,8 @@ public class ProducerAuthentication {
     }
 
     /**
-     * Finds the candidate that owns the request's token. One valid token is enough, because some platforms add an
-     * {@code Authorization} header of their own.
+     * Finds the producer among {@code candidates} that owns the request's token. One valid token is enough, because
+     * some platforms add an {@code Authorization} header of their own.
      *
      * @return null if the request has no token
      * @throws ProblemException with 401 if no candidate owns any of the request's tokens
@@ -346,7 +347,10 @@ public class ProducerAuthentication {
         return tokens;
     }
 
-    /** Senders may encode the {@code +}, {@code /} and {@code =} of a token (RFC 6750 section 2.3). */
+    /**
+     * Decodes a token from the query, where senders may percent-encode the {@code +}, {@code /} and {@code =}
+     * characters (RFC 6750 section 2.3).
+     */
     private static String percentDecode(String token) {
         try {
             return StringUtils.uriDecode(token, UTF_8);

@@ -12,7 +12,10 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 
-/** Answers 503 if a delivery is not known to be committed. The reason tells overload from an unavailable database. */
+/**
+ * Answers 503 if a delivery is not known to be committed. The problem type in the response distinguishes an overload
+ * from an unavailable database.
+ */
 @Hidden
 @ControllerAdvice(basePackageClasses = DeliveryController.class)
 @Order(Ordered.HIGHEST_PRECEDENCE)

@@ -54,7 +54,10 @@ final class UploadBuffer {
             }
         }
 
-        /** Returns the whole body. The last chunk needs no capacity, so that a small body is never rejected. */
+        /**
+         * Appends the last chunk, and returns the whole body. That chunk does not count against the capacity, so that a
+         * body smaller than one chunk is accepted even if the buffer is full.
+         */
         byte[] complete(byte[] last) {
             synchronized (incomplete) {
                 requireOpen();

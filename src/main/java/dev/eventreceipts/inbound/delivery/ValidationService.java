@@ -75,7 +75,10 @@ public class ValidationService {
         return events.stream().map(event -> event.withTrace(delivery.trace())).toList();
     }
 
-    /** Gives each valid event the verdicts of the consumers that subscribe to its type. */
+    /**
+     * Evaluates each valid event against the contracts that subscribe to its type, and returns a {@link Candidate} with
+     * their verdicts for the ledger to record. An invalid delivery becomes a single candidate without verdicts.
+     */
     List<? extends Candidate> askConsumers(Delivery delivery, ReadResult read, Contracts snapshot) {
         if (read instanceof ReadResult.Invalid invalid) {
             return List.of(new Candidate.Invalid(delivery, invalid));

@@ -57,7 +57,7 @@ class WebhookController {
             return provider.urlOf(tenant);
         }
 
-        /** Omits the secrets. */
+        /** Omits the secrets, so that they cannot appear in a log. */
         @Override
         public String toString() {
             return provider.sourceOf(tenant);
@@ -138,7 +138,7 @@ class WebhookController {
             var webhook =
                     new IncomingWebhook(request::getHeader, request.getQueryString(), endpoint.url(), body.bytes());
             ResponseEntity<Object> handshake = answerHandshake(endpoint, request, webhook);
-            if (handshake != null) { // It may be unauthenticated, so its body is not admitted.
+            if (handshake != null) { // A handshake may be unauthenticated, so it gets no memory for processing.
                 return handshake;
             }
             authentication.verifyWebhook(endpoint.provider(), endpoint.secrets(), request, webhook);
@@ -147,7 +147,8 @@ class WebhookController {
                 body.admit();
                 return process(endpoint, request, webhook);
             } catch (ProblemException e) {
-                // The loss of a webhook may open an incident only here, after the webhook has been authenticated.
+                // Reports the webhook as not stored, which may open an incident. This is done only after
+                // authentication, so that a forged request cannot open an incident by causing one of these errors.
                 int status = e.getBody().getStatus();
                 if (status == ProblemType.OVERLOADED.status()) {
                     webhooks.noteNotStored(endpoint.provider(), GapCause.OVERLOADED, arrivedAt);

@@ -51,7 +51,10 @@ public class WebhookPaths {
         return urlOf(provider, receiverUrl, provider.hasTenants() ? "<tenant>" : null);
     }
 
-    /** The path below {@code event-receipts.path} that a provider's own path stands for; null for all other paths. */
+    /**
+     * Translates a provider's custom {@code path} to its standard path below {@code event-receipts.path}, for example
+     * {@code /api/stripe} to {@code /webhooks/stripe}. Returns null for all other paths.
+     */
     public @Nullable String resolveAlias(String path) {
         for (Provider provider : withOwnPath) {
             if (owns(provider, path)) {

@@ -72,7 +72,7 @@ final class BrokerInspector {
         return admin;
     }
 
-    /** Closes the client, which fails the requests that wait. The next request creates a new one. */
+    /** Closes the admin client, so that pending requests fail at once. The next request creates a new client. */
     synchronized void disconnect() {
         if (admin != null) {
             admin.close(Duration.ZERO);

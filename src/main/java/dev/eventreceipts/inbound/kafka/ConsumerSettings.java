@@ -27,7 +27,7 @@ final class ConsumerSettings {
      */
     private static final int MAX_BYTES_PER_FETCH = 4 << 20;
 
-    /** The name that the standalone program has unless its operator sets another. */
+    /** The default {@code spring.application.name} of the standalone program. */
     private static final String PROGRAM_NAME = "event-receipts";
 
     private static final Logger log = LoggerFactory.getLogger(ConsumerSettings.class);
@@ -44,7 +44,8 @@ final class ConsumerSettings {
         common.putAll(configured.getConfigurationProperties());
         common.putAll(Map.of("isolation.level", "read_committed", "enable.auto.commit", false));
         if (!letsBrokersAssignPartitions()) {
-            // Other instances take over from a killed one after this time. The new protocol forbids this setting.
+            // Other instances take over the partitions of a killed instance after this time. The group protocol of
+            // KIP-848 forbids this setting.
             common.putIfAbsent("session.timeout.ms", 10_000);
         }
     }
@@ -65,7 +66,10 @@ final class ConsumerSettings {
         }
     }
 
-    /** The name of the consumer group. Each shard has its own, so that no partition can move to another database. */
+    /**
+     * The name of the consumer group. Each {@link Shard} has its own group, so that no partition can move to another
+     * database.
+     */
     String groupOf(Topic topic) {
         String application = host.context().getEnvironment().getProperty("spring.application.name");
         String group = Stream.of(topic.group(), Objects.toString(common.get("group.id"), null), application)

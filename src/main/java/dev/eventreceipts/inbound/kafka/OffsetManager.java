@@ -57,7 +57,10 @@ final class OffsetManager implements ConsumerAwareRebalanceListener {
         commit(consumer, next);
     }
 
-    /** Commits a new group's first offsets at once, so that it notices expired records even before it has read any. */
+    /**
+     * Commits the starting offsets of partitions that the group has never read. Without a committed offset, the group
+     * would not notice if Kafka deleted records before the first one was read.
+     */
     @Override
     public void onPartitionsAssigned(Consumer<?, ?> consumer, Collection<TopicPartition> partitions) {
         var committed = consumer.committed(Set.copyOf(partitions));
@@ -68,7 +71,10 @@ final class OffsetManager implements ConsumerAwareRebalanceListener {
         }
     }
 
-    /** Opens the incident "Events may be missing", and only then continues with the oldest remaining records. */
+    /**
+     * Moves the consumer to a valid offset when Kafka no longer has the requested one. If records were deleted, first
+     * opens the incident "Events may be missing", and only then continues with the oldest remaining records.
+     */
     void skipRemovedRecords(Consumer<?, ?> consumer, OffsetOutOfRangeException failure) {
         Map<TopicPartition, Long> wanted = failure.offsetOutOfRangePartitions();
         Map<TopicPartition, Long> next = new HashMap<>(consumer.beginningOffsets(wanted.keySet()));
@@ -76,7 +82,8 @@ final class OffsetManager implements ConsumerAwareRebalanceListener {
             // A new leader has replaced records that were already read. Its own records are still there.
             truncation.divergentOffsets().forEach((partition, first) -> next.put(partition, first.offset()));
         } else {
-            // The number is unknown if the offsets have gone back, because the topic was deleted and created again.
+            // Counts the deleted records. If the topic was deleted and created again, its offsets have gone back and
+            // the number is unknown, so each partition counts as at least one record.
             long removed = wanted.entrySet().stream()
                     .mapToLong(each -> Math.max(1, Objects.requireNonNull(next.get(each.getKey())) - each.getValue()))
                     .sum();

@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class RecordListener {
 
     /**
-     * A chunk is stored as soon as it reaches this limit or {@link #MAX_CHUNK_BYTES}. Chunks are limited because their
-     * deliveries share one timeout, and are held in memory several times.
+     * The most deliveries that are stored together, as one chunk. A chunk also ends when it reaches
+     * {@link #MAX_CHUNK_BYTES}. Chunks are limited because their deliveries share one timeout, and are held in memory
+     * several times.
      */
     private static final int MAX_CHUNK_DELIVERIES = 500;
 
@@ -33,7 +34,8 @@ final class RecordListener {
     private final Consumer<List<Delivery>> store;
 
     /**
-     * @param definition where plain JSON records have their attributes; null if the records are CloudEvents
+     * @param definition describes where to find the event's attributes in a plain JSON record; null if the records are
+     *     CloudEvents
      * @param store stores a chunk, and returns after the commit
      */
     RecordListener(Topic topic, @Nullable ProviderDefinition definition, Consumer<List<Delivery>> store) {
@@ -61,7 +63,7 @@ final class RecordListener {
     }
 
     private List<Delivery> toDeliveries(ConsumerRecord<byte[], byte[]> record) {
-        // As in HTTP, names are case-insensitive, and a value has one character for each byte.
+        // Reads the headers as in HTTP: names are case-insensitive, and each byte of a value becomes one character.
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         record.headers().forEach(header -> {
             headers.put(header.key(), new String(orEmpty(header.value()), StandardCharsets.ISO_8859_1));
@@ -82,7 +84,10 @@ final class RecordListener {
                 .toList();
     }
 
-    /** Renames the headers as in HTTP, and percent-encodes their values (CloudEvents Kafka binding 1.0.2 section 3). */
+    /**
+     * Converts Kafka headers such as {@code ce_id} to HTTP headers such as {@code ce-id}, and percent-encodes their
+     * values (CloudEvents Kafka binding 1.0.2 section 3).
+     */
     private static List<Header> toEventHeaders(ConsumerRecord<byte[], byte[]> record) {
         List<Header> headers = new ArrayList<>();
         for (var header : record.headers()) {

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShardAssignor implements ConsumerPartitionAssignor, Configurable {
 
-    /** The consumer property that holds the shard. All members have the same, because it is in the group's name. */
+    /**
+     * The consumer property that holds the shard. All members of a group have the same shard, because it is part of the
+     * group's name.
+     */
     static final String SHARD = "event-receipts.shard";
 
     private @Nullable Shard shard;

@@ -22,7 +22,7 @@ import org.springframework.util.StringUtils;
 final class ShardGuard {
 
     /**
-     * A row of the topic table.
+     * The shard and the number of partitions with which this database first read the topic.
      *
      * @param owner identifies this database in the metadata of the offsets that it commits; empty without a shard
      */
@@ -44,7 +44,10 @@ final class ShardGuard {
         return group;
     }
 
-    /** The metadata to commit with each offset. */
+    /**
+     * Returns the id of this database, which is committed as the metadata of each offset so that other databases notice
+     * that the shard is taken. Empty if the topic has no shard.
+     */
     String owner() {
         return owner;
     }
@@ -57,8 +60,8 @@ final class ShardGuard {
     }
 
     /**
-     * Checks a topic that has no shard, and stores that setting on first use. Returns the reason why the topic must not
-     * be read, or empty if it may be read.
+     * Checks that a topic without a {@link Shard} was not read with one before, and stores that setting on first use.
+     * Returns the reason why the topic must not be read, or empty if it may be read.
      */
     Optional<String> checkWithoutShard() {
         return compareSetting(find().orElseGet(() -> remember(0, "")));

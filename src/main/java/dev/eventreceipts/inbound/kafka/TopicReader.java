@@ -63,7 +63,7 @@ final class TopicReader {
      * Why the topic cannot be read.
      *
      * @param advice complete sentences for the incident. They quote no exception, because it could contain a password
-     * @param needsPerson whether it is an incident without a grace period
+     * @param needsPerson whether the problem opens an incident at once, instead of after the grace period
      */
     private record Problem(String advice, boolean needsPerson) {
 
@@ -101,7 +101,11 @@ final class TopicReader {
         }
     }
 
-    /** @param seenAt the first check after the failure; null before that check */
+    /**
+     * A failure on the consumer's thread, which the periodic check reports.
+     *
+     * @param seenAt the time of the first check after the failure; null before that check
+     */
     private record Failure(Problem problem, @Nullable Instant seenAt) {}
 
     private final Topic topic;
@@ -208,7 +212,7 @@ final class TopicReader {
                 handleFailureOfConsumer(e, consumer);
             }
         };
-        handler.setClassifications(Map.of(), true); // otherwise some exceptions would skip the records
+        handler.setClassifications(Map.of(), true); // Retries every exception; by default, some skip the records.
         handler.setLogLevel(org.springframework.kafka.KafkaException.Level.DEBUG); // The failure is logged already.
         return handler;
     }
@@ -303,7 +307,10 @@ final class TopicReader {
         return seenAt.plus(FAILURE_COUNTS_FOR).isAfter(now) ? Optional.of(last.problem()) : Optional.empty();
     }
 
-    /** Starts the consumer, or stops it if there is a conflict. Returns that conflict. */
+    /**
+     * Starts the consumer, or stops it if {@link ShardGuard} has given a reason why the topic must not be read. Returns
+     * that reason unchanged.
+     */
     private Optional<String> startUnless(Optional<String> conflict) {
         if (conflict.isPresent()) {
             stop();
@@ -311,7 +318,7 @@ final class TopicReader {
             try {
                 container.start();
             } catch (RuntimeException e) {
-                container.stop(); // after a failed start, it would still report that it is running
+                container.stop(); // Otherwise the container would report that it is running after a failed start.
                 throw new KafkaException(e);
             }
         }

@@ -27,8 +27,8 @@ import org.springframework.stereotype.Component;
 /**
  * Starts, checks and stops the readers of all topics.
  *
- * <p>A topic that cannot be read is an incident, and does not affect readiness. All instances would fail alike, which
- * would take webhooks and the console out of service too.
+ * <p>A topic that cannot be read is an incident, and does not affect readiness. Otherwise all instances would become
+ * unready together, which would take webhooks and the console out of service too.
  */
 @Component
 @Conditional(TopicsAreConfigured.class)
@@ -102,7 +102,10 @@ class TopicReaderManager implements SmartLifecycle {
                 .toList());
     }
 
-    /** The first check runs in the background, because it may have to wait for the brokers. */
+    /**
+     * Schedules the first check of the topics, which starts their readers. It runs in the background, because it may
+     * have to wait for the brokers.
+     */
     @Override
     public void start() {
         running = true;

@@ -45,7 +45,13 @@ final class GitHubHook {
         }
     }
 
-    /** @param items the newest first */
+    /**
+     * One page of GitHub's list of deliveries.
+     *
+     * @param items the deliveries, newest first
+     * @param next the URL of the next page; null on the last page
+     * @param pause how long GitHub's rate limit forbids further requests
+     */
     record Page(List<Item> items, @Nullable String next, Duration pause) {}
 
     private record Response(int status, byte[] body, String links, Duration pause) {}

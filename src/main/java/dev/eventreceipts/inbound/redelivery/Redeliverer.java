@@ -42,23 +42,24 @@ class Redeliverer {
     static final Duration INTERVAL = Duration.ofMinutes(5);
 
     /**
-     * The pause between checks while the secret appears to be wrong, when each check requests only one delivery. Forged
-     * signatures can make a correct secret appear wrong a minute after any valid request. The next check must begin
-     * within that minute, or it could again request only one delivery.
+     * The pause between checks for missed webhooks while the webhook secret appears to be wrong. In that state, each
+     * check requests only one redelivery, as a probe. If the probe is accepted, the next check must begin within a
+     * minute: after that, forged signatures can make the correct secret appear wrong again, and that check would again
+     * request only one redelivery.
      */
     private static final Duration INTERVAL_WITH_WRONG_SECRET = Duration.ofSeconds(30);
 
     /**
-     * How far a listing reaches back into the period of the previous one. GitHub may list a delivery some minutes late,
-     * and its clock may differ from ours.
+     * How far each listing of GitHub's deliveries overlaps the period that the previous listing covered. GitHub may
+     * list a delivery some minutes late, and its clock may differ from ours.
      */
     private static final Duration OVERLAP = Duration.ofMinutes(15);
 
     private static final Duration KEPT_BY_GITHUB = Duration.ofDays(3);
 
     /**
-     * A missed delivery is requested when the number of earlier checks in which it was missing is in this set. That
-     * makes five requests in five hours.
+     * The backoff for redelivery requests. GitHub is asked to redeliver a missing webhook when the number of earlier
+     * periodic checks that found it missing is in this set. That makes five requests in five hours.
      */
     private static final Set<Integer> TRY_AFTER_CHECKS = Set.of(0, 1, 4, 16, 60);
 
@@ -72,7 +73,10 @@ class Redeliverer {
 
     private record Hook(String producer, String source, GitHubHook api) {}
 
-    /** The one setting that this package needs from {@code operations.retention}, which it must not use. */
+    /**
+     * Binds the setting {@code event-receipts.retention.receipts}. It is bound again here, because this package must
+     * not depend on {@code operations.retention}.
+     */
     record Retention(
             @DurationUnit(ChronoUnit.DAYS) @Nullable Duration receipts) {}
 
@@ -115,8 +119,8 @@ class Redeliverer {
     }
 
     /**
-     * Takes one step for each hook whose step is due. GitHub asks clients to make one request at a time, and to wait a
-     * second between requests that change something.
+     * Advances the search for missed webhooks by at most one request to GitHub for each hook that is due. GitHub asks
+     * clients to make one request at a time, and to wait a second between requests that change something.
      */
     @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS)
     synchronized void takeDueSteps() {
@@ -125,7 +129,10 @@ class Redeliverer {
         }
     }
 
-    /** Lists the next page or processes missed deliveries, and returns how long to wait before the next step. */
+    /**
+     * Fetches the next page of GitHub's deliveries or, after the last page, processes the missed ones, and returns how
+     * long to wait before the next step.
+     */
     private Duration takeStep(Hook hook, Check check) {
         try {
             return check.nextPage() == null ? requestNext(hook, check) : listPage(hook, check, check.nextPage());
@@ -145,13 +152,15 @@ class Redeliverer {
                 .filter(item -> !item.deliveredAt().isBefore(from) && hasSubscriber(hook, item))
                 .toList();
         Predicate<String> isKnown = findKnown(hook, items.stream().map(Item::guid));
-        // The time of a redelivery does not show how old its event is, so only the original delivery counts.
+        // Stores the unknown deliveries as missed. Redeliveries are ignored, because their time does not show how old
+        // the event is.
         tables.addMissed(
                 check,
                 items.stream()
                         .filter(item -> !item.redelivery() && !isKnown.test(item.guid()))
                         .toList());
-        // After a 503, one consumer may have a receipt although the rejection of another consumer was not stored.
+        // A known event that was answered with 503 may be stored only in part: one consumer may have a receipt although
+        // the rejection of another was not stored. Incidents that began before now are then not closed automatically.
         Instant newSince = check.listedUntil().truncatedTo(ChronoUnit.SECONDS);
         boolean mayBeIncomplete = items.stream()
                 .anyMatch(item -> item.statusCode() == 503
@@ -168,8 +177,8 @@ class Redeliverer {
     }
 
     /**
-     * Whether a consumer subscribes to the delivery's type. Any revision that has been active since the delivery
-     * counts, because a release may have removed a consumer by mistake.
+     * Whether a consumer subscribes to the delivery's type. Any version of a contract that has been active since the
+     * delivery counts, because a release may have removed a consumer by mistake.
      */
     private boolean hasSubscriber(Hook hook, Item item) {
         return contracts.periods().stream()
@@ -248,8 +257,9 @@ class Redeliverer {
     }
 
     /**
-     * Completes a check, and closes the incidents of the gaps that are resolved. A gap is a period in which events may
-     * have been lost. It is resolved if the whole period was listed, and all its events have arrived.
+     * Completes a check for missed webhooks, and closes the incidents about periods in which events may have been lost
+     * (gaps). An incident is closed if GitHub's deliveries were listed for its whole period, and all their events have
+     * arrived.
      */
     private void finish(Check check) {
         activity.findGaps(check.producer()).stream()

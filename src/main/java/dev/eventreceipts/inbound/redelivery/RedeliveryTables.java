@@ -20,7 +20,11 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
-/** Stores the progress of checks and the missed deliveries, and reports the checks that keep failing. */
+/**
+ * Stores the progress of the periodic checks for webhooks that GitHub has failed to deliver, and the missed deliveries
+ * that they find. Also reports the checks that keep failing. The package documentation defines <em>check</em>,
+ * <em>step</em> and <em>missed</em>.
+ */
 @Component
 class RedeliveryTables implements IncidentDetector {
 
@@ -28,8 +32,8 @@ class RedeliveryTables implements IncidentDetector {
     private static final int FAILURES_UNTIL_INCIDENT = 3;
 
     /**
-     * A row of {@code event_receipts_redelivery}, whose columns are described in the schema. While an instance takes a
-     * step, {@code nextStepAt} is the end of its lease.
+     * The progress of one producer's check for missed webhooks: a row of {@code event_receipts_redelivery}, whose
+     * columns are described in the schema. While an instance takes a step, {@code nextStepAt} is the end of its lease.
      */
     record Check(
             String producer,
@@ -52,7 +56,10 @@ class RedeliveryTables implements IncidentDetector {
         this.jdbc = JdbcClient.create(database.shared().jdbc());
     }
 
-    /** Leases the next step of a producer's check; empty if it is not due, or if another instance has leased it. */
+    /**
+     * Takes the lease on a producer's check for missed webhooks, so that only this instance makes the next request to
+     * GitHub. Returns empty if that request is not due, or if another instance holds the lease.
+     */
     Optional<Check> leaseStep(String producer) {
         Instant now = clock.instant();
         Optional<Check> found = find(producer);
@@ -85,7 +92,11 @@ class RedeliveryTables implements IncidentDetector {
         update(check, "next_page = '', failures = 0");
     }
 
-    /** @param startsOver whether a new check begins, instead of repeating the step */
+    /**
+     * Records a failed request to GitHub.
+     *
+     * @param startsOver true to list the deliveries again from the first page, false to continue where the check was
+     */
     void storeFailure(Check check, String message, boolean startsOver) {
         String assignments = """
                 next_page = ?, failure = ?, failing_since = case when failures = 0 then ? else failing_since end,
@@ -97,7 +108,10 @@ class RedeliveryTables implements IncidentDetector {
         update(check, "next_step_at = ?", clock.instant().plus(pause));
     }
 
-    /** Changes nothing and returns false if another instance has leased the check since it was read. */
+    /**
+     * Applies SQL assignments to the check's row. Changes nothing and returns false if another instance has leased the
+     * check since it was read.
+     */
     private boolean update(Check check, String assignments, @Nullable Object... values) {
         String update = "update event_receipts_redelivery set %s where producer = ? and next_step_at = ?";
         Object[] parameters = Stream.concat(Arrays.stream(values), Stream.of(check.producer, check.nextStepAt))
@@ -147,8 +161,8 @@ class RedeliveryTables implements IncidentDetector {
     }
 
     /**
-     * Reports the checks that keep failing. A check whose next step is long overdue is omitted, so that its incident
-     * closes, because no instance is configured to run it any more.
+     * Reports the checks for missed webhooks that keep failing. If a check is long overdue, no instance is configured
+     * to run it any more, so it is omitted and its incident closes.
      */
     @Override
     public List<Finding> detect() {

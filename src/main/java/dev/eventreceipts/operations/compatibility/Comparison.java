@@ -38,13 +38,22 @@ final class Comparison {
     private boolean complete = true;
     private boolean hasAllRejections = true;
 
-    /** How many events the current contract accepts and does not filter. */
+    /**
+     * How many events reach the consumer today: the current contract accepts them, and they meet its {@code when}
+     * condition.
+     */
     private long reaching;
 
-    /** How many of the {@link #reaching} events would lose their effect, by reason, such as "would be filtered". */
+    /**
+     * How many events that reach the consumer today would no longer reach it or its target with the candidate contract,
+     * by reason, such as "would be filtered".
+     */
     private final Map<String, Long> lost = new TreeMap<>();
 
-    /** How many accepted events the candidate would reject that the consumer filters or does not subscribe to today. */
+    /**
+     * How many recorded events the candidate contract would reject that do not reach the consumer today, because it
+     * does not subscribe to them or its {@code when} condition skips them.
+     */
     private long othersRejected;
 
     /** @param current null for a new consumer */
@@ -81,7 +90,8 @@ final class Comparison {
             othersRejected++;
         }
         if (isRejectedByCandidate(sample)) {
-            // This also counts if only other consumers accept it now: one rejection makes the response a rejection.
+            // The event counts as newly rejected even if only other consumers accept it now, because the producer gets
+            // an error response as soon as one consumer rejects the event.
             newlyRejected.add(sample);
         } else if (read != null && (isFiltered || !readsSameValues(event, read, sample))) {
             readDifferently.add(sample);
@@ -103,7 +113,10 @@ final class Comparison {
                 .map(before -> target == null ? "would go nowhere" : "would go to " + target);
     }
 
-    /** Says which of the events that are accepted today would lose their effect; empty if none would. */
+    /**
+     * Describes for the report which of the events that are accepted today would be rejected, or would no longer reach
+     * the consumer or its target; empty if there are none.
+     */
     private Optional<String> describeLoss() {
         List<String> sentences = new ArrayList<>();
         if (current != null && !lost.isEmpty()) {
@@ -123,7 +136,10 @@ final class Comparison {
         return sentences.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", sentences));
     }
 
-    /** The sentence, with a leading space, that says that only some accepted events were tried; otherwise empty. */
+    /**
+     * Returns the sentence for the report that says that only some accepted events were tried, with a leading space;
+     * empty if all were tried.
+     */
     private String describeSample() {
         long tried = countAccepted();
         if (sampledFrom > tried) {
@@ -137,7 +153,8 @@ final class Comparison {
     }
 
     /**
-     * Adds a rejected input.
+     * Tries the candidate contract on the events of a rejected input, and counts each as newly accepted or still
+     * rejected.
      *
      * @param input the input, read with the current settings. No contract can make an invalid one acceptable
      * @param producer null if no producers are configured

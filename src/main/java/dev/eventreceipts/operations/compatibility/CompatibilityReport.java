@@ -38,7 +38,10 @@ public record CompatibilityReport(
         long tried,
         boolean complete) {
 
-    /** {@link #UNTESTED} takes precedence. If several other results apply, the first one is reported. */
+    /**
+     * The overall result of a check. {@link #UNTESTED} takes precedence. If several other results apply, the one that
+     * is declared first is reported.
+     */
     public enum Result {
         /** Accepted events would be rejected, or read differently without a higher {@code result-version}. */
         @JsonProperty("breaking")

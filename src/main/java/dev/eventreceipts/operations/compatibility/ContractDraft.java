@@ -44,7 +44,10 @@ public class ContractDraft {
     private static final int MAX_POINTER_LENGTH = 500;
     private static final int MAX_CANDIDATES = 4;
 
-    /** The search for a moved field looks at this many locations, and at {@link #MAX_ITEMS} items of each list. */
+    /**
+     * The most locations in a payload that the search for a moved field examines. Of each JSON array, it examines only
+     * the first {@link #MAX_ITEMS} items.
+     */
     private static final int MAX_LOCATIONS = 5_000;
 
     private static final int MAX_ITEMS = 10;
@@ -78,7 +81,10 @@ public class ContractDraft {
      */
     public record MissingField(Field field, List<JsonPointer> candidates, Map<JsonPointer, String> examples) {
 
-        /** The first candidate whose name is similar to the field's. */
+        /**
+         * Returns the location to which the field has probably moved: the first candidate with a name similar to the
+         * field's.
+         */
         Optional<JsonPointer> likelyLocation() {
             return candidates.stream()
                     .filter(pointer -> isSimilar(pointer, field))
@@ -96,7 +102,10 @@ public class ContractDraft {
         return name.toString();
     }
 
-    /** The newest event that a consumer has accepted, to compare rejected ones with. */
+    /**
+     * Finds the receipt of the newest event of this type that the consumer has accepted and its {@code when} condition
+     * has not skipped. Rejected events are compared with that event to see what has changed.
+     */
     public Optional<StoredReceipt> lastAccepted(ConsumerContract contract, String type) {
         return traffic.flushAndFind(new Traffic.Filter(contract.id(), null, null, type, null, null, null)).stream()
                 .filter(row -> !row.kind().isOverflow() && !row.kind().filtered())
@@ -110,7 +119,8 @@ public class ContractDraft {
      * Finds the fields that the contract would not find in any of these events, even if it accepted their schema
      * version. A field with a default is included if it seems to have moved, because the default would hide the move.
      *
-     * @param contract the {@linkplain ConsumerContract#partFor part} for these events
+     * @param contract the contract that applies to these events; for a listener, the {@linkplain
+     *     ConsumerContract#partFor part} that their method declares
      */
     public List<MissingField> findMissingFields(ConsumerContract contract, List<ValidEvent> samples) {
         JsonNode before = lastAccepted(contract, samples.get(0).type())
@@ -149,7 +159,9 @@ public class ContractDraft {
                 && (version == null || version.adapter(field.name()).isEmpty());
     }
 
-    /** A location in a sample, rated by {@link FieldSimilarity}. */
+    /**
+     * A location in a sample event to which a missing field may have moved, with its {@link FieldSimilarity} rating.
+     */
     private record Candidate(JsonPointer pointer, ValidEvent event, double similarity) {
 
         int depth() {
@@ -192,9 +204,9 @@ public class ContractDraft {
     }
 
     /**
-     * Rates the locations that have a value of the field's type. A location that already existed before is a candidate
-     * only if it held the field's value, or if its name is similar and the field was already missing from its old
-     * location.
+     * Rates each location in the samples that has a value of the field's type. A location that the last accepted event
+     * ({@code before}) also has is considered only if it held the field's value there, or if its name is similar and
+     * that event already lacked the field at its old location.
      */
     private Collection<Candidate> rateLocations(Field field, List<ValidEvent> samples, JsonNode before) {
         JsonPointer oldPointer = field.placeIn(before);
@@ -219,8 +231,9 @@ public class ContractDraft {
     }
 
     /**
-     * Among equally similar locations, those in the field's old object come first, and then the less deeply nested
-     * ones. Stripe's object therefore comes before its {@code previous_attributes}, and an invoice before its lines.
+     * Orders the possible new locations of a field by their similarity. Among equally similar locations, those in the
+     * field's old object come first, and then the less deeply nested ones. Stripe's object therefore comes before its
+     * {@code previous_attributes}, and an invoice before its lines.
      */
     private static Comparator<Candidate> mostLikelyFirst(JsonPointer oldPointer) {
         String oldObject = Objects.toString(oldPointer.head(), "") + "/";
@@ -283,7 +296,8 @@ public class ContractDraft {
             added = old;
             accepts.remove(old);
         }
-        // A pattern's number is arbitrary, so the pattern is renumbered if the added version needs that number.
+        // If an existing entry has the number of the added version, give that entry a free number. This is safe for a
+        // pattern such as *.basil, whose number is arbitrary.
         long free = Math.max(highest(contract), added.version()) + 1;
         accepts.replaceAll(
                 each -> each.hasNumber() && each.version() == added.version() ? copy(each, free, each.adapt()) : each);
@@ -315,8 +329,9 @@ public class ContractDraft {
     }
 
     /**
-     * The version that the contract accepts the event as. An event that names no version and has a new
-     * {@code dataschema} counts as version 1, but the fix is a new version, so the result is then null too.
+     * Finds the contract's entry for the event's schema version; null if there is none. The result is also null if the
+     * event names no version and its {@code dataschema} contradicts the entry. Such an event counts as version 1, but
+     * the fix to propose is a new version.
      */
     static @Nullable AcceptedVersion findVersion(ConsumerContract contract, ValidEvent event) {
         AcceptedVersion version = contract.findVersion(event);
@@ -335,7 +350,10 @@ public class ContractDraft {
                 : proposeVersion(event);
     }
 
-    /** How a contract should name the version of an event: {@code *.basil} for Stripe's, and others as they are. */
+    /**
+     * Proposes how a contract should name the event's version. A Stripe version such as {@code 2025-03-31.basil}
+     * becomes the pattern {@code *.basil}, and other versions stay as they are.
+     */
     static JsonNode proposeVersion(ValidEvent event) {
         JsonNode version = event.versionOrFirst();
         return version.isString()

@@ -25,7 +25,10 @@ record FieldSimilarity(String field, JsonPointer oldPointer, JsonNode oldValue) 
      */
     private static final int MAX_VAGUE_NAME = 4;
 
-    /** The letters and digits of a string, without the prefix of an id such as {@code sub_1MhUT}. */
+    /**
+     * Matches the parts of a string that differ between values of one field: each run of letters and digits, except the
+     * prefix of an id. Replacing them turns {@code sub_1MhUT} into {@code sub_*}.
+     */
     private static final Pattern VARYING_PART = Pattern.compile("(?U)(?<!\\p{Alnum})(?!^[a-z]+[_-])\\p{Alnum}+");
 
     double rate(JsonPointer pointer, JsonNode value) {

@@ -21,8 +21,8 @@ final class ListenerCode {
     private ListenerCode() {}
 
     /**
-     * A consumer's id for an event type. The sender chooses the type, so characters that an id must not have are
-     * dropped.
+     * Derives an id for a new consumer from an event type, such as {@code invoice-paid} from {@code invoice.paid}. The
+     * sender chooses the type, so characters that are not allowed in an id are replaced.
      */
     static String proposeId(String type) {
         String words = PayloadStyle.Names.KEBAB_CASE.translate(type).replaceAll("[^a-z0-9]+", "-");
@@ -41,8 +41,8 @@ final class ListenerCode {
     }
 
     /**
-     * The annotation of a further method of a listener. It repeats the producers, conditions and order of an existing
-     * method.
+     * Renders the annotation for an additional method of an existing listener. It repeats the producers, conditions and
+     * order of an existing method.
      */
     static String declareMethod(ConsumerContract existing, List<String> types, String version) {
         Ordering order = existing.order();
@@ -62,14 +62,16 @@ final class ListenerCode {
                 order == null ? "" : attribute("by", order.by()));
     }
 
-    /** Leaves out the attributes that have no value. */
+    /** Renders a {@code @WebhookListener} annotation with these attributes, leaving out the empty ones. */
     private static String annotation(String... attributes) {
         return Stream.of(attributes)
                 .filter(attribute -> !attribute.isEmpty())
                 .collect(Collectors.joining(", ", "@WebhookListener(", ")"));
     }
 
-    /** Such as {@code versions = {"*.acacia", "*.basil"}}. */
+    /**
+     * Renders the contract's versions as an annotation attribute, such as {@code versions = {"*.acacia", "*.basil"}}.
+     */
     static String versions(ConsumerContract contract) {
         return attribute(
                 "versions",
@@ -98,7 +100,8 @@ final class ListenerCode {
     }
 
     private static String attribute(String name, List<String> values) {
-        // A sender chooses the text of a type or a version, which Spring must not evaluate once it has been pasted.
+        // Escape placeholders and SpEL expressions. A sender chooses the text of a type or a version, so Spring must
+        // not evaluate that text after a developer has pasted the annotation.
         List<String> escaped = values.stream()
                 .map(value -> value.replace("${", "\\${").replace("#{", "#{'#'}{"))
                 .toList();

@@ -34,8 +34,8 @@ import tools.jackson.databind.JsonNode;
 public class ProposalService {
 
     /**
-     * The annotation as proposals spell it. The text includes the package, because JetBrains' annotation of the same
-     * name is invisible at run time.
+     * The text with which proposals name the {@code @Nullable} annotation. It includes the package, because JetBrains'
+     * annotation of the same name is invisible at run time and would have no effect.
      */
     private static final String NULLABLE = "@Nullable (org.jspecify.annotations.Nullable)";
 
@@ -63,7 +63,7 @@ public class ProposalService {
             String lines,
             @Nullable String warning) {}
 
-    /** One change to a listener, as a part of a sentence and as a line of Java. */
+    /** One proposed change to a listener, in two forms: a phrase for the log message, and a line of Java to copy. */
     private record JavaChange(String phrase, String line) {
 
         static JavaChange ofAnnotation(String annotation, String component) {
@@ -227,7 +227,8 @@ public class ProposalService {
         JsonNode version = event.versionOrFirst();
         if (version.isNumber() != ValidEvent.isVersionNumber(version.asString())
                 || !ContractDraft.canBeListed(event.versionName())) {
-            // No entry of versions stands for exactly this version, such as -1, "*" or the string "2".
+            // Propose nothing, because the attribute "versions" cannot express exactly this version. Examples are -1,
+            // "*" and the string "2".
             return List.of();
         }
         boolean fitsRecord = changes.isEmpty() && proposed.verdict(event) instanceof Verdict.Accepted;
@@ -283,8 +284,8 @@ public class ProposalService {
     }
 
     /**
-     * Recognizes a rename to a dissimilar name: the field's object has only one new member that fits, and no other
-     * field reads it.
+     * Finds the new location of a field that was renamed to a dissimilar name. A rename is assumed if exactly one
+     * candidate is in the field's own JSON object and is not read by another field.
      */
     private static Optional<JsonPointer> findOnlyNewSibling(ConsumerContract contract, MissingField missing) {
         List<JsonPointer> siblings = missing.candidates().stream()
@@ -298,8 +299,8 @@ public class ProposalService {
     }
 
     /**
-     * Whether the field has only been renamed, and seems to have no {@code @At}, with which {@code @JsonAlias} cannot
-     * be combined.
+     * Whether {@code @JsonAlias} can be proposed for the field. That requires that the field was renamed but not moved,
+     * and that it seems to have no {@code @At}, because the two annotations cannot be combined.
      */
     private boolean canHaveAlias(ConsumerContract contract, Field field, JsonPointer renamed) {
         JsonPointer object = producers.providers().stream()

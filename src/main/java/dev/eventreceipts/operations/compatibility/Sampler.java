@@ -22,13 +22,18 @@ import java.util.UUID;
  */
 final class Sampler {
 
-    /** Limits the kinds that are sampled, because each kind needs its own SQL statements. */
+    /**
+     * The most groups of receipts ({@link ReceiptKind}s) that are sampled, because each needs its own SQL statements.
+     */
     private static final int MAX_KINDS = 1_000;
 
-    /** Must be at least twice {@link #MAX_KINDS}, so that each kind gets a newest and a random receipt. */
+    /**
+     * The most receipts that a check tries. It must be at least twice {@link #MAX_KINDS}, so that the sample has room
+     * for the newest and a random receipt of each {@link ReceiptKind}.
+     */
     private static final int MAX_RECEIPTS = 5_000;
 
-    /** A sample has at most this many of the newest receipts of a kind, and as many random ones. */
+    /** A sample has at most this many of the newest receipts of each {@link ReceiptKind}, and as many random ones. */
     private static final int MAX_OF_KIND = 100;
 
     private final Traffic traffic;
@@ -50,7 +55,11 @@ final class Sampler {
      */
     record Choice(List<UUID> receipts, boolean isComplete) {}
 
-    /** @param kinds the newest month first */
+    /**
+     * Chooses all receipts of these groups if there are few, and otherwise a sample.
+     *
+     * @param kinds the traffic counters of the groups, one for each {@link ReceiptKind}, the newest month first
+     */
     Choice choose(List<Row> kinds) {
         List<Row> chosen =
                 kinds.size() <= MAX_KINDS ? kinds : preferNewShapes(kinds).subList(0, MAX_KINDS);
@@ -59,7 +68,10 @@ final class Sampler {
                 .orElseGet(() -> new Choice(sample(chosen), false));
     }
 
-    /** Reorders the kinds so that the list begins with one kind for each combination of type, version and shape. */
+    /**
+     * Moves one row for each combination of type, version and JSON structure to the front, so that truncating the list
+     * loses as few combinations as possible.
+     */
     private static List<Row> preferNewShapes(List<Row> kinds) {
         Set<List<Object>> shapes = new HashSet<>();
         List<Row> first = new ArrayList<>();

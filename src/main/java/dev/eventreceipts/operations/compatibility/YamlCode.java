@@ -19,7 +19,7 @@ final class YamlCode {
 
     private YamlCode() {}
 
-    /** The key {@code accepts} and the lines that are indented below it. */
+    /** Renders the {@code accepts} section of the contract's YAML: the key and the lines that are indented below it. */
     static List<String> accepts(ConsumerContract contract) {
         String key = "accepts:";
         return contract.toYaml()
@@ -45,12 +45,12 @@ final class YamlCode {
                 : "{ version: %s, name: %s }".formatted(number, named);
     }
 
-    /** An entry of {@code adapt}. */
+    /** Renders an entry of {@code adapt}, which tells where a field is in one schema version. */
     static String adapter(String field, JsonPointer pointer) {
         return "{ field: %s, pointer: %s }".formatted(quote(field), quote(pointer.toString()));
     }
 
-    /** The field's {@code other-pointers}, with one more. */
+    /** Renders the field's {@code other-pointers} (its alternative locations) with the given pointer added. */
     static String otherPointers(Field field, JsonPointer added) {
         return Stream.concat(field.otherPointers().stream(), Stream.of(added))
                 .map(pointer -> quote(pointer.toString()))

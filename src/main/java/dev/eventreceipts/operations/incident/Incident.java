@@ -34,13 +34,19 @@ public record Incident(
         @JsonIgnore Notified notified,
         @JsonIgnore @Nullable String unsentEvent) {
 
-    /** How long a closed incident counts towards the limits of notifications. */
+    /** How long a closed incident still counts towards the {@link Notifier}'s limit of active notifications. */
     private static final Duration RECENT = Duration.ofHours(1);
 
-    /** A target may restart, and its backlog may drain, for this long without a notification. */
+    /**
+     * How long the notification about an unreachable target or a stalled consumer is delayed, so that a short restart
+     * of the target alerts nobody.
+     */
     private static final Duration GRACE_PERIOD = Duration.ofSeconds(15);
 
-    /** An incident stays critical for at least this long, so that occasional successes do not make it flap. */
+    /**
+     * An escalated incident stays critical for at least this long, so that occasional successful events do not make it
+     * alternate between warning and critical.
+     */
     private static final Duration MIN_ESCALATION = Duration.ofMinutes(15);
 
     /** What the latest notification about an incident has said. */
@@ -100,19 +106,19 @@ public record Incident(
         return kind == IncidentKind.SECRET_MISMATCH || (kind == IncidentKind.EVENTS_MISSING && cause.isEmpty());
     }
 
-    /** Whether it is about records that Kafka has removed before they were read. */
+    /** Whether the incident is about records that Kafka has removed before they were read. */
     @JsonIgnore
     public boolean isAboutRemovedRecords() {
         return isAboutGap() && subject.startsWith(ProducerActivity.TOPIC_PREFIX);
     }
 
-    /** Whether its subject is a target. */
+    /** Whether the incident's subject is the name of a target (a listener, URL or topic that gets outbox messages). */
     @JsonIgnore
     public boolean isAboutTarget() {
         return kind == IncidentKind.CONSUMER_STALLED || kind == IncidentKind.TARGET_UNREACHABLE;
     }
 
-    /** Whether it is about events that are recorded, but not delivered. */
+    /** Whether the incident is about events that are recorded, but have not reached their target. */
     @JsonIgnore
     public boolean isAboutMessages() {
         return isAboutTarget() || kind == IncidentKind.EVENTS_FAILING;
@@ -165,7 +171,11 @@ public record Incident(
                 unsentEvent);
     }
 
-    /** @param haveEventsStopped the verdict of the {@link SeverityRule} */
+    /**
+     * Returns this incident, escalated to critical or lowered to a warning if its severity has to change.
+     *
+     * @param haveEventsStopped whether the {@link SeverityRule} considers the incident critical now
+     */
     Incident withSeverity(boolean haveEventsStopped, Instant now) {
         if (haveEventsStopped) {
             return isCritical() ? this : with(now, notified, unsentEvent);
@@ -189,7 +199,11 @@ public record Incident(
         return escalatedAt == null ? Notified.OPENED : Notified.ESCALATED;
     }
 
-    /** @param event null if no consumer subscribes to it */
+    /**
+     * Returns this incident with a notification about its current state.
+     *
+     * @param event the notification as a CloudEvent in JSON; null if no consumer subscribes to its type
+     */
     Incident withNotification(@Nullable String event) {
         return with(escalatedAt, news(), event);
     }
@@ -220,7 +234,7 @@ public record Incident(
     }
 
     /**
-     * The text for the log and for chats.
+     * Returns the text that announces the incident's latest change in the log and in chat notifications.
      *
      * @param isFirst whether nothing has been said about the incident yet
      */

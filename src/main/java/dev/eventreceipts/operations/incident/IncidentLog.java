@@ -62,8 +62,9 @@ class IncidentLog {
     private final Map<List<Object>, Bucket> limits = new ConcurrentHashMap<>();
 
     /**
-     * The id of the first rejection of each unhandled type since {@link #logUnhandled} last ran, by the hash of its
-     * cause. Delivery threads only add to this map, and leave the logging to that scheduled method.
+     * The rejections that {@link #logUnhandled} has yet to log: for each event type to which no consumer subscribes,
+     * the id of its first rejection, by the hash of the rejection's cause. Delivery threads only add to this map, and
+     * leave the logging to that scheduled method.
      */
     private final Map<Long, UUID> queued = new ConcurrentHashMap<>();
 

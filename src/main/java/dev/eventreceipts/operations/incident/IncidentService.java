@@ -69,7 +69,10 @@ public class IncidentService {
             int total,
             @JsonUnwrapped Totals rejected) {}
 
-    /** The most urgent first. Among rejections, those of consumers and the largest come first. */
+    /**
+     * Checks for incidents, and returns a page of the open ones, the most urgent first. Among incidents about
+     * rejections, those that name a consumer and those with the most events come first.
+     */
     public OpenIncidents findOpen(OffsetPaging paging) {
         watcher.refresh();
         List<Incident> open = table.findOpen().stream()
@@ -85,7 +88,7 @@ public class IncidentService {
                 rejections.sumUp());
     }
 
-    /** The open incidents about messages, as the last check has stored them. */
+    /** Returns the open incidents about recorded events that have not reached their target, without a new check. */
     public List<Incident> findOfMessages() {
         return table.findOpen().stream().filter(Incident::isAboutMessages).toList();
     }
@@ -115,7 +118,10 @@ public class IncidentService {
         return toItem(table.find(id).orElseThrow(() -> ProblemException.notFound("incident")));
     }
 
-    /** The open incident to which rejections with this cause belong. Unhandled events have none. */
+    /**
+     * Finds the open incident to which rejections with this cause belong. There is none for a provider's event type
+     * that counts as unhandled, which means that it is expected to have no subscriber.
+     */
     public Optional<Incident> findOpen(RejectionCause cause) {
         watcher.refresh();
         return table.findOpen().stream()

@@ -68,7 +68,7 @@ class IncidentTable {
         return jdbc.sql(SELECT + "where closed_at is null").query(mapper).list();
     }
 
-    /** The latest first. */
+    /** Finds the incidents that have closed since the given time, the latest first. */
     List<Incident> findClosedSince(Instant time, int limit) {
         return jdbc.sql(SELECT + "where closed_at > :time order by closed_at desc limit :limit")
                 .param("time", SqlValues.timestamp(time))

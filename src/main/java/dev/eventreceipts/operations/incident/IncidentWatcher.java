@@ -28,7 +28,8 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
 /**
- * Asks all detectors, and opens, updates and closes incidents accordingly.
+ * Periodically asks each {@link IncidentDetector} for the current problems, and opens, updates and closes incidents
+ * accordingly. One such round is called a <em>check</em>.
  *
  * <p>Every instance checks, but only one at a time can store its result: a check that began before another one was
  * stored is discarded. So each change is logged and notified once, and no lock is held while the detectors run, which
@@ -50,7 +51,10 @@ class IncidentWatcher {
 
     private static final Duration MAX_PAUSE = Duration.ofSeconds(20);
 
-    /** The pause while no incident is open, and nothing has gone wrong on this instance for {@link #ALERT_PERIOD}. */
+    /**
+     * The pause between checks while no incident is open, and this instance has seen no rejection or failed attempt for
+     * {@link #ALERT_PERIOD}.
+     */
     private static final Duration QUIET_PAUSE = Duration.ofSeconds(5);
 
     private static final Duration ALERT_PERIOD = Duration.ofMinutes(1);
@@ -96,7 +100,8 @@ class IncidentWatcher {
         long now = System.nanoTime();
         if (now - pausedUntil >= 0 && (now - quietUntil >= 0 || now - alertUntil < 0)) {
             run();
-            // Only scheduled runs set the pause. A refresh sends no notifications, so it must not delay the next run.
+            // Only scheduled runs set the pause. A check by refresh() sends no notifications, so it must not delay the
+            // next scheduled run, which sends them.
             long end = System.nanoTime();
             pausedUntil = end + Math.min(PAUSE_FACTOR * (end - now), MAX_PAUSE.toNanos());
         }
@@ -122,7 +127,10 @@ class IncidentWatcher {
         }
     }
 
-    /** Checks before incidents are shown, so that an operator sees the effect of a repair at once. */
+    /**
+     * Checks for incidents now. It is called before incidents are shown, so that an operator sees the effect of a
+     * repair at once.
+     */
     void refresh() {
         try {
             check(System.nanoTime());
@@ -146,7 +154,10 @@ class IncidentWatcher {
         quietUntil = System.nanoTime() + (gaugeValues.isEmpty() && unsent.isEmpty() ? QUIET_PAUSE.toNanos() : 0);
     }
 
-    /** Returns false if another instance has stored its result in the meantime. */
+    /**
+     * Runs the detectors, and stores and logs the changed incidents. Returns false and stores nothing if another
+     * instance has stored its own result in the meantime.
+     */
     private boolean tryCheck() {
         long version = table.readVersion();
         Instant now = clock.instant();

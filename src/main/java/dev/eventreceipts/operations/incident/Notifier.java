@@ -31,7 +31,10 @@ class Notifier {
     static final String OPENED = OwnEvents.TYPE_PREFIX + "incident.opened";
     static final String CLOSED = OwnEvents.TYPE_PREFIX + "incident.closed";
 
-    /** Limits the active notifications per kind and subject, because senders can cause any number of incidents. */
+    /**
+     * The most incidents of one type, subject and severity that may have an active notification. The limit is needed
+     * because senders can cause any number of incidents.
+     */
     private static final int MAX_PER_SUBJECT = 10;
 
     private final IncidentTable table;
@@ -50,7 +53,7 @@ class Notifier {
         this.consoleUrl = properties.consoleUrl();
     }
 
-    /** Returns the incidents with the notifications that are due. */
+    /** Returns the same incidents, with a notification attached to each one that is due for one. Sends nothing. */
     List<Incident> addNotifications(List<Incident> incidents, Instant now) {
         if (!hasSubscriber(OPENED) && !hasSubscriber(CLOSED)) {
             return incidents;
@@ -87,7 +90,7 @@ class Notifier {
         if (!incident.isOpen()) {
             return incident.notified() == Notified.OPENED || incident.notified() == Notified.ESCALATED;
         }
-        // A notification about rejected notifications would be rejected too.
+        // An incident about rejected notifications is not notified, because that notification would be rejected too.
         return incident.notified() != incident.news()
                 && !incident.isInGracePeriod(now)
                 && !RejectionGroupService.isAboutOwnEvents(incident);
@@ -101,7 +104,7 @@ class Notifier {
         return incident.withNotification(hasSubscriber(typeOf(incident)) ? toEvent(incident, text, now) : null);
     }
 
-    /** A CloudEvent as JSON, with a new id. */
+    /** Creates the notification as a CloudEvent in JSON, with a new id. */
     private String toEvent(Incident incident, String text, Instant time) {
         String link = consoleUrl == null
                 ? null

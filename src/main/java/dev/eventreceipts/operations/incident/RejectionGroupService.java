@@ -35,8 +35,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Service;
 
 /**
- * Groups the open rejections by their cause, and detects the incidents among them. Rejections of
- * {@linkplain UnhandledTypePolicy unhandled types} are grouped in the same way, but are not incidents.
+ * Groups the open rejections by their {@link RejectionCause}, and reports the groups as incidents. A provider's events
+ * of types to which no consumer subscribes are grouped in the same way, but are not incidents if the {@link
+ * UnhandledTypePolicy} expects them.
  */
 @Service
 public class RejectionGroupService implements IncidentDetector {
@@ -55,7 +56,9 @@ public class RejectionGroupService implements IncidentDetector {
     private final ContractRegistry contracts;
     private final DatabaseClock clock;
 
-    /** What the last detection has counted, so that a page need not count again. */
+    /**
+     * The counts of open rejections from the last {@link #detect}, cached so that a console page need not count again.
+     */
     private volatile Counts latest = new Counts(Map.of(), Map.of());
 
     /** @param byIncident the causes that belong to each {@link Incident#cause}, in the order of {@code byCause} */
@@ -199,7 +202,10 @@ public class RejectionGroupService implements IncidentDetector {
                 : "(not shown)";
     }
 
-    /** Whether a contract has exactly this type or version, so that no sender has chosen the text. */
+    /**
+     * Whether an active contract lists exactly this type or version. Such a name is safe to show, because a developer
+     * has written it, and not a sender.
+     */
     private boolean isListedInContract(String name) {
         return contracts.current().all().stream()
                 .anyMatch(contract -> contract.types().contains(name)
@@ -215,7 +221,10 @@ public class RejectionGroupService implements IncidentDetector {
                 && producers.findProvider(producer).filter(Provider::hasTenants).isPresent();
     }
 
-    /** The causes of an incident, the largest first; empty if it is not about rejections. */
+    /**
+     * Returns the causes of an incident's rejections, the most frequent first; empty if the incident is not about
+     * rejections.
+     */
     public List<RejectionCause> findCauses(Incident incident) {
         return latest.byIncident.getOrDefault(incident.cause(), List.of());
     }
@@ -250,7 +259,9 @@ public class RejectionGroupService implements IncidentDetector {
                 sumUpUnhandled(rejections.countUnhandledByCause()));
     }
 
-    /** The causes of a provider's unhandled event types, the largest first. */
+    /**
+     * Returns the causes of a provider's stored events to whose types no consumer subscribes, the most frequent first.
+     */
     public List<RejectionCause> findUnhandled(String producer) {
         return rejections.countUnhandledByCause().keySet().stream()
                 .filter(cause -> producer.equals(cause.producer()))
@@ -294,8 +305,9 @@ public class RejectionGroupService implements IncidentDetector {
     }
 
     /**
-     * Who can fix a rejection. The attributes of a webhook come from the provider definition, so mistakes in them are
-     * fixed in the configuration. A provider does not change its payloads on request, so the contract has to change.
+     * Tells who can fix a rejection: the {@code contract}, the {@code configuration} or the {@code producer}. The
+     * attributes of a webhook come from the provider definition, so mistakes in them are fixed in the configuration. A
+     * provider does not change its payloads on request, so for mistakes in a payload the contract has to change.
      */
     public String fixedBy(String reason, @Nullable String producer) {
         return switch (Reason.fromCode(reason)) {

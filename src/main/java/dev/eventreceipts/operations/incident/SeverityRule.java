@@ -30,8 +30,9 @@ import org.springframework.stereotype.Component;
  * Decides which warnings are critical: if several events in a row fail or are rejected for a consumer, and none
  * succeeds, its incident is critical, whatever the cause.
  *
- * <p>An event counts once, at its first failure, so retries and redeliveries add nothing. Filtered events and
- * duplicates are neither failures nor successes. Everything is read from the database, so all instances agree.
+ * <p>An event counts once, at its first failure, so retries and redeliveries add nothing. Duplicates, and events that
+ * the contract's {@code when} condition skips, are neither failures nor successes. Everything is read from the
+ * database, so all instances agree.
  */
 @Component
 class SeverityRule {
@@ -50,7 +51,10 @@ class SeverityRule {
      */
     private static final Duration STANDSTILL = Duration.ofMinutes(1);
 
-    /** Senders can create any number of causes, so only those of a consumer's newest incidents are read. */
+    /**
+     * The most rejection causes that are examined per consumer or producer, those of the newest incidents first. The
+     * limit is needed because senders can create any number of causes.
+     */
     private static final int MAX_CAUSES = 20;
 
     /**
@@ -183,8 +187,9 @@ class SeverityRule {
         }
 
         /**
-         * Whether rejections with this cause concern the consumer. Rejections of invalid events, or of a type that a
-         * revision has dropped, name no consumer, so they are matched by the consumer's current and past subscriptions.
+         * Whether rejections with this cause concern the consumer. A rejection names no consumer if its event is
+         * invalid, or if the type has been removed from the consumer's contract. It then concerns the consumer if the
+         * consumer subscribes to the type, or did so in the past.
          */
         private boolean isMeantFor(ConsumerContract consumer, RejectionCause cause) {
             String type = cause.type();
@@ -202,8 +207,8 @@ class SeverityRule {
         }
 
         /**
-         * When the consumer last processed an event successfully. For a consumer without a target, an unfiltered
-         * receipt counts as a success.
+         * When the consumer last processed an event successfully. A consumer without a target sends no messages, so any
+         * receipt counts as a success unless the contract's {@code when} condition has skipped the event.
          */
         private Instant findLastSuccess(ConsumerContract consumer) {
             return consumer.deliverTo() == null

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class Bookmark {
 
     /**
-     * How far the next search looks back. A row gets its timestamp before it is committed, so a search can miss the
-     * newest rows.
+     * How far before the current time the bookmark is set when a search reaches the end of the table. A row gets its
+     * timestamp before it is committed, so the next search must read again what may have been uncommitted.
      */
     private static final Duration OVERLAP = Duration.ofSeconds(10);
 
@@ -47,7 +47,7 @@ final class Bookmark {
 
     /**
      * Searches the next pages, oldest first, for about two seconds at most. The bookmark does not move past a page in
-     * which something is found, so the next search checks that it has been dealt with.
+     * which something is found, so the next search finds the same rows again if the caller has failed to process them.
      *
      * @param finder returns what it finds in one page, and changes nothing
      * @param enough how many findings end the search early

@@ -97,8 +97,9 @@ public class DismissalService implements JobKind<RejectionFilter> {
                 filter.producer(),
                 filter.schemaVersion(),
                 filter.type());
-        // Only the dismissal of an incident is reported to UnhandledTypePolicy. An operator who dismisses only old
-        // unhandled events has not agreed that their type may stay without a subscriber that it has lost since.
+        // Report the dismissal to UnhandledTypePolicy only if it concerns an incident. The report means that the type
+        // may stay without a subscriber. An operator who only dismisses old events that were never an incident has not
+        // agreed to that, and the type may have gained and lost a subscriber since.
         boolean wasIncident = findIncidentsOfType(cause).findAny().isPresent();
         Job job = jobs.startNow(new JobRequest<>(this, filter, operator, reason));
         if (wasIncident && job.done() > 0) {
@@ -108,8 +109,9 @@ public class DismissalService implements JobKind<RejectionFilter> {
     }
 
     /**
-     * Reports the dismissal to the {@link UnhandledTypePolicy}, unless another schema version of the type still has an
-     * open incident. The type counts as unhandled only after the incidents of all its versions are dismissed.
+     * Tells the {@link UnhandledTypePolicy} that an operator accepts that no consumer subscribes to this event type, so
+     * that its events no longer cause incidents. Does nothing while another schema version of the type still has an
+     * open incident.
      */
     private void noteDismissal(RejectionCause dismissed) {
         if (findIncidentsOfType(dismissed).allMatch(dismissed::equals)) {
@@ -117,7 +119,10 @@ public class DismissalService implements JobKind<RejectionFilter> {
         }
     }
 
-    /** The open causes that differ from this one at most in their schema version; none if it names a consumer. */
+    /**
+     * Finds the causes of open rejections that equal this cause apart from their schema version. Returns none if the
+     * cause names a consumer.
+     */
     private Stream<RejectionCause> findIncidentsOfType(RejectionCause cause) {
         if (cause.consumer() != null) {
             return Stream.empty();

@@ -87,7 +87,10 @@ public final class DryRun {
         return new DryRun(input, ledgerOutcomes, recordings, findStored);
     }
 
-    /** Whether closing the rejection loses nothing. */
+    /**
+     * Whether the rejection can be closed without losing an event: each event in its input is recorded, was corrected
+     * later, or is covered by another consumer's rejection.
+     */
     public boolean isResolvable() {
         return areInvalidEventsCorrected
                 && outcomes.stream().noneMatch(RecordingResult::hasEffect)
@@ -105,8 +108,8 @@ public final class DryRun {
     }
 
     /**
-     * The response to a replay. It is the same as to a delivery, so an input that was corrected later is still
-     * rejected.
+     * Returns the response to a replay, which is the same as the response to a delivery of the input. It therefore
+     * reports a rejection even if the producer has since sent a corrected event.
      */
     public Result result() {
         if (input.read() instanceof ReadResult.Invalid invalid) {
@@ -125,7 +128,7 @@ public final class DryRun {
         return new Result(responses, ((ReadResult.Valid) input.read()).batch());
     }
 
-    /** Whether a replay would be rejected as an identity conflict. */
+    /** Whether a replay would be rejected as an identity conflict: a known source and id with different content. */
     boolean isConflict() {
         return rejections().anyMatch(rejected -> rejected.violations().get(0).kind() == Reason.IDENTITY_CONFLICT);
     }
@@ -148,7 +151,8 @@ public final class DryRun {
     }
 
     /**
-     * The events that other consumers reject. Each must be stored as a rejection before this rejection may be closed.
+     * Returns a new rejection for each event that another consumer than this rejection's rejects. These must be stored
+     * before this rejection may be closed, so that the events are not lost for those consumers.
      */
     List<NewRejection> rejectedByOthers() {
         List<NewRejection> others = new ArrayList<>();
@@ -163,8 +167,9 @@ public final class DryRun {
     }
 
     /**
-     * Whether this rejection itself is responsible for the rejected event. No other rejection may account for such an
-     * event, or two rejections could each be closed because of the other.
+     * Whether the rejection that is being replayed is itself the record of this failure: the input is valid, and the
+     * failure names the same consumer or none. Such a failure keeps the rejection open even if another rejection has
+     * the same event, because otherwise two rejections could each be closed because of the other.
      */
     private boolean isOwn(RejectionDetails rejected) {
         return input.isValid()
@@ -185,8 +190,9 @@ public final class DryRun {
     }
 
     /**
-     * Removes from a result the rejections for which a corrected event was recorded later. An identity conflict is
-     * never removed, because only a person can tell which of the two events is right.
+     * Removes from a result the rejections for which a corrected event was recorded later. An identity conflict (a
+     * known id with different content) is never removed, because only a person can tell which of the two events is
+     * right.
      */
     private RecordingResult withoutCorrectedRejections(RecordingResult outcome) {
         List<RejectionDetails> rejections = new ArrayList<>();

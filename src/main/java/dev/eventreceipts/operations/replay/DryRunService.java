@@ -84,7 +84,8 @@ public class DryRunService {
 
     /**
      * Reads each input with the verdict of only the consumer that has rejected it, or of all subscribers if it reached
-     * no consumer. Outside an operator's replay, no other consumer keeps a rejection open.
+     * no consumer. Automatic replays and the {@link RejectionResolver} use this, so that the verdicts of other
+     * consumers cannot keep a rejection open.
      */
     List<StoredInput> readForOwnConsumer(List<Rejection> rejections) {
         Contracts snapshot = contracts.confirmed();
@@ -138,7 +139,7 @@ public class DryRunService {
             if (part instanceof ReadResult.Invalid invalid) {
                 invalidEvents.add(invalid.event());
                 if (invalid.event().source() == null || invalid.event().id() == null) {
-                    break; // Nothing can correct this event, so the rejection stays open whatever follows.
+                    break; // An event without a source or id can never be corrected, so the rejection stays open.
                 }
             }
             for (ReadResult.Item item : part.events()) {

@@ -40,9 +40,9 @@ import org.springframework.stereotype.Service;
 
 /**
  * Replays the events that {@link StoredEventReader} has read, for a single consumer. It skips the events that the
- * consumer has processed, and those whose rejection by this consumer an operator has dismissed. For {@code forward-to},
- * it also skips events without a stored request, because their receipts would make the provider's redelivery a
- * duplicate.
+ * consumer has processed, and those whose rejection by this consumer an operator has dismissed. If the consumer
+ * forwards the original requests ({@code forward-to}), it also skips events whose request was not stored: they cannot
+ * be forwarded, and a receipt would make the provider's redelivery a duplicate.
  *
  * <p>The envelope of a recorded event is not validated again, so settings that have changed since do not affect it.
  */
@@ -140,7 +140,7 @@ class EventReplayer {
         List<Item> replayed = predicted.stream()
                 .map(item -> new Item(item.event, item.hasOwnRejection, outcomes.next()))
                 .toList();
-        storeRejections(replayed); // A concurrent delivery may have taken an id.
+        storeRejections(replayed); // A concurrent delivery may have used an id for different content.
         resolver.resolveWherePossible(page.rejected());
         return replayed;
     }
@@ -192,7 +192,8 @@ class EventReplayer {
     /**
      * Whether an earlier rejection makes it unnecessary to replay the event: an operator has dismissed the event, or
      * the consumer still rejects it and already has a rejection for it (open, or resolved by a correction). Only
-     * rejections of the same type count, and an identity conflict does not cover the event that had the id first.
+     * rejections of the same type count. A rejection for reusing an id with different content (an identity conflict)
+     * does not count for the event that had the id first.
      */
     private boolean isCovered(Item item, Map<UUID, List<Rejection>> earlier) {
         UUID key = Ids.lowest(item.receiptId());
@@ -216,8 +217,8 @@ class EventReplayer {
     }
 
     /**
-     * The event's lookup key. If an operator has recorded the event under a new id for another consumer, the key is
-     * derived from the provider's original id.
+     * Returns the key by which the event's earlier rejections are looked up. If an operator has recorded the event
+     * under a new id for another consumer, the key is derived from the provider's original id.
      */
     private UUID originalKey(Item item) {
         return Ids.lowest(item.event.withOriginalId().contentId());
@@ -256,9 +257,10 @@ class EventReplayer {
     }
 
     /**
-     * A webhook that an operator has {@linkplain Replayer#recordAsNew recorded as new} has a generated id besides the
-     * provider's. It is replayed under the provider's id if this consumer has already recorded it under that id, or
-     * does so in the same step. Otherwise the consumer would get it twice.
+     * Chooses the id under which each event is replayed. A webhook that an operator has {@linkplain
+     * Replayer#recordAsNew recorded as new} has a generated id besides the provider's. It is replayed under the
+     * provider's id if this consumer has already recorded it under that id, or does so in the same step. Otherwise the
+     * consumer would get it twice.
      */
     private List<Candidate.Valid> withKnownIds(List<Candidate.Valid> events) {
         List<Candidate.Valid> originals =
@@ -315,7 +317,10 @@ class EventReplayer {
                 subscribers);
     }
 
-    /** A rejection stores a delivery, so a recorded event is converted back into one. */
+    /**
+     * Returns the delivery to store in the event's rejection. An event that was read from the ledger has no delivery
+     * any more, so one is built from the event.
+     */
     private static Delivery toInput(Candidate.Valid event) {
         Delivery delivery = event.delivery();
         if (!delivery.headers().isEmpty()) {

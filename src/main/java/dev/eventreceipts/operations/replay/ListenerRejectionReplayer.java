@@ -75,7 +75,10 @@ class ListenerRejectionReplayer {
         failed.clear();
     }
 
-    /** Continues the scan for a few seconds at most. */
+    /**
+     * Replays the next open rejections whose events these listeners now accept. It continues where the previous call
+     * has stopped, for a few seconds at most.
+     */
     void replayThoseAccepted(List<ConsumerContract> listeners, Instant now) {
         bookmark.processNext(searchOpenRejections(listeners), this::replayPage, now);
     }

@@ -30,12 +30,18 @@ import org.springframework.stereotype.Component;
 @Component
 public class RejectionResolver {
 
-    /** A run ends after this many pages without a candidate, because most rejections stay open until somebody acts. */
+    /**
+     * A run ends after this many pages in which no rejection's event has a later receipt. Reading on would rarely help,
+     * because most rejections stay open until an operator acts.
+     */
     private static final int MAX_PAGES_WITHOUT_WORK = 4;
 
     private static final Duration MAX_RUN = Duration.ofSeconds(1);
 
-    /** How long a new rejection is checked in each run, because an accepted copy of its event may follow at once. */
+    /**
+     * How long a new rejection is checked in every run. A provider can send one event in two API versions, and the copy
+     * that the consumer accepts may arrive just after the rejected one.
+     */
     public static final Duration TIME_FOR_COPY = Duration.ofSeconds(30);
 
     private static final UUID START = new UUID(0, 0);
@@ -130,7 +136,11 @@ public class RejectionResolver {
         return mayBeCopy ? Instant.MIN : last.at();
     }
 
-    /** @param candidates loaded with their inputs */
+    /**
+     * Closes those of the rejections that are {@linkplain DryRun#isResolvable resolvable}, and records no events.
+     *
+     * @param candidates the rejections, loaded with their inputs
+     */
     void resolveWherePossible(List<Rejection> candidates) {
         Map<Rejection, List<UUID>> resolvable =
                 DryRun.receiptsOfResolvable(dryRuns.run(dryRuns.readForOwnConsumer(candidates)));

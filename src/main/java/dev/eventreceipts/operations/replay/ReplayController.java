@@ -57,7 +57,7 @@ class ReplayController {
         return response;
     }
 
-    /** If another consumer rejects the event, the problem already links to the rejection of that consumer. */
+    /** Whether the problem response already links to a rejection, as it does if another consumer rejects the event. */
     private static boolean namesRejection(ProblemDetail problem) {
         return problem.getProperties() != null && problem.getProperties().containsKey("rejection");
     }

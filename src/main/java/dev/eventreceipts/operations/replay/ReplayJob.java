@@ -67,7 +67,10 @@ public record ReplayJob(
         return results.getOrDefault(EventReplayer.FILTERED, 0L);
     }
 
-    /** The number of inputs that were neither accepted nor filtered, by reason. */
+    /**
+     * The number of inputs that were rejected, by reason. Events that a {@code when} condition skipped are not
+     * included.
+     */
     public Map<String, Long> rejected() {
         Map<String, Long> reasons = new TreeMap<>(results);
         reasons.keySet().removeAll(ACCEPTED);

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
- * The steps of a replay job. The job processes the inputs that arrived before it was started, oldest first, so that an
- * old state does not overwrite a newer one.
+ * Performs the steps of a replay job. The job processes the inputs that arrived before it was started, oldest first, so
+ * that an old event does not overwrite the effect of a newer one.
  */
 @Component
 class ReplayJobKind implements JobKind<Selection> {

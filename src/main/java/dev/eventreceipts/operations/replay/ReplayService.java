@@ -27,7 +27,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Service
 public class ReplayService {
 
-    /** In inputs per second. */
+    /** The default speed of a replay, in inputs per second. */
     public static final int DEFAULT_RATE = 500;
 
     private static final Limit LATEST = Limit.of(50);

@@ -34,7 +34,9 @@ public record Selection(
         return new Selection(filter, null);
     }
 
-    /** The events of a period that a consumer has not processed. Null is no limit. */
+    /**
+     * Selects the events of a period that a consumer has not processed. A null time leaves that end of the period open.
+     */
     public static Selection ofPeriod(String consumer, @Nullable Instant from, @Nullable Instant to) {
         return new Selection(null, new EventFilter(consumer, null, null, null, from, to));
     }

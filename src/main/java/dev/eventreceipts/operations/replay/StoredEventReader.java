@@ -100,8 +100,8 @@ class StoredEventReader {
     }
 
     /**
-     * Locks the page's rejections before it reads the recorded events. If a concurrent replay resolves a rejection, the
-     * page therefore contains the event that this replay has recorded.
+     * Reads the next page, and locks its rejections before it reads the recorded events. If a concurrent replay
+     * resolves one of the rejections, the page therefore contains the event that the other replay has recorded.
      */
     MergedPage readAndLock(EventFilter filter, ConsumerContract consumer, Paging paging) {
         return read(filter, consumer, paging, openRejections::lockOpen);
@@ -182,8 +182,8 @@ class StoredEventReader {
 
     /**
      * Matches the rejections whose events this consumer may get: its own, those that reached no consumer, and other
-     * consumers' rejections since {@link #oldestDeduplicated}. Another consumer's identity conflict is left out,
-     * because its id belongs to an earlier event.
+     * consumers' rejections since {@link #oldestDeduplicated}. Another consumer's identity conflict (a known id with
+     * different content) is left out, because its id belongs to an earlier event.
      */
     private Specification<Rejection> isAvailableTo(ConsumerContract consumer) {
         Specification<Rejection> isOwn = Conditions.equal("consumer", consumer.id());

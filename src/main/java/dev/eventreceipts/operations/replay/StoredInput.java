@@ -26,7 +26,7 @@ record StoredInput(
         return read instanceof ReadResult.Valid;
     }
 
-    /** The valid events, each with its first arrival. */
+    /** Returns the valid events, each with the time at which it first arrived. */
     Stream<Candidate.Valid> eventsToRecord() {
         return IntStream.range(0, validEvents.size())
                 .mapToObj(index -> validEvents.get(index).withArrival(arrivalOf(index)));

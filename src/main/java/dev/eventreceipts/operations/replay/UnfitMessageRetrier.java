@@ -24,9 +24,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
 /**
- * Retries messages that failed because their events no longer fitted a listener's record, once they fit again. If an
- * old instance leases such a message and it fails again, the next search finds it again. Only {@link DeploymentReplay}
- * calls this, on one thread at a time.
+ * Retries the outbox messages that failed because the listener's Java record no longer accepted their events, once a
+ * deployed version of the record accepts them again. If an instance with the old code leases such a message and it
+ * fails again, the next search finds it again. Only {@link DeploymentReplay} calls this, on one thread at a time.
  */
 @Component
 class UnfitMessageRetrier {
@@ -54,7 +54,11 @@ class UnfitMessageRetrier {
         bookmarks.clear();
     }
 
-    /** @param declared the listeners' contracts as their code declares them */
+    /**
+     * Retries the failed messages whose events the Java records of these listeners accept again.
+     *
+     * @param declared the listeners' contracts as their code declares them
+     */
     void retryThoseThatFit(List<ConsumerContract> declared) {
         Set<String> targets = search.findTargetsWithFailedMessages();
         declared.stream().filter(listener -> targets.contains(listener.id())).forEach(this::retryThoseThatFit);

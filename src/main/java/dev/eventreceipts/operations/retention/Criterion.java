@@ -13,8 +13,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an erasure searches for, as its job stores it until it ends. A search string is stored as a hash. A subject and
- * an id stay readable, because indexes find their events.
+ * What an erasure searches for: a subject, an event's source and id, or a search string. The erasure's job stores the
+ * criterion until the job ends. A search string is stored only as a hash. A subject and an id are stored as plain text,
+ * because they are needed to look up their events in indexes.
  */
 record Criterion(
         @Nullable String subject,
@@ -27,7 +28,10 @@ record Criterion(
         return new Criterion(scope.subject(), scope.source(), scope.id(), text == null ? null : SearchText.from(text));
     }
 
-    /** Whether a subject or a string is searched everywhere, also in text that belongs to no source. */
+    /**
+     * Whether the erasure is not limited to one source. Only such an erasure also searches free text that belongs to no
+     * source, such as the audit log.
+     */
     boolean coversAllSources() {
         return source == null;
     }
@@ -63,8 +67,8 @@ record Criterion(
     }
 
     /**
-     * Whether this criterion has the source and id of the receipt's event. This finds a rejection that the receipt has
-     * resolved, even if that rejection has another id.
+     * Whether this criterion names the source and id of the receipt's event. An erasure uses this to find the
+     * rejections that the receipt has resolved, even if their inputs have another event id.
      */
     boolean namesEventOf(UUID receipt) {
         return source != null && id != null && Ids.lowest(source, id).equals(Ids.lowest(receipt));

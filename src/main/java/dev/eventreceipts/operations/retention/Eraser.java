@@ -42,7 +42,7 @@ import org.springframework.stereotype.Component;
 @Component
 class Eraser {
 
-    /** A search begins below this key. */
+    /** The key from which the search of a table starts, because tables are read in descending order of their keys. */
     static final UUID HIGHEST_KEY = new UUID(-1, -1);
 
     /** The most events or rejections that one query returns. It returns fewer if their payloads are large. */
@@ -63,21 +63,27 @@ class Eraser {
         JOBS
     }
 
-    /** What searches have found. It holds no payloads. */
+    /** The rows that the searches have found for erasure. Payloads are not kept in memory. */
     static final class Findings {
 
         private final Criterion criterion;
 
-        /** By event key. */
+        /** The matching events, by their primary keys. */
         private final Map<UUID, EventSummary> events = new LinkedHashMap<>();
 
         private final Set<OldReceipt> receipts = new HashSet<>();
         private final Map<UUID, Resolution> rejections = new LinkedHashMap<>();
 
-        /** The {@link Ids#identity} of each event in these rejections that matches. */
+        /**
+         * The {@link Ids#identity} (derived from source and id) of each matching event in the rejections that were
+         * found.
+         */
         private final Set<UUID> rejected = new HashSet<>();
 
-        /** See {@link LedgerErasure#addTombstones}. */
+        /**
+         * The ids to store as tombstones, so that a redelivery of an erased event is still recognized as a duplicate.
+         * See {@link LedgerErasure#addTombstones}.
+         */
         private final Set<UUID> tombstones = new HashSet<>();
 
         private final List<Runnable> redactions = new ArrayList<>();
@@ -232,7 +238,8 @@ class Eraser {
     }
 
     /**
-     * Adds each matching row of these events, with its receipts. An event may have one row per consumer.
+     * Looks up events by their source and id, and adds the rows that match the criterion to the findings, with their
+     * receipts. One source and id can have several rows, because consumers may have recorded different contents.
      *
      * @param ids for each event, any id that is derived from its source and id
      * @return the {@link Ids#lowest(UUID) lowest} ids of those events that have a row that does not match
@@ -261,7 +268,10 @@ class Eraser {
         found.tombstones.add(Ids.identity(event.source(), event.eventId()));
     }
 
-    /** Reads all rejections, because no index covers the events inside a batch. Their total size is limited. */
+    /**
+     * Searches the next page of rejections. An erasure reads every rejection, because no index covers the events inside
+     * a batch. That is affordable, because the total size of the stored rejections is limited.
+     */
     private @Nullable UUID searchRejections(UUID before, Findings found) {
         List<UUID> ids = rejectionRetention.findIdsBefore(before, LARGE_ROWS);
         addRejections(ids, found);
@@ -307,7 +317,8 @@ class Eraser {
 
     private static @Nullable UUID searchTexts(FreeTexts table, UUID before, Findings found) {
         List<FreeTexts.Text> rows = table.findTextsBefore(before, SMALL_ROWS);
-        // An erasure removes the targets' responses with their events before it gets here, so a preview must skip them.
+        // Skip the targets' responses to events that have been found. An erasure removes those responses together with
+        // their events, so a preview must not count them again.
         Set<UUID> erased = found.receipts.stream().map(OldReceipt::id).collect(Collectors.toSet());
         for (FreeTexts.Text row : rows) {
             if (row.text() != null && !erased.contains(row.id()) && found.criterion.isIn(row.text())) {

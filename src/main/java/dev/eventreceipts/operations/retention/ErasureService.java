@@ -116,7 +116,7 @@ public class ErasureService implements JobKind<Criterion> {
         return jobs.find(this, id).map(ErasureService::toErasure);
     }
 
-    /** The latest fifty, newest first. */
+    /** Returns the latest fifty erasures, newest first. */
     public List<Erasure> findLatest() {
         return jobs.findLatest(this, Limit.of(50)).stream()
                 .map(ErasureService::toErasure)
@@ -139,8 +139,8 @@ public class ErasureService implements JobKind<Criterion> {
     }
 
     /**
-     * Where the next step continues. As a string, it must have the form that {@link Paging} accepts: a number, a hyphen
-     * and a UUID.
+     * The table and the key at which the next step of an erasure continues. The cursor's string must have the form that
+     * {@link Paging} accepts: a number, a hyphen and a UUID.
      *
      * @param lastKey the last key that was read in the table
      */

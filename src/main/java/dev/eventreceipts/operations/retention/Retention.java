@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
- * Removes what has expired, one small batch in each transaction. An event loses its data first, and is deleted with its
- * last receipt. An unfinished outbox message prevents both.
+ * Removes the data whose retention period has expired, one small batch in each transaction. An event's data is removed
+ * first, and its row is deleted later, with its last receipt. Neither happens while the event has an unfinished outbox
+ * message.
  */
 @Component
 class Retention {
@@ -30,8 +31,8 @@ class Retention {
     private static final int BATCH_SIZE = 200;
 
     /**
-     * The most old receipts that one batch examines. The limit is needed because a million of them may have to stay for
-     * their unfinished messages.
+     * The most old receipts that one batch examines. Without this limit, a batch might have to read a million receipts
+     * that cannot be deleted because their outbox messages are unfinished.
      */
     private static final int MAX_RECEIPTS_TO_SEARCH = 10_000;
 
@@ -40,7 +41,7 @@ class Retention {
         CAUGHT_UP,
         /** More has expired, or the search for expired receipts has not reached its end. */
         BEHIND,
-        /** The batch has done nothing, because of a job or another instance. */
+        /** Nothing was removed, because a job such as a replay is running, or another instance is removing data. */
         BLOCKED
     }
 
@@ -144,8 +145,8 @@ class Retention {
     }
 
     /**
-     * Deletes the next batch of expired receipts. The search passes over all old receipts again and again, because a
-     * duplicate or a message may extend the life of any of them.
+     * Deletes the next batch of expired receipts. When the search reaches the cutoff, it starts again at the oldest
+     * receipt, because a receipt that had to stay for a recent duplicate or an unfinished message can expire later.
      */
     private int removeReceipts(Instant cutoff) {
         Instant searchTo = ledger.findTimeAfter(searchFrom, MAX_RECEIPTS_TO_SEARCH, cutoff);

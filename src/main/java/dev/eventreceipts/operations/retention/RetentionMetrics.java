@@ -93,7 +93,7 @@ class RetentionMetrics {
                 .reduce(0, Math::max);
     }
 
-    /** Returns by how many seconds the oldest item of one kind has outlived its period. */
+    /** Returns how many seconds ago the oldest item that the function finds has expired; 0 if nothing has expired. */
     private long measureLag(@Nullable Duration period, Function<Instant, Optional<Instant>> findOldestBefore) {
         if (period == null) {
             return 0;
@@ -105,7 +105,10 @@ class RetentionMetrics {
                 .orElse(0L);
     }
 
-    /** Returns the time of the oldest receipt whose data has expired, and is not held by any consumer's message. */
+    /**
+     * Returns the time of the oldest receipt whose event data has expired and can be removed, because no consumer's
+     * unfinished message still needs it.
+     */
     private Optional<Instant> findOldestData(List<OldReceipt> receipts, Instant cutoff) {
         Set<UUID> heldEvents =
                 ledger.findByIds(messages.findUnfinished(ledger.findReceiptsOfSameRows(receipts))).stream()
@@ -119,8 +122,9 @@ class RetentionMetrics {
     }
 
     /**
-     * Finds the first page of old receipts that has something to remove. A million receipts before that page may have
-     * to stay, so a search can span several refreshes. Until it ends, the result of the previous search applies.
+     * Searches the old receipts page by page for the oldest one that retention should have processed. It may have to
+     * pass a million receipts that must stay, so one search can span several refreshes of the gauge. Until it ends, the
+     * gauge shows the result of the previous search.
      */
     private final class ReceiptSearch {
 

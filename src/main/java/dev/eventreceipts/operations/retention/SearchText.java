@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The search also decodes JSON escapes, percent-encoding, Base64, gzip and deflate.
  *
- * @param checksum only 16 bits, which tell little about the string
+ * @param checksum the string's rolling checksum; it has only 16 bits, so that it reveals little about the string
  */
 record SearchText(int length, short checksum, String salt, String hash) {
 
@@ -56,7 +56,10 @@ record SearchText(int length, short checksum, String salt, String hash) {
         return bytes != null && isInBytes(bytes, MAX_LAYERS);
     }
 
-    /** Replaces each occurrence. If an occurrence is encoded, the whole text is replaced. */
+    /**
+     * Replaces each occurrence of the search string with {@code [erased]}. If the string occurs in an encoded form,
+     * such as Base64, the whole text is replaced.
+     */
     String redact(String text) {
         StringBuilder rest = new StringBuilder();
         int done = 0;
@@ -122,7 +125,10 @@ record SearchText(int length, short checksum, String salt, String hash) {
         return -1;
     }
 
-    /** Unlike {@link String#toLowerCase}, this never changes the length. */
+    /**
+     * Converts the text to lower case character by character. Unlike {@link String#toLowerCase}, this never changes the
+     * length, on which the search relies.
+     */
     private static String toLowerCase(String text) {
         StringBuilder lower = new StringBuilder();
         text.chars().forEach(each -> lower.append(Character.toLowerCase((char) each)));
@@ -146,13 +152,13 @@ record SearchText(int length, short checksum, String salt, String hash) {
         return Matcher.quoteReplacement(String.valueOf(character));
     }
 
-    /** Accepts both alphabets of RFC 4648. A single leftover character encodes no byte, and is dropped. */
+    /** Decodes standard or URL-safe Base64 (RFC 4648). A single leftover character encodes no byte, and is dropped. */
     private static byte[] decodeBase64(String run) {
         String whole = run.length() % 4 == 1 ? run.substring(0, run.length() - 1) : run;
         return Base64.getDecoder().decode(whole.replace('-', '+').replace('_', '/'));
     }
 
-    /** Returns null unless the bytes begin like gzip (RFC 1952) or zlib (RFC 1950). */
+    /** Decompresses gzip (RFC 1952) or zlib (RFC 1950) data. Returns null if the first byte fits neither format. */
     private static byte @Nullable [] inflate(byte[] bytes) {
         if (bytes.length == 0 || (bytes[0] != 0x1f && bytes[0] != 0x78)) {
             return null;

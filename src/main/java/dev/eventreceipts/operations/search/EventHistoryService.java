@@ -21,7 +21,10 @@ import org.springframework.stereotype.Service;
 @Service
 public class EventHistoryService {
 
-    /** A history is limited to one page, because a producer can send thousands of different events with one id. */
+    /**
+     * The size to which an event's history is limited, because a producer can send thousands of different events with
+     * one id.
+     */
     private static final Paging LARGEST_PAGE = Paging.first(Paging.MAX_LIMIT);
 
     private final ReceiptRepository receipts;
@@ -61,7 +64,10 @@ public class EventHistoryService {
         return new History(event, contents(source, id), reverse(recorded), reverse(rejected));
     }
 
-    /** The recorded contents of an event, oldest first; empty if none was recorded. */
+    /**
+     * Returns the distinct contents that consumers have recorded under this source and id, oldest first; empty if none
+     * was recorded.
+     */
     List<RecordedEvent> contents(String source, String id) {
         Set<Long> seen = new HashSet<>();
         return reverse(findReceipts(source, id)).stream()

@@ -31,7 +31,7 @@ public record EventRow(
         return rejection != null && rejection.resolution() != Resolution.OPEN;
     }
 
-    /** In an export, a row is its receipt or its rejection. */
+    /** Returns the receipt or the rejection that represents this row in a JSON export. */
     @JsonValue
     Object toExported() {
         return receipt != null

@@ -32,7 +32,9 @@ import org.springframework.stereotype.Service;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.node.LongNode;
 
-/** Who sends each event type in which schema version. It reads the {@link Traffic} counters, and not the events. */
+/**
+ * Reports who sends each event type in which schema version. It reads the {@link Traffic} counters, and not the events.
+ */
 @Service
 public class EventTypeService {
 
@@ -46,7 +48,12 @@ public class EventTypeService {
         this.rejections = rejections;
     }
 
-    /** @param type empty for the events of producers with too many types, which may have any type */
+    /**
+     * An event type, with its senders and the consumers that subscribe to it.
+     *
+     * @param type the type's name; empty for the events that are counted together, whatever their type, because their
+     *     producer sends too many different types
+     */
     public record EventType(String type, long events, List<String> consumers, List<Sender> senders) {}
 
     /**
@@ -75,7 +82,11 @@ public class EventTypeService {
         }
     }
 
-    /** @param type null for all accepted types. Senders of rejected events are listed only for a single type */
+    /**
+     * Lists the event types with their senders and consumers.
+     *
+     * @param type null for all accepted types. Senders of rejected events are listed only for a single type
+     */
     public List<EventType> find(@Nullable String type) {
         return find(null, type);
     }
@@ -144,7 +155,10 @@ public class EventTypeService {
                 .anyMatch(kind -> kind.isOverflow() || contract.subscribesTo(kind.type(), kind.producer()));
     }
 
-    /** Where a field is in the data of a schema version. */
+    /**
+     * Returns the location of a field in the data of a schema version: the adapter's pointer if the version has an
+     * adapter for the field, and otherwise the field's own pointer.
+     */
     public static JsonPointer pointer(Field field, AcceptedVersion version) {
         var adapter = version.adapter(field.name());
         return adapter.map(AcceptedVersion.Adapter::pointer).orElse(field.pointer());
@@ -157,7 +171,10 @@ public class EventTypeService {
                 .toList();
     }
 
-    /** The schema version as the producer names it. Consumers may give different numbers to the same name. */
+    /**
+     * Returns the schema version of a row's events as the producer names it. The number is not used for a named
+     * version, because consumers may give different numbers to the same name.
+     */
     private String version(Row row) {
         if (row.kind().versionName() != null) {
             return row.kind().version();
@@ -175,8 +192,9 @@ public class EventTypeService {
     }
 
     /**
-     * Counts the events of these rows. For each sender and shape, it takes the highest total of any consumer, because
-     * each consumer counts the same events (after a replay, possibly in a different month).
+     * Counts the events in these rows of traffic counters. Every consumer counts the same events (after a replay,
+     * possibly in a different month), so for each sender and JSON structure only the highest total of any consumer is
+     * used.
      */
     private long count(List<Row> rows) {
         return group(rows, row -> List.of(sender(row), row.kind().shape())).stream()
@@ -186,7 +204,10 @@ public class EventTypeService {
                 .sum();
     }
 
-    /** The oldest version first. Versions without a number are sorted by their names, which are mostly dates. */
+    /**
+     * Reads the traffic counters of a producer and a type, the oldest schema version first. Versions without a number
+     * are sorted by their names, which are mostly dates.
+     */
     private List<Row> rows(@Nullable String producer, @Nullable String type) {
         List<Row> rows = traffic.flushAndFind(new Traffic.Filter(null, producer, null, type, null, null, null));
         boolean haveNumbers = rows.stream()

@@ -31,7 +31,10 @@ import org.springframework.stereotype.Service;
 @Service
 public class ReceiptSearch {
 
-    /** The most {@link ReceiptKind}s for which the index by kind is used. Each kind costs one statement per slice. */
+    /**
+     * The most {@link ReceiptKind}s (groups of receipts with the same consumer, type, month and so on) that a search
+     * reads through the index on that group. Each group costs one SQL statement for every {@link Slice}.
+     */
     private static final int MAX_KINDS = 500;
 
     private static final int FEW_RECEIPTS = 2_000;
@@ -55,7 +58,10 @@ public class ReceiptSearch {
         this.messages = messages;
     }
 
-    /** Receipts with their events, newest first. If no index fits, even a short or empty page may have a next page. */
+    /**
+     * Finds a page of receipts with their events, newest first. If no index fits the filter, only a limited number of
+     * rows is examined, so even a short or empty page may have a next page.
+     */
     public Page<StoredReceipt> find(ReceiptFilter filter, Paging paging) {
         return search(filter).fetching("event").read(paging);
     }
@@ -94,7 +100,8 @@ public class ReceiptSearch {
                 .filter(row -> filter.allows(row.kind()))
                 .toList();
         boolean areKindsKnown = kinds.stream().noneMatch(row -> row.kind().isOverflow());
-        // The index by kind yields few receipts per slice, so it would slow down a search that discards most of them.
+        // A search by ReceiptKind examines only a few receipts per statement. It would therefore be slow if a search
+        // term or an outcome discards most of them.
         boolean isSelective = filter.q() != null
                 || filter.findOutcome().stream().anyMatch(outcome -> outcome != EventOutcome.FILTERED);
         boolean areFew = kinds.stream().mapToLong(Traffic.Row::events).sum() <= FEW_RECEIPTS;

@@ -56,7 +56,10 @@ public record RejectionFilter(
                 state, resolution, reason, consumer, producer, source, id, type, subject, schemaVersion, from, to);
     }
 
-    /** The rejections of one incident. An empty string matches the rejections that lack the attribute. */
+    /**
+     * Narrows this filter to the rejections of one incident. An empty string matches the rejections that lack the
+     * attribute.
+     */
     public RejectionFilter withCause(
             String reason, String consumer, String producer, @Nullable String type, String schemaVersion) {
         return new RejectionFilter(

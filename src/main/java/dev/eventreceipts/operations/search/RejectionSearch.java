@@ -32,7 +32,10 @@ public class RejectionSearch {
     /** The two attributes that determine a rejection's position in the listing. */
     record Match(UUID id, Instant firstSeenAt) {}
 
-    /** Newest first. Even a short or empty page may have a next page. */
+    /**
+     * Finds a page of rejections, newest first. Only a limited number of rows may be examined, so even a short or empty
+     * page may have a next page.
+     */
     public Page<Rejection> find(RejectionFilter filter, Paging paging) {
         return (filter.hasOnlyTimes() ? search(filter) : searchInSlices(filter, null, null)).read(paging);
     }
@@ -64,7 +67,8 @@ public class RejectionSearch {
     }
 
     private List<Position> findPositions(RejectionFilter filter, Specification<Rejection> range) {
-        // Without the order of an index, PostgreSQL scans the table in the hope of reaching the limit early.
+        // Sort in the order of an index, so that PostgreSQL uses that index. Otherwise it scans the table in the hope
+        // of reaching the limit early.
         Sort indexOrder =
                 filter.isAboutOneCause() ? Sort.by("resolution", "cause") : Sort.by("resolution", "unhandled");
         List<Match> matches = rejections.findBy(

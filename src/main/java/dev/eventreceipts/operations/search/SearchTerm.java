@@ -28,7 +28,10 @@ import tools.jackson.databind.node.StringNode;
  */
 record SearchTerm(String text) {
 
-    /** How many rows one statement searches. It may have to decompress the payload of each. */
+    /**
+     * The most rows that one SQL statement searches for a term. The number is small, because the database may have to
+     * decompress the payload of each row.
+     */
     static final int SLICE = 1_000;
 
     private static final int MAX_WORDS = 3;
@@ -40,8 +43,8 @@ record SearchTerm(String text) {
     }
 
     /**
-     * Matches receipts by their id, or by the event's id, subject or payload. It also searches the projection, which
-     * may have values that the payload lacks, such as defaults.
+     * Matches receipts by their id, or by the event's id, subject or payload. It also searches the values that the
+     * consumer reads (the receipt's projection), because they can include defaults that the payload lacks.
      */
     Specification<StoredReceipt> receipts() {
         return (row, query, criteria) -> {
@@ -73,7 +76,7 @@ record SearchTerm(String text) {
         var hibernate = (HibernateCriteriaBuilder) criteria;
         BiFunction<Expression<?>, String, Predicate> contains = (whole, part) -> criteria.gt(
                 hibernate.sql("position(? in ?)", Integer.class, hibernate.value(convert.apply(part)), whole), 0);
-        // With this suffix, the last field of a form ends like the other fields.
+        // Append "&" to the payload, so that the pattern "=value&" also matches the last field of a form.
         Expression<?> terminated =
                 hibernate.sql("(? || ?)", payload.getJavaType(), payload, hibernate.value(convert.apply("&")));
         List<Predicate> hasWord =
@@ -83,14 +86,20 @@ record SearchTerm(String text) {
         return criteria.and(criteria.and(hasWord), criteria.or(hasSpelling));
     }
 
-    /** Parts of the text that no encoding changes. */
+    /**
+     * Splits the search text into runs of letters, digits, dots, hyphens and underscores, and returns the first few.
+     * These look the same in JSON, in forms and in URLs, so they can be looked for in a raw body.
+     */
     private Stream<String> words() {
         return Stream.of(text.split("[^\\w.-]+"))
                 .filter(word -> !word.isEmpty())
                 .limit(MAX_WORDS);
     }
 
-    /** How producers write the value in JSON and in forms, with the delimiters that make it a whole value. */
+    /**
+     * Returns the ways in which a payload can contain the search text, in JSON or in a form. Each includes its
+     * delimiters, such as {@code "a b"} or {@code =a+b&}, so that only a whole value matches.
+     */
     private Stream<String> spellings() {
         String value = text.strip();
         String field = URLEncoder.encode(value, StandardCharsets.UTF_8);

@@ -23,8 +23,9 @@ import org.springframework.util.ReflectionUtils;
 /**
  * Checks an object with the application's Bean Validation. Only this class uses that optional dependency.
  *
- * <p>Like the checks of a constructor, constraints are not stored in the contract's revision. An instance without the
- * record therefore accepts an event that violates them, and {@link Listener#prepare} keeps it from the listener.
+ * <p>Like the checks of a constructor, constraints are not part of the contract that is stored in the database. An
+ * instance without the listener's code therefore accepts an event that violates them, and {@link Listener#prepare}
+ * later fails that event instead of calling the listener.
  */
 final class ConstraintChecker {
 
@@ -62,7 +63,8 @@ final class ConstraintChecker {
         } catch (UnexpectedTypeException e) {
             throw e;
         } catch (ValidationException e) {
-            // The application's own constraint may not expect null, which a required component never is.
+            // Ignored: the application's own constraint may fail on this trial null, which a required component never
+            // has in a real event.
         }
     }
 
@@ -86,7 +88,9 @@ final class ConstraintChecker {
                         .toArray();
                 violations.addAll(validator.forExecutables().validateConstructorParameters(constructor, arguments));
             }
-        } catch (RuntimeException e) { // The event must be stored, whatever the application's own constraint throws.
+        } catch (RuntimeException e) {
+            // Report an exception from the application's own constraint as a violation, so that the event is still
+            // stored.
             return List.of(new Validation.Failure(
                     "", "Valid", NestedExceptionUtils.getMostSpecificCause(e).toString()));
         }

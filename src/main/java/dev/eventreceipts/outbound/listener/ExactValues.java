@@ -124,7 +124,10 @@ final class ExactValues extends ValueDeserializerModifier {
             return super.deserialize(parser, context);
         }
 
-        /** A number is a time only if {@code @JsonFormat}, the provider or a custom deserializer knows its unit. */
+        /**
+         * Reads a number as a time. That is allowed only if {@code @JsonFormat}, the provider or a custom deserializer
+         * knows its unit.
+         */
         private Object readNumericTime(JsonParser parser, DeserializationContext context) {
             if (format.getShape().isNumeric()) {
                 return super.deserialize(parser, context);

@@ -32,7 +32,10 @@ import tools.jackson.databind.node.NullNode;
  */
 final class JacksonBinding implements Binding {
 
-    /** The field that stands for the whole object, if it is unknown which members the parameter's type reads. */
+    /**
+     * The name of the contract field that holds the whole JSON object. It is used if it is unknown which members the
+     * parameter's type reads.
+     */
     static final String WHOLE_OBJECT = "data";
 
     private final String consumer;
@@ -62,8 +65,8 @@ final class JacksonBinding implements Binding {
     }
 
     /**
-     * Returns one field per property, or else one for the whole object. Instances without the listener's code validate
-     * by these fields, so a field never demands more than Jackson does.
+     * Returns the contract's fields: one per property, or one for the whole object if the properties are unknown.
+     * Instances without the listener's code validate by these fields, so a field never demands more than Jackson does.
      *
      * @param orderedBy the properties that must be fields in either case
      */
@@ -108,11 +111,13 @@ final class JacksonBinding implements Binding {
                 // Jackson reads a string instead of the tree, so that it chooses the same classes for untyped numbers
                 // as in a request body.
                 Object value = reader.readValue(selection.input().toString());
-                validation.check(Objects.requireNonNull(value)); // Jackson does not wrap a class's own deserializer.
+                // Validate the result here too, because Jackson does not apply our validating wrapper to a class's own
+                // deserializer.
+                validation.check(Objects.requireNonNull(value));
                 return new Result(value, selection.projection(), List.of());
             }
         } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
-            // The event must be stored, whatever the application's code throws.
+            // Report whatever the application's code throws as a violation, so that the event is still stored.
             report(e, new BoundValue(shape, json, location));
         }
         return new Result(null, MissingNode.getInstance(), location.violations());
@@ -142,7 +147,7 @@ final class JacksonBinding implements Binding {
         return shape.findProperty(each -> !each.hasAt()).isPresent();
     }
 
-    /** A value on the path to a failure. */
+    /** A JSON value with its expected structure and location, used to follow the path in Jackson's exception. */
     private record BoundValue(Shape shape, JsonNode json, Location location) {
 
         BoundValue enter(Property property) {

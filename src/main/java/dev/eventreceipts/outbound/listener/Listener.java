@@ -27,7 +27,7 @@ final class Listener implements Handler {
 
     /**
      * Orders the parts of the contract (one per method) by type and then by version. The methods' names are ignored, so
-     * that renaming a method does not create a new revision.
+     * that renaming a method does not change the stored contract.
      */
     private static final Comparator<ConsumerContract> ORDER_OF_PARTS = Comparator.comparing(
                     (ConsumerContract part) -> part.types().toString())
@@ -35,7 +35,7 @@ final class Listener implements Handler {
                     part -> part.acceptedVersions().get(0),
                     Comparator.comparingLong(AcceptedVersion::version).thenComparing(AcceptedVersion::nameOrNumber));
 
-    /** In the order of the contract's parts. */
+    /** The methods, sorted so that each has the same index as its part of the contract. */
     private final List<ListenerMethod> methods;
 
     private final ConsumerContract contract;

@@ -69,7 +69,7 @@ final class ListenerMethod {
 
     private final ConsumerContract declared;
 
-    /** An event with its receipt, and the verdict of the method's present contract. */
+    /** An event with its receipt, and the result of validating it against the method's current contract. */
     record Accepted(Receipt receipt, ValidEvent event, Verdict.Accepted verdict) {}
 
     /**

@@ -179,7 +179,8 @@ class ListenerRegistry implements ContractSource, Handler.Source {
 
     private static void warnIfReadsBody(ListenerMethod method) {
         if (method.contract().readsBody()) {
-            // Beside a record, a CloudEvent or the body is often taken only for an attribute or for an archive.
+            // Log only at INFO if the method also takes a record. It then often takes the CloudEvent or the body just
+            // to read an attribute or to archive the event.
             log.atLevel(method.contract().binding() == null ? Level.WARN : Level.INFO)
                     .log("The listener {}: {}", method, Declaration.BODY_WARNING);
         }

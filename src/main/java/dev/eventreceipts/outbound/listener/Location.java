@@ -15,7 +15,7 @@ final class Location {
 
     private static final int MAX_MESSAGE_LENGTH = 200;
 
-    /** How many times as large as the event's data all {@link Copies} together may be. */
+    /** Limits the total size of the {@link Copies}, as a multiple of the size of the event's data. */
     private static final int MAX_COPY_FACTOR = 10;
 
     private final String consumer;
@@ -42,7 +42,7 @@ final class Location {
 
         private long length;
 
-        /** Computed for the first copy, because most listeners make none. */
+        /** The limit for {@code length}. It is computed lazily, because most listeners have no nested {@code @At}. */
         private long maxLength;
     }
 
@@ -147,7 +147,9 @@ final class Location {
         reportCheck(recordName, "the constructor of %s rejects".formatted(recordName), message);
     }
 
-    /** Reports a constraint of Bean Validation. This message is kept out of the log too. */
+    /**
+     * Reports a violated Bean Validation constraint. Its message may quote the payload, so it is kept out of the log.
+     */
     void reportViolation(String recordName, String constraint, String message) {
         reportCheck(recordName, "violates @" + constraint, message);
     }

@@ -111,7 +111,7 @@ final class PayloadMapper {
 
         private static final long serialVersionUID = 1L;
 
-        /** With one of these, a parameter does not stand for one member of the JSON object. */
+        /** With one of these annotations, a constructor parameter does not stand for one member of the JSON object. */
         private static final List<Class<? extends Annotation>> NOT_A_MEMBER = List.of(
                 JsonIgnore.class,
                 JsonUnwrapped.class,

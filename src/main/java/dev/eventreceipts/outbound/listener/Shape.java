@@ -17,8 +17,9 @@ import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
 /**
- * Which parts of a JSON value Jackson reads for a Java type. Jackson gets only these parts, so the projection contains
- * everything that can reach the listener. Without properties and items, the value counts as a whole.
+ * Which parts of a JSON value Jackson reads for a Java type. Jackson gets only these parts, so the values that the
+ * receipt stores (the <em>projection</em>) contain everything that can reach the listener. Without properties and
+ * items, the value counts as a whole.
  *
  * @param jsonType the only JSON type that Jackson can read here; otherwise any
  * @param properties the only members of an object that are read; null if they are unknown
@@ -34,7 +35,7 @@ record Shape(
     /**
      * A property of a class.
      *
-     * @param name its name in Java, and in the projection
+     * @param name its name in Java, under which the receipt stores its value
      * @param jsonName the name by which Jackson reads it
      * @param pointers those of its {@code @At}; or else its name and its aliases, relative to its object
      */
@@ -57,7 +58,7 @@ record Shape(
 
     /**
      * The selected values in two forms: {@code input} has the JSON names and is passed to Jackson, and
-     * {@code projection} has the Java names.
+     * {@code projection} has the Java names and is stored in the receipt.
      */
     record Selection(JsonNode input, JsonNode projection) {}
 
@@ -95,8 +96,8 @@ record Shape(
     }
 
     /**
-     * Selects the properties of an object. The projection of a nested object omits those that are absent or null,
-     * because a list of empty objects would otherwise become many times larger than its input.
+     * Selects the properties of an object. For a nested object, the values to store in the receipt omit those that are
+     * absent or null, because a list of empty objects would otherwise become many times larger than its input.
      */
     Selection selectProperties(JsonNode object, Location location) {
         ObjectNode input = JsonNodeFactory.instance.objectNode();
@@ -109,7 +110,9 @@ record Shape(
                 if (property.isRequired()) {
                     child.reportMissing();
                 }
-                if (!location.isNested()) { // Removing the nulls later would leave a large table in each empty object.
+                if (!location.isNested()) {
+                    // Only the top-level object gets explicit nulls. Adding them to a nested object and removing them
+                    // later would leave a large hash table in each empty object.
                     projection.putNull(property.name());
                 }
             } else if (isCopy && location.hasTooManyCopies()) {

@@ -256,7 +256,7 @@ final class ShapeFactory {
         return readsOnlyItsProperties(bean, description) && !hasAmbiguousNames(description);
     }
 
-    /** Whether two properties have the same name in Java, so that one would replace the other in the projection. */
+    /** Whether two properties have the same name in Java, so that one would overwrite the other in the receipt. */
     private static boolean hasAmbiguousNames(BeanDescription description) {
         List<String> names = description.findProperties().stream()
                 .filter(BeanPropertyDefinition::couldDeserialize)

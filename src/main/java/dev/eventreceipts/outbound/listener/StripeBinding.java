@@ -33,7 +33,10 @@ import tools.jackson.databind.node.StringNode;
  */
 final class StripeBinding implements Binding {
 
-    /** The SDK's constants are read by reflection, because the compiler would inline those of our own build. */
+    /**
+     * The API version of the application's stripe-java. The SDK's constants are read by reflection, because the
+     * compiler would inline those of our own build.
+     */
     private static final String API_VERSION = readConstant("API_VERSION");
 
     private static final String SDK = "stripe-java " + readConstant("VERSION");

@@ -31,10 +31,10 @@ public record Attempt(
         String answer,
         Duration retryAfter) {
 
-    /** How much of an answer is stored, in characters. */
+    /** The most characters of a target's response body or of an exception that are stored. */
     public static final int MAX_ANSWER = 4_096;
 
-    /** How much of an answer is logged, and how much remains of it after the next attempt. */
+    /** The most characters of a response body or exception that are logged, or kept for an older attempt. */
     public static final int MAX_SHORT_ANSWER = 200;
 
     /** Replaces the part of a text that is not stored. */
@@ -46,13 +46,16 @@ public record Attempt(
      */
     private static final int MAX_ATTEMPTS = 75;
 
-    /** A deployment or the rotation of a secret may cause these statuses, but they may also be the final answer. */
+    /**
+     * HTTP statuses that may be temporary, during a deployment or the rotation of a secret, but may also be permanent.
+     * Their retries are therefore limited to {@link #MAX_ATTEMPTS}.
+     */
     private static final Set<Integer> POSSIBLY_FINAL_STATUSES = Set.of(400, 401, 403, 404);
 
     /** The backoff: seconds until the next attempt, by the number of attempts so far. The last value repeats. */
     private static final List<Integer> DELAY_SECONDS = List.of(1, 5, 30, 120, 600, 1800, 3600);
 
-    /** Ends the search for a root cause, because the causes of an exception may form a cycle. */
+    /** Limits how many causes of an exception are followed, because they may form a cycle. */
     private static final int MAX_CAUSES = 100;
 
     private static final Pattern CONTROL_CHARACTER = Pattern.compile("\\p{Cntrl}");
@@ -75,7 +78,7 @@ public record Attempt(
         UNAVAILABLE
     }
 
-    /** An attempt without an answer. */
+    /** Creates an attempt that has no HTTP status, response body or exception text. */
     public static Attempt of(String result, Outcome outcome, Availability availability) {
         return new Attempt(outcome, availability, result, null, "", Duration.ZERO);
     }

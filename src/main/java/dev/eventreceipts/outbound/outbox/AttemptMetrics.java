@@ -46,7 +46,8 @@ class AttemptMetrics {
         if (!ended.attempt().isConfirmed()) {
             traffic.add(Measure.FAILED_ATTEMPT, message.consumer(), 1);
         } else if (!message.isResent()) {
-            // Another instance may have recorded the event, and its clock may be slightly ahead.
+            // The latency can be negative, because the instance that recorded the event may have a clock that is
+            // slightly ahead. It then counts as zero.
             Duration time = Duration.between(message.receipt().event().arrivedAt(), clock.instant());
             latency.withTag("consumer", message.consumer()).record(time.isNegative() ? Duration.ZERO : time);
             traffic.add(Measure.DELIVERED, message.consumer(), 1);

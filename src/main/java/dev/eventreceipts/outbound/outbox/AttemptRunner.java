@@ -75,7 +75,10 @@ final class AttemptRunner {
         }
     }
 
-    /** The exception belongs to the application, so even reading its message may throw. */
+    /**
+     * Converts the sender's exception to the result of the attempt. The exception comes from the application, so even
+     * reading its message may throw; the result then has no details.
+     */
     private Attempt describe(Throwable failure) {
         try {
             return sender.resultOfException(failure);

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The unfinished messages of one consumer, also those that have failed at a former target.
  *
- * @param failures the ten largest causes, the largest first
+ * @param failures the ten most frequent reasons for failure, the most frequent first
  * @param moreCauses how many other causes there are
  * @param nextAttemptAt null if no attempt is scheduled
  * @param missingTarget null if the messages can be sent
@@ -22,7 +22,7 @@ public record Backlog(
         @Nullable MissingTarget missingTarget) {
 
     /**
-     * A cause with an example.
+     * A group of messages that have failed for the same reason, with one of them as an example.
      *
      * @param destination see {@link Outbox#describeDestination}
      * @param newest the message that has failed last; null if it has been retried in the meantime

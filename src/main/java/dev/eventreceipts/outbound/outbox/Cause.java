@@ -31,7 +31,7 @@ public record Cause(
     static final Comparator<Cause> LARGEST_FIRST =
             Comparator.comparingLong(cause -> -cause.events().value());
 
-    /** Adds up the parts that have the same target, consumer and result. */
+    /** Merges the causes that have the same target, consumer and result. */
     static List<Cause> merge(Collection<Cause> parts) {
         Map<List<String>, Cause> causes = new LinkedHashMap<>();
         parts.forEach(part -> causes.merge(List.of(part.target, part.consumer, part.result), part, Cause::plus));

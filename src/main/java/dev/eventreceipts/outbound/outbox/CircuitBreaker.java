@@ -38,7 +38,10 @@ final class CircuitBreaker {
     private static final int LEASES_PER_RETRY_TURN = 4;
     private static final int MAX_MESSAGES_PER_SLOT = 16;
 
-    /** While open, the time until the next probe with a new message. The last value repeats. */
+    /**
+     * While the circuit breaker is open, the delays between probes (single trial attempts) with new messages. The last
+     * value repeats.
+     */
     private static final List<Duration> NEW_PROBE_DELAYS =
             List.of(Duration.ofSeconds(1), Duration.ofSeconds(5), Duration.ofSeconds(30));
 
@@ -93,7 +96,10 @@ final class CircuitBreaker {
         return isRetryTurn ? Stream.of(retries, newMessages) : Stream.of(newMessages, retries);
     }
 
-    /** At most one message from each queue whose probe is due. */
+    /**
+     * Plans a lease while the circuit breaker is open: at most one trial message (a probe) from each queue, if that
+     * queue's probe delay has passed.
+     */
     private Stream<LeaseQuota> planProbes(int retryLimit) {
         Instant now = clock.instant();
         LeaseQuota newProbe = new LeaseQuota(Queue.NEW, now.isBefore(nextNewProbeAt) ? 0 : 1);
@@ -125,8 +131,9 @@ final class CircuitBreaker {
     }
 
     /**
-     * Adjusts how many messages are prefetched per slot after a handler's attempt. Nothing is prefetched for a handler
-     * with one slot, because users expect it to get messages in order, and the messages of one lease are unordered.
+     * Adjusts how many messages are prefetched for each sending thread after a handler's attempt. Nothing is prefetched
+     * if the concurrency is 1, because users then expect the handler to get messages in order, and the messages of one
+     * lease are unordered.
      */
     synchronized void handlerEnded(boolean isQuickSuccess) {
         boolean mayGrow = isQuickSuccess && concurrency > 1;
@@ -166,7 +173,7 @@ final class CircuitBreaker {
         return isOpen;
     }
 
-    /** Makes the next probe with a new message due at once, because an operator has repaired the target. */
+    /** Lets an open circuit breaker try one new message at once, because an operator has repaired the target. */
     synchronized void probeNow() {
         newProbes = 0;
         nextNewProbeAt = Instant.MIN;

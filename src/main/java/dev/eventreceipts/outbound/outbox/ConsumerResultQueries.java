@@ -24,8 +24,9 @@ public class ConsumerResultQueries {
             order by consumer, first_failed_at limit :limit""";
 
     /**
-     * For the latest waiting messages of a target, since when each has been blocked: since the head of its key began to
-     * fail, or since it began to wait, whichever is later. The time is null unless that head has failed.
+     * Selects the latest messages of a target that wait behind an earlier message of their key (the key's
+     * <em>head</em>), and since when each has been blocked: since the head began to fail, or since the message began to
+     * wait, whichever is later. The time is null unless the head has failed.
      *
      * <p>With {@code failed_at is not null}, PostgreSQL could search all failed messages for the head. It does not
      * recognize {@code (… is null) is false} as the same condition, so it uses the unique index of heads.

@@ -60,8 +60,9 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
     private static final int MAX_PAGES_OF_PREVIEW = 5;
 
     /**
-     * Locks messages by their ids, and returns null for each that the decision must leave alone. In the {@code where}
-     * clause, these conditions could make the database choose an index in which millions of rows match.
+     * Locks messages by their ids, and returns null for each that the decision must leave alone. The conditions are in
+     * the select list, because in the {@code where} clause they could make the database choose an index in which
+     * millions of rows match.
      */
     private static final String LOCK = """
             select case when state = any(:states) and changed_at <= :seenAt
@@ -189,7 +190,7 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
         }
     }
 
-    /** What a job decides, and about which messages. It is stored as JSON. */
+    /** The parameters of a background job: which messages it changes, and how. They are stored as JSON. */
     public record Selection(MessageFilter filter, Command command) {}
 
     DecisionService(
@@ -313,8 +314,8 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
     }
 
     /**
-     * Asks the targets' workers for a probe after the commit, because an operator who retries expects an attempt now,
-     * even while the circuit breaker is open.
+     * After the commit, lets the targets' workers try one message at once, because an operator who retries expects an
+     * attempt now, even while the circuit breaker is open.
      */
     private void probeAfterCommit(List<String> targets) {
         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {

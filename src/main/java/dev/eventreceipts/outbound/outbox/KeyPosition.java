@@ -16,18 +16,18 @@ import org.jspecify.annotations.Nullable;
  */
 record KeyPosition(EventOrder mode, boolean isCounted, long version, Instant arrivedAt, int place) {
 
-    /** The version of a message that is ordered only by its arrival. */
+    /** The sort value ({@link #versionOf version}) of a message that is ordered only by its arrival. */
     static final long NO_VERSION = Long.MIN_VALUE;
 
     /**
      * What happens to a waiting message when it is next in its key. The constants are ordered by increasing severity.
      */
     enum Turn {
-        /** It is sent. */
+        /** The message is sent normally. */
         IN_ORDER,
-        /** It is sent, and marked as overtaken, because the target has already confirmed a newer message. */
+        /** The message is sent, and marked as overtaken, because the target has already confirmed a newer message. */
         OVERTAKEN,
-        /** It is not sent. */
+        /** The message is not sent, because a newer one is confirmed and the consumer wants only the latest. */
         SUPERSEDED
     }
 
@@ -72,8 +72,9 @@ record KeyPosition(EventOrder mode, boolean isCounted, long version, Instant arr
     }
 
     /**
-     * Whether the two messages are compared by arrival, which they are if either lacks a version. The arrival of one
-     * cannot be compared with the event time of the other, because a delivery may be delayed for any length of time.
+     * Whether the two messages are compared by arrival, which they are if either has neither a count nor an event time
+     * to sort by. The arrival of one cannot be compared with the event time of the other, because a delivery may be
+     * delayed for any length of time.
      */
     private boolean isComparedByArrival(KeyPosition other) {
         return !isCounted && (version == NO_VERSION || other.version == NO_VERSION);

@@ -18,7 +18,10 @@ import org.springframework.context.ApplicationEventPublisher;
  */
 final class LeaseManager {
 
-    /** A message that has waited longer since its lease is not sent, because the attempt could outlast the lease. */
+    /**
+     * The longest time between leasing and loading a message. After that, the message is not sent, because the attempt
+     * could outlast the lease.
+     */
     private static final Duration MAX_WAIT_AFTER_LEASE = OutboxStore.LEASE_GRACE.minusSeconds(5);
 
     private final Target target;
@@ -28,14 +31,16 @@ final class LeaseManager {
     private final ApplicationEventPublisher publisher;
     private final InstantSource clock;
 
-    // Taken from LeasedMessages, and kept here until the statement that stores them has succeeded.
+    // These lists hold what was drained from LeasedMessages until it is written to the database, so that a failed
+    // statement can be repeated.
     private final List<FinishedAttempt> unstored = new ArrayList<>();
     private final List<OutboxMessage> unsent = new ArrayList<>();
     private final List<OutboxMessage> rolledBack = new ArrayList<>();
 
     /**
-     * The lease whose messages are yet to be loaded. It outlives its round only after a database failure. The lease may
-     * have been committed nevertheless, so the next round looks for its messages.
+     * The lease whose messages are yet to be loaded. It stays set between two iterations of the worker's loop only
+     * after a database failure. The lease may have been committed despite that failure, so the next iteration looks for
+     * its messages.
      */
     private @Nullable OpenLease openLease;
 
@@ -79,7 +84,7 @@ final class LeaseManager {
     /**
      * Stores the results of finished attempts, and leases up to {@code wanted} messages, in one transaction.
      *
-     * @return how far the ordering keys were checked in that transaction
+     * @return whether the {@link Sequencer} still has keys to check, and which messages it has superseded
      */
     Sequencer.Progress storeResultsAndLease(int wanted) {
         if (openLease != null) {
@@ -116,7 +121,7 @@ final class LeaseManager {
             return;
         }
         OutboxStore.Leased leased = store.findLeased(target, lease.id, lease.earliestEnd, messages.freeBytes());
-        openLease = null; // From now on, no later round may find these messages and send them again.
+        openLease = null; // Cleared now, so that these messages cannot be loaded and sent a second time.
 
         List<OutboxMessage> loaded = withoutRunning(leased.loaded());
         loaded.forEach(message -> breaker.attemptStarted(message.id(), message.leasedFrom()));

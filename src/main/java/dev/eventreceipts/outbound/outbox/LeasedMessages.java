@@ -16,8 +16,8 @@ import java.util.List;
 final class LeasedMessages {
 
     /**
-     * How long a message may wait for a {@linkplain SenderPool slot}. Its lease is then cancelled, so that another
-     * instance can send it.
+     * How long a message may wait for a free thread of the {@link SenderPool}. Its lease is then cancelled, so that
+     * another instance can send it.
      */
     private static final Duration MAX_WAIT_FOR_SLOT = Duration.ofSeconds(1);
 
@@ -29,7 +29,7 @@ final class LeasedMessages {
 
     private final InstantSource clock;
 
-    /** The messages of the last lease that no slot has taken yet. */
+    /** The messages of the last lease that no sending thread has taken yet. */
     private final Deque<OutboxMessage> ready = new ArrayDeque<>();
 
     private final List<FinishedAttempt> finished = new ArrayList<>();
@@ -92,7 +92,10 @@ final class LeasedMessages {
         return drain(rolledBack);
     }
 
-    /** Removes the ready messages if no slot may take them any more. */
+    /**
+     * Removes and returns the messages that still wait for a sending thread, if they have waited too long or the worker
+     * is stopping. The caller cancels their lease.
+     */
     synchronized List<OutboxMessage> drainUnsent() {
         if (mayTakeReady()) {
             return List.of();

@@ -64,11 +64,12 @@ class MessageQueries {
     }
 
     /**
-     * Finds the groups that have one of these states. It jumps from each group to the next, and counts nothing.
+     * Finds each combination of a target and one of these states that has messages. It jumps from each combination to
+     * the next in the index, and counts nothing.
      *
      * <p>Periodic tasks use {@link MessageRouter#findRoutes} instead. Until the next vacuum, both methods pass a dead
      * index entry for each message that has left a state. After 60,000 messages, those filled 750 pages of this
-     * method's index, but only 30 of the routes' index, whose equal keys PostgreSQL deduplicates.
+     * method's index, but only 30 of the index {@code outbox_by_route}, whose equal keys PostgreSQL deduplicates.
      */
     List<Group> findGroups(List<MessageState> states) {
         List<Group> beforeFirst = states.stream()
@@ -82,7 +83,7 @@ class MessageQueries {
         return groups;
     }
 
-    /** For each given group, finds the group of the next target with the same state, if there is one. */
+    /** For each given group, finds the next target that has messages in the same state, if there is one. */
     private List<Group> findNext(List<Group> groups) {
         if (groups.isEmpty()) {
             return List.of();
@@ -130,7 +131,7 @@ class MessageQueries {
                 .optional();
     }
 
-    /** How many messages wait behind the head of an ordering key. */
+    /** Counts the messages of an ordering key that wait for an earlier message of that key. */
     CappedCount countWaiting(UUID orderingKey) {
         String sql = """
                 select count(*) from (
@@ -169,7 +170,8 @@ class MessageQueries {
         List<Failures> groups = new ArrayList<>();
         List<Failures> slice = countFailuresAfter(Failures.BEFORE_FIRST);
         while (slice.stream().mapToLong(Failures::count).sum() == CappedCount.LIMIT) {
-            // The last group may be cut off. Unless it is the only one, the next slice counts it from its beginning.
+            // The query's limit may have cut off the last group. Unless it is the only group, it is dropped here, and
+            // the next query counts it from its beginning.
             groups.addAll(slice.subList(0, Math.max(1, slice.size() - 1)));
             slice = countFailuresAfter(groups.get(groups.size() - 1));
         }
@@ -234,8 +236,8 @@ class MessageQueries {
     /**
      * Finds the oldest messages of a target that were due before the given time. A message that is being sent is due
      * when its lease ends. A message that waits behind its key is due from its {@code changed_at}. For a waiting retry,
-     * that column also includes the backoff, so a retry is returned only if its key is stuck: the key has no head, or
-     * the head's check is overdue.
+     * that column also includes the backoff, so a retry is returned only if its key is stuck: none of the key's
+     * messages has been released for sending, or the {@link Sequencer} is late in checking the released one.
      *
      * @param consumers those that have pending messages for the target
      */
@@ -272,7 +274,10 @@ class MessageQueries {
                 .toList();
     }
 
-    /** When the next pending message of these consumers is due; empty if there is none. It looks at both queues. */
+    /**
+     * When the next pending message of these consumers is due; empty if there is none. It covers new messages and
+     * retries.
+     */
     Optional<Instant> findFirstDue(String target, List<String> consumers) {
         return consumers.stream()
                 .flatMap(consumer ->

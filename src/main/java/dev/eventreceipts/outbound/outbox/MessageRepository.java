@@ -67,7 +67,7 @@ public interface MessageRepository extends Repository<OutboxMessage, UUID>, JpaS
     /**
      * A leased message, without its receipt and event.
      *
-     * @param bytes of the event's data and the receipt's projection
+     * @param bytes of the event's data and of the values that the receipt stores for the consumer
      */
     record Measured(OutboxMessage message, long bytes) {}
 

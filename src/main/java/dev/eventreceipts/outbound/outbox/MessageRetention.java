@@ -32,14 +32,17 @@ public class MessageRetention implements FreeTexts {
         updates.retainDataIfUnfinished(receipts);
     }
 
-    /** Releases the data that finished messages still retain, and returns the ids of those messages. */
+    /**
+     * Clears the flag with which finished messages still keep their events' expired data from being removed, and
+     * returns the ids of those messages.
+     */
     public List<UUID> releaseFinished(int limit) {
         List<UUID> finished = findFinishedHolding(limit);
         updates.releaseDataIfFinished(finished);
         return finished;
     }
 
-    /** Returns messages that have finished, but still retain data. */
+    /** Returns messages that have finished, but still keep their events' expired data from being removed. */
     public List<UUID> findFinishedHolding(int limit) {
         String select = """
                 select receipt from event_receipts_outbox where retains_data = true and %s
@@ -47,7 +50,7 @@ public class MessageRetention implements FreeTexts {
         return jdbc.queryForList(select.formatted(MessageState.IS_FINISHED_SQL), UUID.class, limit);
     }
 
-    /** Returns those of the messages that retain data. */
+    /** Returns those of the messages that keep their events' expired data from being removed. */
     public List<UUID> findHolding(List<UUID> receipts) {
         // Without coalesce, PostgreSQL would read the index of all messages that retain data.
         return jdbc.queryForList(
@@ -101,7 +104,7 @@ public class MessageRetention implements FreeTexts {
 
     /**
      * Deletes messages. If the {@link Sequencer} has yet to check the key of one, that request passes to the key's next
-     * message. Otherwise the key would never get a new head.
+     * message. Otherwise the key's waiting messages would never be sent.
      */
     public void remove(List<UUID> receipts) {
         List<UUID> uncheckedKeys = jdbc.queryForList(

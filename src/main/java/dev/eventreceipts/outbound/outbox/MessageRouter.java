@@ -64,7 +64,7 @@ class MessageRouter {
 
     /**
      * The consumers whose active contracts name this target. Leaves out a listener if this instance's code differs from
-     * the active revision, so that an instance with the right code sends its messages.
+     * the contract that is active in the database, so that an instance with the right code sends its messages.
      */
     List<ConsumerContract> findConsumersOf(String target) {
         return contracts.current().all().stream()
@@ -155,7 +155,10 @@ class MessageRouter {
         reported = missing;
     }
 
-    /** One cause for each target and consumer with unfinished messages that have nowhere to go. */
+    /**
+     * Counts the unfinished messages that cannot be sent because their consumer has no available target. Returns one
+     * {@link Cause} for each target and consumer.
+     */
     List<Cause> findCausesWithoutTarget() {
         Set<String> available = findAvailableTargets();
         List<Cause> causes = new ArrayList<>();
@@ -183,7 +186,10 @@ class MessageRouter {
                 : Optional.of(new MissingTarget(consumer, target));
     }
 
-    /** Counts the route's messages as a {@link Cause}. Returns an empty list if the route has no messages any more. */
+    /**
+     * Counts the messages of one {@link Route} whose target is missing. Returns one {@link Cause}, or an empty list if
+     * those messages are gone by now.
+     */
     private List<Cause> countAsCause(Route route, MissingTarget missing) {
         return jdbc.sql("""
                         select count(*), count(failed_at), min(changed_at) as since
@@ -205,8 +211,8 @@ class MessageRouter {
     }
 
     /**
-     * Finds the routes that have messages in these states. It skips from each route to the next in the index, so its
-     * cost does not grow with the backlog.
+     * Finds each combination of state, target and consumer (a {@link Route}) that has messages in these states. It
+     * skips from each route to the next in the index, so its cost does not grow with the backlog.
      */
     List<Route> findRoutes(List<MessageState> states) {
         List<Route> beforeFirst = states.stream()
@@ -219,7 +225,10 @@ class MessageRouter {
         return routes;
     }
 
-    /** The route that follows each of these, if there is one. */
+    /**
+     * For each given {@link Route}, finds the next target and consumer in the index with the same state and retention
+     * flag, if there is one.
+     */
     private List<Route> findNext(List<Route> routes) {
         String next = """
                 (select %1$s from event_receipts_outbox

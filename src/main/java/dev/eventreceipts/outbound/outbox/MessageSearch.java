@@ -83,8 +83,9 @@ public class MessageSearch {
     }
 
     /**
-     * The ranges of an index that can have matching messages. The index {@code outbox_by_state} has one range for each
-     * target and state. If the filter has a result, {@code outbox_by_result} has one for each consumer too.
+     * Returns one condition for each index range that can have matching messages, so that the search reads each range
+     * separately. The index {@code outbox_by_state} has one range for each target and state. If the filter has a
+     * result, {@code outbox_by_result} has one for each consumer too.
      */
     private List<Specification<OutboxMessage>> findRanges(MessageFilter filter, List<MessageState> states) {
         Map<List<Object>, Specification<OutboxMessage>> ranges = new HashMap<>();

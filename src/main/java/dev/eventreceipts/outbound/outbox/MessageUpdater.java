@@ -40,7 +40,10 @@ class MessageUpdater {
 
     private static final String UPDATE = "update event_receipts_outbox set ";
 
-    /** Whether a pending message may be leased: it has no ordering key, or it is the head of its key. */
+    /**
+     * The SQL condition under which a pending message may be leased: it has no ordering key, or the {@link Sequencer}
+     * has chosen it as the next message of its key (the <em>head</em>).
+     */
     static final String HAS_ITS_TURN = "(ordering_key is null or head_of is not null)";
 
     /** Sets the state. It updates {@code changed_at} only if the state differs from the previous one. */
@@ -50,7 +53,10 @@ class MessageUpdater {
     /** The assignments that finish a message. They also clear its lease, so that no late result can be stored. */
     private static final String FINISH = ENTER_STATE + ", due_at = null, retry = false, lease = null, failed_at = null";
 
-    /** Used together with {@link #FINISH}. Asks the {@link Sequencer} to promote the next message of the key. */
+    /**
+     * The assignment that asks the {@link Sequencer} to release the next message with the same ordering key. It is used
+     * together with {@link #FINISH}.
+     */
     private static final String RELEASE_KEY =
             "check_at = case when ordering_key is not null then (select current_timestamp) end";
 
@@ -61,7 +67,7 @@ class MessageUpdater {
     private static final String LINE_UP =
             "check_at = case when %s then check_at else (select current_timestamp) end".formatted(HAS_ITS_TURN);
 
-    /** Puts a message into the queue of new messages. */
+    /** The assignments that reset a message's attempts and make it due now, like a new message. */
     private static final String RESTART =
             "due_at = current_timestamp, attempts = 0, retry = false, failed_at = null, " + LINE_UP;
 
@@ -195,7 +201,7 @@ class MessageUpdater {
 
     /**
      * Stores an attempt whose lease has expired without a result. The lease id stays in the row, so that a late result
-     * can still be stored, unless the message has released its key by then.
+     * can still be stored, unless the {@link Sequencer} has moved on to the next message of the same key by then.
      */
     void storeLostAttempt(StateChange change, FinishedAttempt lost) {
         jdbc.sql(UPDATE + END_ATTEMPT + ", history = :history where receipt = :id")
@@ -266,9 +272,9 @@ class MessageUpdater {
     // Order: see Sequencer
 
     /**
-     * Prepares the choice of new heads. Each given message whose {@code check_at} is due stops being the head of its
-     * key, if it was. A pending message becomes waiting if it is due; otherwise it is checked again when its backoff
-     * ends. Returns how many messages were updated.
+     * Prepares keys so that the {@link Sequencer} can choose the message that each sends next (its <em>head</em>). Each
+     * given message whose {@code check_at} is due stops being the head, if it was. A pending message becomes waiting if
+     * it is due; otherwise it is checked again when its backoff ends. Returns how many messages were updated.
      */
     int lineUp(List<UUID> ids) {
         return jdbc.sql(UPDATE + """
@@ -281,7 +287,7 @@ class MessageUpdater {
                             where receipt = any(:ids) and (check_at <= current_timestamp) is true for update skip locked))""").param("ids", SqlValues.ids(ids)).update();
     }
 
-    /** Makes waiting messages the heads of their keys, so that they can be leased. */
+    /** Makes waiting messages pending, each as the one message of its ordering key that may be leased. */
     void promote(List<UUID> ids, List<UUID> overtaken) {
         updateIf("state = 'waiting'", ids, """
                         state = 'pending', head_of = ordering_key, check_at = null, due_at = current_timestamp,
@@ -353,8 +359,9 @@ class MessageUpdater {
     }
 
     /**
-     * Dismisses those of the messages that are unfinished, and returns how many. A message that is being sent releases
-     * its key only when its lease would have expired, because the target may still be working on it.
+     * Dismisses those of the messages that are unfinished, and returns how many. If a message is being sent, the next
+     * message of its key is released only when the lease would have expired, because the target may still be working on
+     * the dismissed one.
      */
     int dismissErased(List<UUID> ids) {
         String releaseKey = """

@@ -107,7 +107,8 @@ public class Outbox implements SmartLifecycle, HealthIndicator {
                         .forEach(due -> wakeUp(Objects.requireNonNull(polled.get(due.target())), due));
             }
             lastPollAt = System.nanoTime();
-        } catch (RuntimeException e) { // Each worker then queries by itself, and its failures decide the health.
+        } catch (RuntimeException e) {
+            // Wake all workers, so that each queries the database itself. The health check reports their failures.
             polled.values().forEach(TargetWorker::expireLeases);
             throw e;
         }
@@ -177,7 +178,8 @@ public class Outbox implements SmartLifecycle, HealthIndicator {
     }
 
     /**
-     * If the target's circuit breaker is open, this instance sends a probe at once. Does nothing for an unknown target.
+     * If the target's circuit breaker is open, this instance tries one new message at once. Does nothing for an unknown
+     * target.
      */
     public void probe(String target) {
         TargetWorker worker = workers.get(target);

@@ -145,8 +145,8 @@ class OutboxDetector implements IncidentDetector {
     }
 
     /**
-     * The failures that need a decision, and those that have outlasted the retry period. Retries do not count if they
-     * are only the backlog of a past outage.
+     * Returns the failures to report as an incident: those that need an operator's decision, and those that have lasted
+     * longer than {@link #RETRY_PERIOD}. Retries do not count if they are only the backlog of a past outage.
      */
     private List<Cause> findLastingFailures(Symptoms symptoms) {
         boolean areRetriesFailing =

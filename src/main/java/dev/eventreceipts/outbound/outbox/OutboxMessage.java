@@ -79,7 +79,7 @@ public class OutboxMessage implements Sized {
     private @Nullable UUID lease;
     private @Nullable String result;
 
-    /** What the last attempt has said about the message. */
+    /** Whether the target processed the message in the last attempt, as far as that is known. */
     @Column(name = "outcome")
     @Enumerated(EnumType.STRING)
     private Attempt.@Nullable Outcome attemptOutcome;
@@ -92,7 +92,7 @@ public class OutboxMessage implements Sized {
     private Instant changedAt;
     private @Nullable Integer resends;
 
-    // These are null without order; see Sequencer.
+    // The next three fields are null unless the consumer orders its events by a key; see Sequencer.
 
     @Enumerated(EnumType.STRING)
     private @Nullable EventOrder orderMode;
@@ -157,7 +157,7 @@ public class OutboxMessage implements Sized {
         return attempts;
     }
 
-    /** The queue from which a message that is being sent has come. */
+    /** Whether this leased message was a new message or a retry. */
     LeaseQuota.Queue leasedFrom() {
         return attempts > 1 ? LeaseQuota.Queue.RETRIES : LeaseQuota.Queue.NEW;
     }
@@ -256,13 +256,15 @@ public class OutboxMessage implements Sized {
                 .flatMap(contract -> contract.findKey(receipt.event().toCloudEvent()));
     }
 
-    /** The ordering key whose head this message is; null if it is not a head. */
+    /**
+     * This message's ordering key, if the {@link Sequencer} has chosen it as the key's next message; otherwise null.
+     */
     @Nullable
     UUID headOf() {
         return headOf;
     }
 
-    /** Whether a newer event of the same key was confirmed before this message became the key's head. */
+    /** Whether a newer event of the same key was confirmed before this message was released for sending. */
     public boolean overtaken() {
         return Boolean.TRUE.equals(overtaken);
     }

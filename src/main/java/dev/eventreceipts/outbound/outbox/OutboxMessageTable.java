@@ -87,7 +87,10 @@ class OutboxMessageTable implements MessageTable {
                 key.order().mode(), key.count(), message.event().parseTime(), message.arrivedAt());
     }
 
-    /** A time that has certainly passed on the database's clock too, so that the check is due at once. */
+    /**
+     * Returns a time that has certainly passed on the database's clock too, so that the {@link Sequencer} checks the
+     * new message's key at once.
+     */
     private OffsetDateTime justNow() {
         return SqlValues.timestamp(clock.instant().minusSeconds(1));
     }
@@ -115,8 +118,9 @@ class OutboxMessageTable implements MessageTable {
     }
 
     /**
-     * Returns a subquery for whether a receipt must be kept: its message is unfinished, or still retains data. In the
-     * second case, the message is retention's only record that the data must still be removed.
+     * Returns a subquery for whether a receipt must be kept: its message is unfinished, or is still flagged as keeping
+     * the event's expired data. In the second case, the message is retention's only record that the data must still be
+     * removed.
      */
     @Override
     public String needsReceiptSql(String receiptIdColumn) {

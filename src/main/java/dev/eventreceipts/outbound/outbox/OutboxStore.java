@@ -168,8 +168,8 @@ public class OutboxStore {
     }
 
     /**
-     * Makes the target's retries due now, except those whose last attempt was lost: such an event may have crashed its
-     * instance, and would do so after every restart.
+     * Makes the target's retries due now, except those whose last attempt ended without a stored result: such an event
+     * may have crashed its instance, and would do so after every restart.
      */
     void skipBackoff(Target target, Attempt lost) {
         for (String consumer : routes.findConsumersWithPending(target.name())) {

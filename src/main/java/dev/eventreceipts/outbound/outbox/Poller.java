@@ -28,7 +28,10 @@ import org.springframework.stereotype.Component;
 @Component
 class Poller {
 
-    /** Bounds stay this far in the past, because a message gets its time before its commit, and clocks differ. */
+    /**
+     * The start time of each search stays at least this far in the past, because a message gets its due time before its
+     * commit, and clocks differ.
+     */
     private static final Duration OVERLAP = Duration.ofSeconds(2);
 
     private static final String FIRST_PENDING = """
@@ -86,7 +89,10 @@ class Poller {
         this.clock = clock;
     }
 
-    /** Returns the ranges of these targets in which something is due, and moves all bounds. */
+    /**
+     * Returns the ranges of these targets in which something is due, and updates for every range the time from which
+     * workers search it.
+     */
     synchronized List<Range> poll(Collection<String> targets) {
         List<Range> ranges = targets.stream().flatMap(this::rangesOf).toList();
         if (!fullSearches.isDue()) {
@@ -95,12 +101,15 @@ class Poller {
         return fullSearches.run(() -> findDue(ranges, Collections.nCopies(ranges.size(), Instant.EPOCH)));
     }
 
-    /** The time from which a worker searches the range. */
+    /** Returns the earliest due time at which work is expected in this index range. Workers search from there. */
     Instant boundOf(Range range) {
         return bounds.getOrDefault(range, Instant.EPOCH);
     }
 
-    /** Moves the bounds of a target's new messages back, because one has returned to the front of its queue. */
+    /**
+     * Makes the search for a target's new messages start no later than this time, because a message whose lease was
+     * cancelled has its original due time again.
+     */
     void rewind(String target, Instant time) {
         bounds.replaceAll(
                 (range, bound) -> range.kind == Kind.NEW && range.target.equals(target) ? earlier(bound, time) : bound);

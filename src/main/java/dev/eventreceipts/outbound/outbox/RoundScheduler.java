@@ -19,19 +19,19 @@ final class RoundScheduler {
 
     static final Duration STUCK_AFTER = Duration.ofSeconds(10);
 
-    /** The longest pause of a worker that has unfinished work, or whose last round has failed. */
+    /** The longest pause of a worker that has unfinished work, or whose last iteration has failed. */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
-    /** The next round begins this soon if ordering keys still need a check. */
+    /** The worker's pause while the {@link Sequencer} has more ordering keys to check. */
     private static final Duration SEQUENCER_INTERVAL = Duration.ofMillis(2);
 
     private final InstantSource clock;
     private Duration pause = MAX_PAUSE;
 
-    /** Since when a lock has kept the sequencer from checking some keys; null if the last round met none. */
+    /** Since when a lock has kept the sequencer from checking some keys; null if the worker's last pass met no lock. */
     private @Nullable Instant blockedSince;
 
-    /** When the first round after the last successful one began; null if none has begun. */
+    /** Since when the worker has been trying to complete an iteration of its loop; null after a successful one. */
     private @Nullable Instant tryingSince;
 
     private boolean isFailing;
@@ -55,14 +55,17 @@ final class RoundScheduler {
         pause = MAX_PAUSE;
     }
 
-    /** Whether the last round has failed, or has left ordering keys that should be checked before the next poll. */
+    /**
+     * Whether the worker must run again without being woken up: its last iteration has failed, or has left ordering
+     * keys that should be checked before the next poll.
+     */
     synchronized boolean needsRepetition() {
         boolean hasFailed = tryingSince != null;
         boolean hasUncheckedKeys = !pause.equals(MAX_PAUSE);
         return hasFailed || hasUncheckedKeys;
     }
 
-    /** The time until the next round, if one is needed. */
+    /** How long the worker waits before the next iteration of its loop, if one is needed. */
     synchronized Duration pause() {
         return pause;
     }
@@ -72,7 +75,7 @@ final class RoundScheduler {
         return tryingSince != null && tryingSince.plus(STUCK_AFTER).isBefore(clock.instant());
     }
 
-    /** Whether the worker is stuck because its rounds fail, and not because it waits for a connection or an answer. */
+    /** Whether the worker is stuck because it gets errors, and not because it waits for a connection or an answer. */
     synchronized boolean isFailing() {
         return isFailing;
     }

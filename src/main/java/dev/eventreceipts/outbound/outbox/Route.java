@@ -13,7 +13,10 @@ record Route(boolean retainsData, MessageState state, String target, String cons
 
     static final String INDEX_KEY = "retains_data, state, target, consumer";
 
-    /** Selects the route's messages. With {@code consumer = …}, PostgreSQL would scan the table for a large route. */
+    /**
+     * The SQL condition for the messages with this state, target and consumer. It uses {@code between}, because with
+     * {@code consumer = …}, PostgreSQL would scan the table if many messages match.
+     */
     static final String CONDITION =
             "retains_data = :retainsData and state = :state and target = :target and consumer between :consumer and :consumer";
 

@@ -14,7 +14,10 @@ public interface Sender {
         Map<Target, Sender> byTarget();
     }
 
-    /** The header that says {@code true} if a message is {@linkplain OutboxMessage#overtaken overtaken}. */
+    /**
+     * The header that is {@code true} if a newer event with the same key was delivered before this one; see
+     * {@link OutboxMessage#overtaken}.
+     */
     String OVERTAKEN = "receipt-overtaken";
 
     /**
@@ -33,7 +36,7 @@ public interface Sender {
 
     /**
      * Whether {@link #send} stores a success itself, with {@link OutboxStore#confirm}. Otherwise the worker stores it
-     * in its next round.
+     * afterwards, in a separate transaction.
      */
     default boolean confirmsInOwnTransaction() {
         return false;
@@ -55,8 +58,8 @@ public interface Sender {
     }
 
     /**
-     * Reserves sending slots before messages are leased, for a sender that shares a resource, such as a connection
-     * pool, with other senders. It may block for up to a second.
+     * Reserves capacity for concurrent attempts before messages are leased, for a sender that shares a resource, such
+     * as a connection pool, with other senders. It may block for up to a second.
      *
      * @return how many messages the sender can send now, at most {@code wanted}
      */
@@ -64,7 +67,7 @@ public interface Sender {
         return wanted;
     }
 
-    /** Releases reserved slots: after their messages were sent, or if no messages were due. */
+    /** Releases capacity that {@link #reserve} has granted: after the messages were sent, or if none were due. */
     default void release(int slots) {}
 
     default void close() {}

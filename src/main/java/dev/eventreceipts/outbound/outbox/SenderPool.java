@@ -63,14 +63,14 @@ final class SenderPool {
         return busy.get() > 0;
     }
 
-    /** How many messages should be leased for each free slot. */
+    /** How many messages should be leased for each further attempt that could start now. */
     int messagesPerSlot() {
         return Math.max(breaker.messagesPerSlot(), batchLimit);
     }
 
     /**
-     * Starts a thread for a slot that the sender has {@linkplain Sender#reserve reserved}. When the thread is done, it
-     * releases the reservation and calls {@code whenFree}.
+     * Starts a sending thread, using capacity that the sender has {@linkplain Sender#reserve reserved}. When the thread
+     * is done, it releases the reservation and calls {@code whenFree}.
      */
     void start(Runnable whenFree) {
         busy.incrementAndGet();
@@ -97,8 +97,8 @@ final class SenderPool {
     }
 
     /**
-     * Sends one batch, and further batches as long as the handler is quick. Otherwise the slot becomes free, and the
-     * worker's next round decides what is sent.
+     * Sends one batch, and further batches as long as the handler is quick. Otherwise the thread returns, and the
+     * {@link TargetWorker} decides what is sent next.
      */
     private void sendReady() {
         do {

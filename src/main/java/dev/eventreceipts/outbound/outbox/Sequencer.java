@@ -43,10 +43,11 @@ class Sequencer {
             order by consumer, check_at limit\s""" + BATCH;
 
     /**
-     * For each key without a head, finds its first waiting message and its newest confirmed one. The index puts
-     * messages without a version before all others, so each of the two is searched once with a version and once
-     * without. The states are written as subqueries to hide them from PostgreSQL's planner: if no message was waiting
-     * when it last collected statistics, it would read all waiting messages for each key.
+     * For each key that has no message released for sending, finds its first waiting message and its newest confirmed
+     * one. The index puts messages without a version (a count or an event time to sort by) before all others, so each
+     * of the two is searched once with a version and once without. The states are written as subqueries to hide them
+     * from PostgreSQL's planner: if no message was waiting when it last collected statistics, it would read all waiting
+     * messages for each key.
      */
     private static final String FIND_CANDIDATES = """
             select k.id,
@@ -65,7 +66,10 @@ class Sequencer {
             from unnest(cast(? as uuid array)) k (id)
             where (select 1 from event_receipts_outbox where head_of = k.id) is null""".replace(":none", Long.toString(KeyPosition.NO_VERSION));
 
-    /** Finds a waiting message with a version that arrived before a given one, among the first 1,000 of a key. */
+    /**
+     * Finds a waiting message that has a count or an event time to sort by, and that arrived before a given message. It
+     * examines only the first 1,000 such messages of the key.
+     */
     private static final String FIND_EARLIER_ARRIVAL = """
             select 1 from (
                 select arrived_at, place from event_receipts_outbox
@@ -102,7 +106,7 @@ class Sequencer {
     }
 
     /**
-     * A key that has no head.
+     * An ordering key whose next message must be chosen, with the messages that the choice depends on.
      *
      * @param waiting one or two messages, of which one is the first that waits
      * @param confirmed up to two messages, of which one is the newest that is confirmed
@@ -128,7 +132,8 @@ class Sequencer {
     }
 
     /**
-     * Gives a head to each key of the consumer that needs one. Call it in a write transaction.
+     * Releases the next message for sending, for each of the consumer's keys that needs one. Call it in a write
+     * transaction.
      *
      * @param bound the earliest {@code check_at} to search for
      */
@@ -173,8 +178,8 @@ class Sequencer {
     }
 
     /**
-     * Makes the first waiting message the head of each key that has none. Returns the messages that were superseded
-     * instead; the next call of {@link #advance} checks their keys again.
+     * Releases the first waiting message of each key that has no released message (no <em>head</em>). Returns the
+     * messages that were superseded instead; the next call of {@link #advance} checks their keys again.
      */
     private List<UUID> chooseHeads(Set<UUID> keys) {
         List<Candidate> candidates = findCandidates(keys);
@@ -209,10 +214,10 @@ class Sequencer {
     }
 
     /**
-     * Chooses the key's next message: either the first one with a version, or the first one without. The message
-     * without a version is chosen only if no waiting message with a version arrived before it. For example, if an
-     * update of 10:30, a deletion without a time and a delayed update of 10:15 arrive in this order, they are sent as
-     * 10:15, 10:30, deletion.
+     * Chooses the key's next message: either the first one with a version (a count or an event time to sort by), or the
+     * first one without. The message without a version is chosen only if no waiting message with a version arrived
+     * before it. For example, if an update of 10:30, a deletion without a time and a delayed update of 10:15 arrive in
+     * this order, they are sent as 10:15, 10:30, deletion.
      */
     private UUID findFirst(Candidate candidate, Map<UUID, KeyPosition> positions) {
         UUID first = candidate.waiting.get(0);
@@ -252,8 +257,8 @@ class Sequencer {
     }
 
     /**
-     * Reads the positions of the candidates' messages. It skips keys with only one message, because there is nothing to
-     * compare.
+     * Reads the values by which the candidates' messages are sorted. It skips keys with only one message, because there
+     * is nothing to compare.
      */
     private Map<UUID, KeyPosition> readPositions(List<Candidate> candidates) {
         List<UUID> ids = new ArrayList<>();

@@ -8,7 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an attempt changes in its message. Most attempts of a round cause equal changes, which one statement stores.
+ * What an attempt changes in its message. Attempts that are stored together mostly cause equal changes, so one
+ * statement can store them.
  *
  * @param delay the time until the next attempt; null unless the message is pending
  * @param releaseKeyAfter the time until the next message of the same ordering key may go; null if the message has no
@@ -48,7 +49,7 @@ record StateChange(
         if (finished.message().orderMode() == null) {
             return Duration.ZERO;
         }
-        if (finished.isLost()) { // It has outlasted its lease, so its timeout has passed already.
+        if (finished.isLost()) { // The attempt's lease has expired, so its timeout has passed too.
             return Duration.ZERO;
         }
         boolean mayStillRun = finished.attempt().mayStillRun() || nextState == MessageState.UNCERTAIN;

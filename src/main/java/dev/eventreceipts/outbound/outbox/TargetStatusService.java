@@ -81,7 +81,7 @@ public class TargetStatusService {
                 counts.countChangedSince(target, List.of(MessageState.SUPERSEDED), hourAgo));
     }
 
-    /** The causes of all targets, in the order of {@link TargetFailures#causes}. */
+    /** Groups the undelivered messages of all targets by reason, in the order of {@link TargetFailures#causes}. */
     private List<Cause> findCauses() {
         Stream<Cause> retriedFirst = counts.countFailures().stream()
                 .sorted(Cause.LARGEST_FIRST)
@@ -183,7 +183,8 @@ public class TargetStatusService {
                 .filter(contract -> target.equals(contract.deliverTo()))
                 .map(ConsumerContract::order)
                 .anyMatch(order -> order != null && order.mode() == EventOrder.STRICT);
-        if (!isStrict) { // The search would read all failed messages, and find none.
+        if (!isStrict) {
+            // Only strict order blocks keys. Without it, the query would read all failed messages and find nothing.
             return List.of();
         }
         return messages.findBlocking(target).stream()

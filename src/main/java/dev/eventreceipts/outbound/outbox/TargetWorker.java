@@ -23,7 +23,7 @@ import org.springframework.transaction.TransactionException;
  */
 final class TargetWorker {
 
-    /** Measures intervals only. Unlike the system's clock, it never jumps. */
+    /** A monotonic clock for measuring intervals. Unlike the system's clock, it never jumps. */
     private static final InstantSource STEADY_CLOCK = () -> Instant.EPOCH.plusNanos(System.nanoTime());
 
     private static final Logger log = LoggerFactory.getLogger(TargetWorker.class);
@@ -142,8 +142,9 @@ final class TargetWorker {
     }
 
     /**
-     * Whether an attempt is running, or a message is still to be sent or stored. The slots are checked first, because a
-     * slot hands over its result before it becomes free; the reverse order could miss that result.
+     * Whether an attempt is running, or a message is still to be sent or stored. The sending threads are checked first,
+     * because a thread hands over its result before it stops counting as busy; the reverse order could miss that
+     * result.
      */
     private boolean hasWorkLeft() {
         return slots.isAnyBusy() || leases.hasWorkLeft();
@@ -154,7 +155,7 @@ final class TargetWorker {
         try {
             leases.cancelUnsent();
             if (hasExpiredLeases) {
-                hasExpiredLeases = false; // The next poll finds those that are left.
+                hasExpiredLeases = false; // If expired leases remain, the next poll sets this flag again.
                 store.expireLeases(target, sender.resultOfLostAttempt());
             }
             Sequencer.Progress keys = fillSlots();
@@ -162,13 +163,16 @@ final class TargetWorker {
         } catch (DataAccessException | TransactionException e) {
             rounds.fail(e);
             log.debug("The outbox cannot use the database, and will try again", e);
-        } catch (Throwable e) { // Without this thread, the target would get nothing until a restart.
+        } catch (Throwable e) { // Keep the worker's thread alive, or the target would get no messages until a restart.
             rounds.fail(e);
             log.error("The outbox worker of {} has hit an unexpected error, and continues", target.name(), e);
         }
     }
 
-    /** Stores the last results, leases messages for the free slots, and starts those slots. */
+    /**
+     * Stores the results of finished attempts, leases messages for the target's unused concurrency, and starts the
+     * threads that send them.
+     */
     private Sequencer.Progress fillSlots() throws InterruptedException {
         int reserved = isStopping ? 0 : sender.reserve(slots.countFree());
         int started = 0;
@@ -194,7 +198,8 @@ final class TargetWorker {
                 wakeUps.acquire();
             }
             wakeUps.drainPermits();
-        } catch (InterruptedException e) { // The flag stays cleared: H2 closes its file under an interrupted thread.
+        } catch (InterruptedException e) {
+            // The interrupt flag is not restored, because H2 closes its file when an interrupted thread uses it.
             log.debug("The outbox worker of {} was interrupted, and continues until it is stopped", target.name(), e);
         }
     }

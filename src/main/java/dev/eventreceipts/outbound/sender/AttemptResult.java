@@ -51,17 +51,17 @@ enum AttemptResult {
         return Attempt.of(description, outcome, availability);
     }
 
-    /** For a result whose description names a status. */
+    /** Creates the attempt, and inserts the HTTP status into its description. */
     Attempt toAttempt(int status) {
         return Attempt.of(description.formatted(status), outcome, availability);
     }
 
-    /** For a result that is described by its exception; see {@link ExceptionFormatter#summarize}. */
+    /** Creates the attempt with an exception's summary as its description; see {@link ExceptionFormatter#summarize}. */
     Attempt toAttempt(String exception) {
         return Attempt.of(description.formatted(exception), outcome, availability);
     }
 
-    /** For a result whose description names a timeout. */
+    /** Creates the attempt, and inserts the timeout into its description. */
     Attempt toAttempt(Duration timeout) {
         String time = timeout.toMillisPart() == 0 ? timeout.toSeconds() + " s" : timeout.toMillis() + " ms";
         return Attempt.of(description.formatted(time), outcome, availability);

@@ -38,7 +38,8 @@ final class ExceptionFormatter {
 
     /**
      * Names the cause by which failures are grouped, such as "DataIntegrityViolationException in Books.book, caused by
-     * PSQLException". It goes into notifications, so it has no exception's message, which may quote the event.
+     * PSQLException". The text goes into notifications, so it omits the exceptions' messages, which may quote the
+     * event.
      */
     String summarize(Throwable failure) {
         Throwable root = Attempt.findRootCause(failure);

@@ -45,7 +45,8 @@ final class Forwarder {
     /** @throws IllegalArgumentException if the event has no stored request, or cannot be signed */
     OutgoingWebhook toRequest(OutboxMessage message) {
         RecordedEvent event = message.receipt().event();
-        // Otherwise a contract could have anybody's event signed with this producer's secret.
+        // Forward only this producer's events. Otherwise a contract could get another producer's event signed with this
+        // producer's secret.
         Assert.isTrue(
                 provider.name().equals(event.producer()),
                 "This target accepts only the events of " + provider.name() + ".");

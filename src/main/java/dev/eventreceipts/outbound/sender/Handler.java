@@ -66,10 +66,13 @@ public interface Handler {
     /** The name of its target: the listener's id, or the name of the bean. */
     String name();
 
-    /** At least one. Only a listener can have several. */
+    /** The methods that get events. There is at least one, and only a listener can have several. */
     List<BeanMethod> methods();
 
-    /** Null for an {@code EventHandler}, whose limits are the settings of its target. */
+    /**
+     * The limits that a listener declares. Null for an {@code EventHandler}, whose limits are the settings of its
+     * target.
+     */
     @Nullable
     Limits limits();
 

@@ -144,7 +144,8 @@ final class HandlerSender implements Sender {
                     .map(item -> toInput(item.message(), active))
                     .toList();
             return runWithTimeout(batch, inputs.get(0), handler.prepare(inputs));
-        } catch (NonRetryableEventException e) { // From prepare: the handler's own exceptions arrive wrapped.
+        } catch (NonRetryableEventException e) {
+            // Only prepare throws this directly. The handler's own exceptions arrive in an ExecutionException.
             return logPermanentFailure(
                     AttemptResult.NO_LONGER_FITS.toAttempt().withAnswer(Objects.toString(e.getMessage(), "")),
                     batch,
@@ -178,14 +179,16 @@ final class HandlerSender implements Sender {
                             .lookingAt()
                     || cause instanceof SQLTransientException;
         }
-        // If the connection is lost, Hibernate's failure to roll back replaces the listener's exception.
+        // Hibernate's TransactionException counts too: if the connection is lost, its failure to roll back replaces the
+        // listener's exception.
         return cause instanceof org.hibernate.TransactionException
                 || cause instanceof TransactionException
                 || cause instanceof TransientDataAccessException;
     }
 
     private Handler.Input toInput(OutboxMessage message, Contracts active) {
-        // A listener adapts the fields itself, when it binds its record.
+        // Only an EventHandler gets the event with moved fields, defaults and mapped values written where its contract
+        // reads them. A listener gets the original, because it locates the fields itself when it binds its record.
         ValidEvent event = handler instanceof EventHandlerRegistry.Bean
                 ? target.eventOf(message, active)
                 : message.receipt().event().toCloudEvent();
@@ -248,7 +251,7 @@ final class HandlerSender implements Sender {
         Throwable location = new TimeoutException("The handler was here at its timeout");
         location.setStackTrace(transaction.stackTrace());
         transaction.abort();
-        // In a shared batch, any of the messages may be the cause.
+        // If the batch has several messages, it is unknown which one has caused the timeout.
         OutboxMessage cause = batch.isShared() ? null : batch.single().message();
         hanging.add(transaction, cause);
         if (transaction.isCommitted()) {

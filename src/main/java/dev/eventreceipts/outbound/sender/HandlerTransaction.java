@@ -72,7 +72,7 @@ final class HandlerTransaction implements TransactionSynchronization {
 
     /** Runs a handler's {@link #call} and then its confirmation. Commits both or neither; see {@link #isCommitted}. */
     void run(Runnable handler, Runnable confirmation) {
-        Assert.state( // Joining it would ignore this definition, and leave the commit to the interceptor.
+        Assert.state( // Joining an outer transaction would ignore our settings, and let the interceptor commit.
                 !TransactionSynchronizationManager.isActualTransactionActive(),
                 "The EventInterceptor must not run the transaction inside another one. Remove its @Transactional");
         template.executeWithoutResult(status -> {
@@ -98,7 +98,7 @@ final class HandlerTransaction implements TransactionSynchronization {
         } catch (Exception e) { // A checked exception must roll the transaction back too.
             throw new UndeclaredThrowableException(e);
         } finally {
-            Thread.interrupted(); // If the handler has left this flag set, H2 would close its file.
+            Thread.interrupted(); // Clears the interrupt flag, with which H2 would close its file.
         }
     }
 

@@ -14,7 +14,7 @@ final class HangingCalls {
 
     private final Queue<Call> calls = new ConcurrentLinkedQueue<>();
 
-    /** @param message the id of the message that the call holds back; null if it holds back none */
+    /** @param message the message that must not be sent again until this call returns; null if there is none */
     private record Call(
             HandlerTransaction transaction, @Nullable UUID message) {
 
@@ -38,8 +38,9 @@ final class HangingCalls {
     }
 
     /**
-     * Whether so many calls hang that the handler must get no more messages: ten per slot, or one per slot for calls
-     * that hang in a transaction of their own, because each of those still holds a connection.
+     * Whether so many calls hang that the handler must get no more messages: ten times its concurrency ({@code slots}).
+     * For calls that hang in a transaction of their own, the limit is the concurrency itself, because each of those
+     * still holds a connection.
      */
     boolean areTooManyFor(int slots) {
         return calls.size() >= slots * MAX_PER_SLOT || countSuspended() >= slots;

@@ -17,7 +17,10 @@ final class HttpResponseClassifier {
 
     private static final Pattern DELAY_SECONDS = Pattern.compile("\\d+");
 
-    /** The target has not processed the message. A proxy answers 404 while a deployment changes its routes. */
+    /**
+     * These statuses mean that the target has not processed the message, so it is retried. A proxy answers 404 while a
+     * deployment changes its routes.
+     */
     private static final Set<Integer> NOT_PROCESSED_STATUSES = Set.of(404, 407, 425, 429);
 
     /**

@@ -200,7 +200,8 @@ final class HttpSender implements Sender {
         HttpPost request;
         try {
             request = new HttpPost(new URI(webhook.urlWithQuery()));
-        } catch (URISyntaxException e) { // Its message quotes the URL, which may hold a secret.
+        } catch (URISyntaxException e) {
+            // The exception's message is omitted: it quotes the URL, which may hold a secret.
             return AttemptResult.NOT_FORWARDED
                     .toAttempt()
                     .withAnswer("The address is not a valid URL: " + e.getReason());
@@ -229,11 +230,12 @@ final class HttpSender implements Sender {
     }
 
     private Attempt execute(HttpPost request, byte[] body, List<String> hidden) {
-        // Until the client writes the body, the target cannot have processed the message.
+        // Track whether the client has begun to write the body. Until then, the target cannot have processed the
+        // message.
         AtomicBoolean isSent = new AtomicBoolean();
         request.setEntity(new EntityTemplate(body.length, null, null, stream -> {
             isSent.set(true);
-            RESPONSE.remove(); // An earlier 200 came from a proxy that opened a tunnel, and confirms nothing.
+            RESPONSE.remove(); // Discards a proxy's 200 for opening a tunnel, which confirms nothing.
             stream.write(body);
         }));
         // The client's own timeouts are per read. This timer limits the whole request.
@@ -316,7 +318,9 @@ final class HttpSender implements Sender {
                     json.writeValueAsBytes(message.receipt().view()));
         }
         ValidEvent event = target.eventOf(message, contracts.current());
-        boolean isSigned = target.signingKey() != null; // a signature covers the body only
+        // A signature covers only the body, so a signed event is sent in structured mode, with its attributes in the
+        // body.
+        boolean isSigned = target.signingKey() != null;
         return isSigned || CloudEventWriter.needsStructuredMode(event.datacontenttype())
                 ? CloudEventWriter.toDelivery(event, null)
                 : CloudEventWriter.toBinaryDelivery(event);

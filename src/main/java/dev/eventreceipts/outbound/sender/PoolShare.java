@@ -24,7 +24,8 @@ final class PoolShare {
     private int free;
 
     PoolShare(int poolSize, int handlers) {
-        // Less than half: each handler can take a second connection with REQUIRES_NEW, and some are still left.
+        // Handlers get less than half of the pool, so that each can take a second connection with REQUIRES_NEW and some
+        // connections are still left.
         this.size = Math.max(1, (poolSize - 1) / 2);
         this.spare = handlers > 1 ? 1 : 0;
         this.free = size;

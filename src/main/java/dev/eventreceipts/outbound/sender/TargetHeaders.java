@@ -19,7 +19,10 @@ final class TargetHeaders {
 
     private static final String HIDDEN = "***";
 
-    /** Shorter parts of a value reveal nothing, and hiding them would make answers unreadable. */
+    /**
+     * The minimum length at which a part of a secret is hidden. Shorter parts reveal nothing, and hiding them would
+     * make responses unreadable.
+     */
     private static final int MIN_HIDDEN_LENGTH = 4;
 
     /**
@@ -87,7 +90,7 @@ final class TargetHeaders {
         String answer = text.substring(0, text.length() - mark.length());
         for (String secret : secrets) {
             answer = answer.replace(secret, HIDDEN);
-            // Only the beginning of an answer is read, so it may end within a secret.
+            // Also hide the start of a secret at the end of the text, because a long response is cut off.
             for (int length = Math.min(secret.length(), answer.length()); length >= MIN_HIDDEN_LENGTH; length--) {
                 if (answer.regionMatches(answer.length() - length, secret, 0, length)) {
                     answer = answer.substring(0, answer.length() - length) + HIDDEN;

@@ -184,7 +184,8 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
             long destinations =
                     Stream.of(url, topic, handler).filter(Objects::nonNull).count();
             Assert.isTrue(destinations <= 1, "url, topic and handler exclude each other: set only one of them");
-            // Such an entry gets its URL from forward-to, and is validated again then.
+            // An entry that is named forward-<producer> and has no destination gets its URL from forward-to later, and
+            // is validated again then.
             boolean awaitsUrl = destinations == 0 && name.startsWith(ConsumerContract.FORWARD_PREFIX);
             if (awaitsUrl) {
                 checkForwarding(signingKey, send);
@@ -283,13 +284,19 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
             return 4;
         }
 
-        /** By default true for a topic, whose readers can deduplicate events. */
+        /**
+         * Whether the target may get a message twice. The default for a topic is true, because Kafka consumers can
+         * deduplicate events.
+         */
         @Override
         public boolean isIdempotent() {
             return !Boolean.FALSE.equals(idempotent);
         }
 
-        /** The event as this target gets it: with adapted fields, unless the target asks for the original. */
+        /**
+         * Returns the event as this target gets it. Moved fields, defaults and mapped values are written where the
+         * contract reads them, unless the target is configured with {@code send: original}.
+         */
         ValidEvent eventOf(OutboxMessage message, Contracts contracts) {
             StoredReceipt receipt = message.receipt();
             ValidEvent original = receipt.event().toCloudEvent();
@@ -302,7 +309,8 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
 
         private static boolean isHttpUrl(String url) {
             try {
-                // URI.getHost() knows no names with an underscore, which are usual with Docker.
+                // Parse the authority separately, because URI.getHost() returns null for names with an underscore,
+                // which are usual with Docker.
                 URIAuthority authority = URIAuthority.create(new URI(url).getRawAuthority());
                 boolean hasHostWithoutUser = authority != null && authority.getUserInfo() == null;
                 return hasHostWithoutUser && HTTP_URL_WITH_HOST.matcher(url).matches();

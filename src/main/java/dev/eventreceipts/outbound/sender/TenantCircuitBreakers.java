@@ -23,7 +23,7 @@ final class TenantCircuitBreakers {
 
     private record Outage(int failures, Instant nextProbeAt) {}
 
-    /** Has only the tenants that were unavailable at their last request. */
+    /** The consecutive failures by tenant. It has only the tenants whose URL was unavailable at the last request. */
     private final Map<String, Outage> outages = new HashMap<>();
 
     private final Duration timeout;
@@ -50,7 +50,7 @@ final class TenantCircuitBreakers {
             return true;
         }
         boolean isProbeDue = !clock.instant().isBefore(outage.nextProbeAt);
-        if (isProbeDue) { // No second probe begins while this one may be running.
+        if (isProbeDue) { // Postpone the next trial request by the timeout, so that it cannot overlap with this one.
             outages.put(tenant, new Outage(outage.failures, clock.instant().plus(timeout)));
         }
         return isProbeDue;

@@ -39,12 +39,13 @@ final class TopicSender implements Sender {
 
     TopicSender(TargetSettings target, ContractRegistry contracts, Host host) {
         ProducerFactory<?, ?> configured = host.find(ProducerFactory.class).orElseThrow(Topic::missingKafka);
-        // Many threads send at the same time, so batches fill without any lingering.
+        // linger.ms defaults to 0 here, because many threads send at the same time, so batches fill anyway.
         Map<String, Object> settings = new HashMap<>(Map.of("linger.ms", 0, "max.block.ms", 10_000));
         settings.putAll(configured.getConfigurationProperties());
         settings.remove("transactional.id");
         settings.put("acks", "all");
-        // By default, Kafka would try a record for two minutes. It could then arrive after the next event of its key.
+        // Derive Kafka's timeouts from the target's. By default, Kafka would retry a record for two minutes, and the
+        // record could then arrive after the next event of its key.
         int timeout = Math.toIntExact(target.timeout().toMillis());
         int linger = Integer.parseInt(String.valueOf(settings.get("linger.ms")).strip());
         settings.put("request.timeout.ms", timeout);

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
- * Links an entry of the audit log to the many items that it is about, so that each event can show what was done to it.
- * The reason is stored only in the entry, where erasures find it.
+ * Links the audit entry of a bulk action, such as a replay, to each item that the action affected, so that an event's
+ * history can show the action. The operator's reason is stored only in the entry, so that an erasure has only one copy
+ * to redact.
  */
 @Component
 public class AuditItemTable {
@@ -29,7 +30,7 @@ public class AuditItemTable {
     private final SqlWriter writer;
     private final String findSql;
 
-    /** What an operator did to one item, alone or among others. The members are those of an {@link AuditEntry}. */
+    /** An operator's action on one item, by itself or in a bulk action. The components are as in {@link AuditEntry}. */
     public record Action(
             Instant at,
             String operator,

@@ -29,8 +29,8 @@ public interface AuditLog extends Repository<AuditEntry, UUID>, JpaSpecification
     }
 
     /**
-     * Like {@link #add}, for the start of a job: the entry gets the job's id, so that the job's steps can link their
-     * items to it in the {@link AuditItemTable}.
+     * Like {@link #add}, but with a given id. The entry for the start of a background job gets the job's id, so that
+     * the job can link the items that it processes to the entry in the {@link AuditItemTable}.
      */
     @Transactional
     @Modifying

@@ -16,7 +16,10 @@ import org.springframework.stereotype.Component;
 @Component
 public class AuditRetention implements FreeTexts {
 
-    /** An export has no reason. Its free text is its filter, which is stored as the outcome. */
+    /**
+     * The SQL expression for the text of an entry that may contain personal data. This is the operator's reason, except
+     * for an export, which has no reason and stores its search filter in the column {@code outcome}.
+     */
     private static final String FREE_TEXT = "case when action = 'export' then outcome else reason end";
 
     private final Database database;
@@ -26,7 +29,8 @@ public class AuditRetention implements FreeTexts {
     }
 
     /**
-     * Removes the oldest entries and items from before a time in the caller's transaction. Returns the larger count.
+     * Deletes up to {@code limit} audit entries that are older than {@code before}, and up to as many rows of the
+     * {@link AuditItemTable}, in the caller's transaction. Returns the larger of the two counts.
      */
     public int removeEntries(Instant before, int limit) {
         return Math.max(
@@ -49,7 +53,7 @@ public class AuditRetention implements FreeTexts {
     @Override
     public void redact(Text found, UnaryOperator<String> redaction) {
         JdbcTemplate jdbc = database.shared().jdbc();
-        // Another erasure may have changed the text since it was found.
+        // Reads the text again under a row lock, because another erasure may have changed it since it was found.
         String lock = "select " + FREE_TEXT + " from event_receipts_audit_entry where id = ? for update";
         for (String text : jdbc.queryForList(lock, String.class, found.id())) {
             String redacted = redaction.apply(Objects.requireNonNull(text));

@@ -22,8 +22,9 @@ final class CitusDialect extends PostgresDialect {
     }
 
     /**
-     * Makes the commit durable on the schema's node too, and enables debug messages. Citus forwards another node's
-     * warning about its standby only as a debug message, with the same SQL state.
+     * Makes the commit durable also on the Citus node that holds the receiver's schema, and enables debug messages. If
+     * that node warns that its standby has not confirmed the commit, Citus forwards the warning only as a debug
+     * message, with the same SQL state.
      */
     @Override
     String commitSql() {
@@ -31,8 +32,8 @@ final class CitusDialect extends PostgresDialect {
     }
 
     /**
-     * Applies the settings on the schema's node too. The table name is qualified, because this method also runs after a
-     * handler, which may have changed the search path.
+     * Applies the transaction's settings also on the Citus node that holds the receiver's schema. The table name is
+     * qualified, because this method also runs after an application's handler, which may have changed the search path.
      */
     @Override
     public void beginWriting(JdbcTemplate jdbc, Duration lockTimeout) {
@@ -52,7 +53,10 @@ final class CitusDialect extends PostgresDialect {
         return writer.claimTableByTable(insert, claims, dependents);
     }
 
-    /** Row by row: Citus 13 fails on {@code insert … select} if a column's default is {@code current_timestamp}. */
+    /**
+     * Inserts the rows one by one, because Citus 13 fails on {@code insert … select} if a column's default is
+     * {@code current_timestamp}.
+     */
     @Override
     public void insertMissing(JdbcTemplate jdbc, Rows<?> rows) {
         insertMissing(jdbc, rows.insertOneSql(), rows.parametersOfEachRow());

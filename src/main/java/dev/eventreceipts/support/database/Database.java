@@ -119,12 +119,15 @@ public class Database implements AutoCloseable {
                         && LOCK_CONFLICTS.contains(String.valueOf(sql.getSQLState())));
     }
 
-    /** Writes on the connections that are reserved for deliveries. Each statement may take two seconds. */
+    /**
+     * Returns the writer for the connection pool that is reserved for deliveries. Its statements time out after two
+     * seconds.
+     */
     public SqlWriter deliveries() {
         return deliveries;
     }
 
-    /** Writes on the application's connections, in the caller's transaction if there is one. */
+    /** Returns the writer for the application's connection pool. It joins the caller's transaction if there is one. */
     public SqlWriter shared() {
         return shared;
     }
@@ -164,7 +167,10 @@ public class Database implements AutoCloseable {
                 : new PostgresDialect(allowFsyncOff, isOnLinux);
     }
 
-    /** The pool inherits all settings of the application's pool, except for its size and its timeouts. */
+    /**
+     * Creates the connection pool for deliveries. It inherits all settings of the application's pool, except for the
+     * size and the timeouts.
+     */
     private static HikariDataSource createDeliveryPool(DataSource dataSource, Dialect dialect) {
         HikariDataSource original = findPool(dataSource);
         HikariConfig config = new HikariConfig();
@@ -173,7 +179,8 @@ public class Database implements AutoCloseable {
         } else {
             original.copyStateTo(config);
             if (original.getCredentialsProvider() == null) {
-                // The application may rotate the password, or replace its pool behind a proxy.
+                // Looks up the credentials for each new connection, because the application may rotate the password, or
+                // replace its pool behind a proxy.
                 config.setCredentialsProvider(
                         () -> Objects.requireNonNull(findPool(dataSource)).getCredentials());
             }

@@ -33,8 +33,8 @@ public final class DatabaseClock {
     }
 
     /**
-     * Returns the time in whole microseconds. While both clocks agree within a second, it is the local one, which runs
-     * more evenly.
+     * Returns the current time in whole microseconds. This is the local time, which advances more evenly, while it is
+     * within a second of the database's time. Otherwise it is the database's time.
      */
     public Instant instant() {
         Instant own = local.instant();

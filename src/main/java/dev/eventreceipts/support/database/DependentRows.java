@@ -1,8 +1,9 @@
 package dev.eventreceipts.support.database;
 
 /**
- * Rows that a {@link SqlWriter#claim claim} inserts only if it has inserted a row that refers to them.
+ * Rows that {@link SqlWriter#claim} inserts in addition to its main rows. Each is inserted only if a main row that
+ * refers to it was new, and so was inserted by the same call.
  *
- * @param referencedBy the column of the claimed rows that holds the keys of these rows
+ * @param referencedBy the column of the main rows that holds the keys of these rows
  */
 public record DependentRows(Rows<?> rows, String referencedBy) {}

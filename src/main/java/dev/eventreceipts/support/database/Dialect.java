@@ -24,7 +24,7 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
     /** Whether a thread that may be using the database can be interrupted safely. */
     boolean allowsInterrupts();
 
-    /** How many groups of deliveries may be written at the same time. */
+    /** How many threads may write batches of incoming deliveries to the database at the same time. */
     int maxWriters();
 
     /** Returns a JDBC URL whose connections time out if the database does not answer for a few seconds. */

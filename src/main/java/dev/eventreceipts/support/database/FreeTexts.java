@@ -13,7 +13,10 @@ public interface FreeTexts {
 
     record Text(UUID id, @Nullable String text) {}
 
-    /** The texts of the rows whose keys come before this one, the highest key first. */
+    /**
+     * Returns the texts of the rows whose primary key is lower than {@code key}, the highest key first. An erasure
+     * pages through the table with this method.
+     */
     List<Text> findTextsBefore(UUID key, int limit);
 
     /**

@@ -103,8 +103,8 @@ final class H2Dialect implements Dialect {
     }
 
     /**
-     * H2 has {@code on conflict} only in its PostgreSQL mode. Check-then-insert is safe here, because only one
-     * transaction writes at a time.
+     * Builds an insert that skips existing keys with {@code where not exists}, because H2 has {@code on conflict} only
+     * in its PostgreSQL mode. This check cannot race, because only one transaction writes at a time.
      */
     private static String insertMissingSql(Rows<?> rows) {
         return rows.insertSql("unnest(" + String.join(", ", rows.arrayPlaceholders()) + ")")

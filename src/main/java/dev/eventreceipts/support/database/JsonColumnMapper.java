@@ -10,7 +10,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class JsonColumnMapper extends AbstractJsonFormatMapper {
 
-    /** These defaults determine how times and enums are stored, so changing them needs a migration. */
+    /** The mapper's Jackson 2 defaults determine how times and enums are stored, so changing them needs a migration. */
     private final JsonMapper json = JsonMapper.builderWithJackson2Defaults().build();
 
     @Override

@@ -28,7 +28,10 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
  */
 sealed class PostgresDialect implements Dialect permits CitusDialect {
 
-    /** Makes this transaction's commit wait for the disk. A stronger setting is left unchanged. */
+    /**
+     * An SQL condition that turns {@code synchronous_commit} on for this transaction if it is off, so that the commit
+     * waits for the disk. Any other value is left unchanged.
+     */
     private static final String WAIT_FOR_DISK =
             "(current_setting('synchronous_commit') <> 'off' or set_config('synchronous_commit', 'on', true) <> '')";
 
@@ -43,7 +46,10 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     private static final String REQUIRE_FSYNC =
             "current_setting(case current_setting('fsync') when 'on' then 'fsync' else 'fsync is off' end) <> ''";
 
-    /** Short enough for a webhook to be retried on a new connection while its provider still waits. */
+    /**
+     * How long a connection waits for the database to answer. It is short, so that the write of a webhook can be
+     * retried on a new connection while the provider still waits for the response.
+     */
     private static final int SOCKET_TIMEOUT_SECONDS = 5;
 
     private static final Logger log = LoggerFactory.getLogger(PostgresDialect.class);
@@ -161,7 +167,8 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     }
 
     /**
-     * Claims with a single statement, which needs no transaction around it:
+     * Inserts the rows whose keys are new, and their dependent rows, with a single statement, which needs no
+     * transaction around it:
      *
      * <pre>
      * with claimed as (insert into … on conflict do nothing returning …),
@@ -169,7 +176,7 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
      * select id from claimed
      * </pre>
      *
-     * Measured with groups of 32: 8,600 events a second, against 5,100 with a batch of inserts.
+     * Measured with batches of 32 events: 8,600 events a second, against 5,100 with a batch of separate inserts.
      */
     @Override
     public Set<UUID> claim(SqlWriter writer, Rows<?> claims, List<DependentRows> dependents) {
@@ -184,7 +191,8 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
         for (DependentRows dependent : dependents) {
             Rows<?> rows = dependent.rows();
             if (!rows.isEmpty()) {
-                // With "is true", PostgreSQL hashes the claimed rows, whatever size of group it has planned for.
+                // "is true" makes PostgreSQL look the keys up in a hash table of the "claimed" rows, whatever number of
+                // rows it expected when it planned the statement.
                 String ifClaimed = "where (%s in (select %s from claimed)) is true"
                         .formatted(rows.keyColumn(), dependent.referencedBy());
                 inserts.add("dependent_%s as (%s)".formatted(inserts.size(), insertSql(rows, ifClaimed)));
@@ -284,7 +292,10 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
      */
     private static final class StandbyCheckingTemplate extends JdbcTemplate {
 
-        /** The SQL state of that warning. Our statements cause no other warning, and a notice has a different state. */
+        /**
+         * The SQL state of the warning that no standby has confirmed a commit. The receiver's statements cause no other
+         * warning, and a notice has a different state.
+         */
         private static final String WARNING = "01000";
 
         StandbyCheckingTemplate(DataSource dataSource) {

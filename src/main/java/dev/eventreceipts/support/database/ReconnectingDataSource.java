@@ -16,7 +16,10 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
  */
 final class ReconnectingDataSource extends DelegatingDataSource {
 
-    /** Shorter than the pool's timeout, so that the pool's exception names the cause. */
+    /**
+     * How long a failed connection is retried. It is shorter than the pool's connection timeout, so that the pool's
+     * exception includes the cause of the failure.
+     */
     private static final Duration TIMEOUT = Duration.ofMillis(1_500);
 
     private static final Duration PAUSE = Duration.ofMillis(200);

@@ -41,7 +41,7 @@ public final class Rows<T> {
         }
     }
 
-    /** Of several items with the same key, only the first becomes a row. */
+    /** Creates one row for each item. Of several items with the same key, only the first becomes a row. */
     public Rows(String table, Collection<T> items, String keyColumn, Function<T, UUID> key) {
         this(table);
         items.forEach(item -> this.items.putIfAbsent(key.apply(item), item));

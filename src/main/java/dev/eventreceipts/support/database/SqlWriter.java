@@ -16,8 +16,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Writes on one pool of connections, in the way that the {@link Dialect} needs. Claims, updates and transactions of
- * this class commit durably, and throw an exception if durability is in doubt.
+ * Runs writes on one connection pool, with the SQL that the {@link Dialect} needs. {@link #claim}, {@link #update} and
+ * the transactions of this class commit durably, and throw an exception if durability is in doubt.
  */
 public final class SqlWriter {
 
@@ -41,8 +41,9 @@ public final class SqlWriter {
     }
 
     /**
-     * Runs steps that each leave the database consistent. On PostgreSQL, each step commits by itself, which saves the
-     * round trips of a transaction. On H2, they share one transaction that holds the write lock.
+     * Runs a series of statements that need no common transaction, because each leaves the database consistent. On
+     * PostgreSQL, each commits by itself, which saves the round trips of a transaction. On H2, they share one
+     * transaction that holds the write lock.
      */
     public <T> T inSteps(Supplier<T> steps) {
         return dialect.writersTakeTurns() ? inTransactionWithShortLockTimeout(steps) : steps.get();
@@ -87,7 +88,7 @@ public final class SqlWriter {
      * Inserts the rows whose keys do not exist yet, together with the rows that depend on them: all or nothing. Of
      * several writers that claim a key at the same time, exactly one wins.
      *
-     * @return the keys that this call has won
+     * @return the keys of the rows in {@code claims} that this call has inserted
      */
     public Set<UUID> claim(Rows<?> claims, List<DependentRows> dependents) {
         return dialect.claim(this, claims, dependents);
@@ -158,7 +159,7 @@ public final class SqlWriter {
                 limit);
     }
 
-    /** Claims with one statement for each table. */
+    /** Implements {@link #claim} with one insert for each table, all in one transaction. */
     Set<UUID> claimTableByTable(String insertReturningKeys, Rows<?> claims, List<DependentRows> dependents) {
         return atomically(() -> {
             Object[] parameters = claims.insertParameters().toArray();

@@ -7,7 +7,8 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /**
- * The application that the receiver runs in. Its beans and settings reach the receiver only where they are asked for.
+ * The application that the receiver runs in. The receiver has a separate application context, so it looks up the
+ * application's beans and settings explicitly through this record.
  */
 public record Host(ApplicationContext context) {
 

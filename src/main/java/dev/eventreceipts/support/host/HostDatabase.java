@@ -10,7 +10,10 @@ import org.springframework.stereotype.Component;
 @Component
 public class HostDatabase {
 
-    /** For the log and the console, if the receiver has credentials, and so may be in production, but runs on H2. */
+    /**
+     * The warning that the log and the console show if the receiver runs on H2 although it requires credentials, which
+     * suggests that it is in production.
+     */
     public static final String TRIAL_WARNING = "This receiver stores its events in H2, the database for trials."
             + " For production, set spring.datasource.url (SPRING_DATASOURCE_URL) to PostgreSQL.";
 

@@ -17,7 +17,7 @@ public final class InvalidSetupException extends RuntimeException {
         this.fix = fix;
     }
 
-    /** For a problem whose description already says what is allowed. */
+    /** Creates the exception with a generic fix. Use it if the problem's description already says what is allowed. */
     public InvalidSetupException(String problem) {
         this(problem, "Correct the configuration, and restart the application.");
     }

@@ -6,10 +6,13 @@ package dev.eventreceipts.support.host;
  */
 public final class Schedulers {
 
-    /** Only for the heartbeat, which must also run while all other tasks block on the connection pool. */
+    /**
+     * The scheduler that is reserved for the heartbeat, so that the heartbeat still runs while all other tasks block on
+     * the connection pool.
+     */
     public static final String HEARTBEAT = "heartbeatScheduler";
 
-    /** For the short tasks on which due messages and the detection of incidents depend. */
+    /** The scheduler for short tasks whose delay would hold up outbox messages or the detection of incidents. */
     public static final String URGENT = "urgentScheduler";
 
     private Schedulers() {}

@@ -28,7 +28,7 @@ public class VitalThreadMonitor {
         this.host = host;
     }
 
-    /** Watches a thread from now on. It may end normally. */
+    /** Makes liveness fail if this thread dies of an uncaught exception. A thread that ends normally has no effect. */
     public void watch(Thread thread) {
         // The dying thread may have no memory left, so it only sets two fields.
         thread.setUncaughtExceptionHandler((dying, exception) -> {

@@ -24,7 +24,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Work on many items, and its progress. A job changes only in transactions that have locked its row.
+ * A background job, such as a replay, and its progress. It processes its items in steps: each {@link Step} is one batch
+ * of items in one transaction. A job changes only in transactions that have locked its row.
  *
  * <p>One bad item must not stop a job. After a step has failed, the next one processes half as many items, until one
  * item fails by itself. That item is skipped.
@@ -50,18 +51,18 @@ public class Job {
     /** The highest rate, in items per second. */
     public static final int MAX_RATE = 10_000;
 
-    /** The result of an item that always ends in an error. */
+    /** The result that is counted for an item that was skipped because processing it failed repeatedly. */
     static final String SKIPPED = "skipped-after-errors";
 
     private static final int MAX_SKIPPED = 100;
 
     /**
-     * After this many failed steps in a row, the next item is skipped. Seven halvings reduce the largest step to one
-     * item, which may then fail twice by itself.
+     * After this many failed steps in a row, the next item is skipped. Each failure halves the number of items in a
+     * step, so seven failures reduce the largest step to one item, which may then fail twice by itself.
      */
     private static final int FAILURES_BEFORE_SKIPPING = 9;
 
-    /** Small steps make the progress of a slow job steady. */
+    /** How many steps a job's items per second are divided into, so that a job with a low rate advances steadily. */
     private static final int STEPS_PER_SECOND = 10;
 
     @Id
@@ -85,7 +86,7 @@ public class Job {
     @JdbcTypeCode(SqlTypes.JSON)
     private Map<String, Long> results;
 
-    /** Where the last step has ended; null before the first. */
+    /** The paging cursor at which the next step continues; null before the first step. */
     private @Nullable String nextCursor;
 
     private Instant nextStepAt;
@@ -124,7 +125,7 @@ public class Job {
         return state;
     }
 
-    /** What the job is to do. */
+    /** Returns the job's parameters, which say which items to process and what to do with them. */
     public <S> S selection(JobKind<S> kind) {
         return JsonMapper.shared().readValue(selection, kind.selectionType());
     }
@@ -147,7 +148,10 @@ public class Job {
         return reason;
     }
 
-    /** A job should leave out items that arrive after this time, so that it ends even while deliveries continue. */
+    /**
+     * When the job was created. A job should leave out items that arrive after this time, so that it ends even while
+     * deliveries continue.
+     */
     public Instant createdAt() {
         return createdAt;
     }
@@ -201,12 +205,15 @@ public class Job {
         this.failure = failure;
     }
 
-    /** Removes the selection; see {@link JobKind#hasSecretSelection}. */
+    /** Clears the job's stored parameters, which may be personal data; see {@link JobKind#hasSecretSelection}. */
     public void forgetSelection() {
         selection = "{}";
     }
 
-    /** Removes personal data from the reason, and from any subject or reason in the selection. */
+    /**
+     * Removes personal data from the operator's reason, and from any {@code subject} or {@code reason} in the job's
+     * stored parameters.
+     */
     void redact(UnaryOperator<String> redaction) {
         reason = reason == null ? null : redaction.apply(reason);
         JsonNode tree = JsonMapper.shared().readTree(selection);
@@ -256,7 +263,10 @@ public class Job {
         }
     }
 
-    /** Halves the next step. Ends the job if skipping items does not help. */
+    /**
+     * Counts a failed step, which halves the number of items in the next one. Fails the job if even skipping an item
+     * has failed, or if too many items were skipped.
+     */
     void countFailedStep(Instant now) {
         failedSteps++;
         if (failedSteps > FAILURES_BEFORE_SKIPPING || count(SKIPPED) >= MAX_SKIPPED) {

@@ -3,18 +3,22 @@ package dev.eventreceipts.support.job;
 import dev.eventreceipts.support.web.Paging;
 
 /**
- * One kind of job, such as a replay. Each bean of this type is a kind.
+ * Implements one type of background job, such as a replay or an erasure. {@code JobRunner} finds all beans of this
+ * interface.
  *
- * @param <S> what a job of this kind is to do. It is stored as JSON, so later versions must be able to read it
+ * @param <S> the type of the job's <em>selection</em>: its parameters, which say which items to process and how. The
+ *     selection is stored as JSON, so later versions must be able to read it
  */
 public interface JobKind<S> {
 
-    /** Stored with each job, so it must never change. */
+    /** The name of this type of job. It is stored with each job, so it must never change. */
     String name();
 
     Class<S> selectionType();
 
-    /** Whether the selection contains personal data, and so is removed in the transaction that ends the job. */
+    /**
+     * Whether the job's parameters contain personal data. If so, they are removed in the transaction that ends the job.
+     */
     default boolean hasSecretSelection() {
         return false;
     }

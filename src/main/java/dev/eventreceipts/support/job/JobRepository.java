@@ -13,7 +13,10 @@ interface JobRepository extends Repository<Job, UUID> {
 
     Optional<Job> findById(UUID id);
 
-    /** Unlike {@link #findById}, this begins no transaction, so it also works inside one of the application. */
+    /**
+     * Finds a job by its id and its {@link JobKind#name}. Unlike {@link #findById}, this method begins no transaction,
+     * so it also works inside a transaction of the application.
+     */
     Optional<Job> findByIdAndKind(UUID id, String kind);
 
     /** Locks the job until the transaction ends. */

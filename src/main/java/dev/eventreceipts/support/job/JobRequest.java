@@ -3,7 +3,7 @@ package dev.eventreceipts.support.job;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an operator wants done, and why.
+ * An operator's request to start a background job, with the operator's reason.
  *
  * @param selection which items, and what to do with them
  */

@@ -37,7 +37,10 @@ public class JobRetention implements FreeTexts {
         return writer.findOldest("event_receipts_job", "ended_at", before);
     }
 
-    /** A job's text is its reason and its filter. A running erasure needs its filter, and removes it when it ends. */
+    /**
+     * Returns each job's reason and parameters as the text that an erasure searches for personal data. An erasure job
+     * that has not ended has no text, because it still needs its parameters, and removes them itself when it ends.
+     */
     @Override
     public List<Text> findTextsBefore(UUID key, int limit) {
         String text =

@@ -79,15 +79,18 @@ class JobRunner implements SmartInitializingSingleton, SchedulingConfigurer {
         registrar.addTriggerTask(this::runRound, context -> Instant.now().plus(pause));
     }
 
-    /** Polls every second for a while, because a transaction that is still open may have started a job. */
+    /**
+     * Makes this runner look for jobs every second for the next five seconds. A job that was just added or resumed
+     * becomes visible only when its transaction commits.
+     */
     void expectJob() {
         busyUntil = System.nanoTime() + IDLE_POLL_INTERVAL.toNanos();
     }
 
     /**
-     * Runs one step of each job, oldest first, so that no job starves. The pause afterwards is as long as the round,
-     * which leaves half of the time to deliveries. A job of a kind that only a newer version knows is left to that
-     * version.
+     * Runs one step of each job that is due, oldest first, so that no job starves. The runner then pauses for as long
+     * as these steps took, which leaves half of the time to deliveries. A job whose {@link JobKind} exists only in a
+     * newer version is left to the instances of that version.
      */
     private void runRound() {
         Instant start = Instant.now();

@@ -21,10 +21,10 @@ public class JobService {
     /** How many steps {@link #startNow} runs at most. Five steps change up to 1,000 items in about half a second. */
     private static final int STEPS_IN_REQUEST = 5;
 
-    /** After this time, a job whose steps find few items continues in the background. */
+    /** How long {@link #startNow} keeps running steps that find few items. The job then continues in the background. */
     private static final Duration SEARCH_IN_REQUEST = Duration.ofSeconds(1);
 
-    /** How long {@link JobRunner} leaves a new job to the request that has started it. */
+    /** How long {@link JobRunner} ignores a new job, so that {@link #startNow} can run the first steps itself. */
     private static final Duration HEAD_START = Duration.ofSeconds(2);
 
     private final JobRepository repository;
@@ -47,7 +47,8 @@ public class JobService {
      * @param rate the maximum number of items per second, up to {@link Job#MAX_RATE}
      */
     public Job enqueue(JobRequest<?> request, long total, int rate) {
-        // Unlike JPA, this statement can join a transaction of the application, which may have changed the search path.
+        // Inserts with plain SQL, which, unlike JPA, can join a transaction of the application. The table name is
+        // qualified, because that transaction may have changed the search path.
         String insert = """
                 insert into %1$s.event_receipts_job
                     (id, kind, state, selection, results, rate, total, operator, reason, created_at, next_step_at)
@@ -109,7 +110,7 @@ public class JobService {
         return repository.findLockedById(id).filter(job -> job.kind().equals(kind.name()));
     }
 
-    /** The latest jobs of a kind, newest first. */
+    /** The latest jobs of one type, such as replays, newest first. */
     public List<Job> findLatest(JobKind<?> kind, Limit limit) {
         return repository.findByKindOrderByCreatedAtDesc(kind.name(), limit);
     }

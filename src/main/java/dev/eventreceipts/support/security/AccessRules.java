@@ -13,14 +13,14 @@ public final class AccessRules {
     private static final Pattern STATIC_CONTENT = Pattern.compile("/console/(runbooks|assets/.*)");
     private static final Pattern MONITORING = Pattern.compile("/actuator/(health|metrics|prometheus)(/.*)?");
 
-    /** A POST changes nothing if its path ends in one of these verbs, so a viewer may send it. */
+    /** The paths at which a POST only checks or previews something. It changes nothing, so a viewer may send it. */
     private static final Pattern CHECKS = Pattern.compile("/contracts/check|/console/[a-z]+/preview");
 
     private AccessRules() {}
 
     /**
      * @param operator called only if the path needs a role
-     * @param isLocalOnly whether {@link LocalAccess} is open
+     * @param isLocalOnly whether requests from this machine need no credentials, see {@link LocalAccess}
      */
     static boolean allow(
             HttpServletRequest request, Supplier<? extends @Nullable Authentication> operator, boolean isLocalOnly) {

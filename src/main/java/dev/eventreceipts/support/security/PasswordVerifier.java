@@ -29,7 +29,7 @@ class PasswordVerifier extends BCryptPasswordEncoder {
 
     static final int FAILURES_PER_MINUTE = 10;
 
-    /** How many requests may wait. On Java 17, each blocks one of Tomcat's 200 threads. */
+    /** How many requests may wait for a password check. On Java 17, each blocks one of Tomcat's 200 threads. */
     private static final int MAX_WAITING = 100;
 
     private static final class Client {
@@ -66,9 +66,11 @@ class PasswordVerifier extends BCryptPasswordEncoder {
      */
     boolean matches(String network, String digest, BooleanSupplier comparison) {
         Client client = findClient(network);
-        // Requests that wait behind their own client leave half of the queue to other clients.
+        // A client's requests are checked one at a time. Those that wait for an earlier request of the same client may
+        // fill only half of the queue, so that other clients can still log in.
         return holding(client.turn, MAX_WAITING / 2, () -> {
-            // The attempt counts as a failure until it succeeds: even a full queue reveals that the cache has missed.
+            // Counts the attempt as a failure now, and takes that back if the password is correct. An attempt that is
+            // rejected because the queue is full must count too: it reveals that the password is not a cached one.
             ConsumptionProbe attempt = client.failures.tryConsumeAndReturnRemaining(1);
             if (!attempt.isConsumed()) {
                 throw tooMany(Duration.ofNanos(attempt.getNanosToWaitForRefill()));
@@ -89,7 +91,10 @@ class PasswordVerifier extends BCryptPasswordEncoder {
         });
     }
 
-    /** Synchronized, because the cache would otherwise create a separate client for each concurrent first request. */
+    /**
+     * Returns the rate-limiting state of a client. The method is synchronized, because the cache would otherwise create
+     * a separate state for each of the client's concurrent first requests.
+     */
     private synchronized Client findClient(String network) {
         return clients.get(network);
     }

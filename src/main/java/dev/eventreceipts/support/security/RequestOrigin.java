@@ -22,7 +22,7 @@ public final class RequestOrigin {
     private static final List<String> PROXY_HEADERS =
             List.of("Forwarded", "Via", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-IP");
 
-    /** Some proxies append the client's port. */
+    /** Matches an IPv4 address with an optional port, which some proxies append. */
     private static final Pattern IP_V4 = Pattern.compile("(\\d{1,3}(?:\\.\\d{1,3}){3})(:\\d+)?");
 
     private RequestOrigin() {}
@@ -75,7 +75,8 @@ public final class RequestOrigin {
      */
     public static boolean isOtherMachine(HttpServletRequest request) {
         if (request instanceof ServletRequestWrapper wrapper) {
-            // ForwardedHeaderFilter wraps the request, takes the addresses from the headers and hides them.
+            // Checks the original request, because the wrapper of ForwardedHeaderFilter takes its addresses from the
+            // proxy headers, and hides these headers.
             return isOtherMachine((HttpServletRequest) wrapper.getRequest());
         }
         // Tomcat's RemoteIpValve takes the remote address from a header, so the local address must be loopback too.

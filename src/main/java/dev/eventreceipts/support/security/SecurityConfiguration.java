@@ -51,7 +51,10 @@ class SecurityConfiguration {
 
     static final String LOGIN = "/console/login";
 
-    /** Pages load only the receiver's own files, so no text of an event can run as a script. */
+    /**
+     * The console's Content Security Policy. Pages load only the receiver's own files, so no text of an event can run
+     * as a script.
+     */
     static final String PAGE_POLICY =
             "default-src 'self'; img-src 'self' data:; base-uri 'none'; frame-ancestors 'none'; form-action 'self'";
 
@@ -121,7 +124,10 @@ class SecurityConfiguration {
                 .build();
     }
 
-    /** While {@link LocalAccess} is open, everybody on this machine has all roles. */
+    /**
+     * Applies the {@link AccessRules} to all requests. If {@link LocalAccess} allows requests without credentials,
+     * everybody on this machine has all roles.
+     */
     private HttpSecurity authorize(HttpSecurity http) {
         if (open) {
             http.anonymous(anonymous -> anonymous.authorities(Role.ADMIN.authorities()))

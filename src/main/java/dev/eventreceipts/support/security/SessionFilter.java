@@ -122,7 +122,9 @@ public class SessionFilter implements Filter {
         }
     }
 
-    /** The digest changes with the operator's password or role, and with the settings of single sign-on. */
+    /**
+     * Returns a digest of the settings that a login depends on: the operator's password and role, and single sign-on.
+     */
     private String digestSettings(Authentication operator) {
         var configured = security.operators().values().stream()
                 .filter(each -> each.name().equals(operator.getName()))

@@ -265,7 +265,10 @@ final class SingleSignOn {
         }
     }
 
-    /** The role comes from the ID token and the user info, or else from the access token, where Keycloak puts it. */
+    /**
+     * Loads the user who has logged in, and requires the role viewer or admin. The role comes from the ID token and the
+     * user info, or else from the access token, where Keycloak puts it.
+     */
     private OidcUser loadOperator(OidcUserRequest login) {
         OidcUserService users = new OidcUserService();
         users.setOauth2UserService(request -> loadUserInfo(login));
@@ -341,7 +344,7 @@ final class SingleSignOn {
     void addToApi(HttpSecurity http) {
         http.oauth2ResourceServer(api -> api.authenticationManagerResolver(request -> this::verifyToken)
                 .authenticationEntryPoint((request, response, failure) -> {
-                    // Some clients send a password only after they have been asked for one.
+                    // Offers Basic as well as Bearer, because some clients send a password only after this challenge.
                     response.addHeader(HttpHeaders.WWW_AUTHENTICATE, "Basic realm=\"event-receipts\"");
                     response.addHeader(HttpHeaders.WWW_AUTHENTICATE, "Bearer realm=\"event-receipts\"");
                     response.sendError(failure.getCause() instanceof ProblemException ? 503 : 401);

@@ -46,7 +46,9 @@ class ApiDescription {
     /** @param operations a regular expression for the method and the path */
     private record Group(String name, String operations) {}
 
-    /** In the order in which they are shown. An operation belongs to the first group that matches. */
+    /**
+     * The sections of the OpenAPI description, in display order. An operation belongs to the first one that matches.
+     */
     private static final List<Group> GROUPS = List.of(
             new Group("CloudEvents", "(POST|OPTIONS) /events"),
             new Group("Receipts", ".* /receipts.*"),
@@ -121,7 +123,10 @@ class ApiDescription {
                 && beans.containsBean("describeJson");
     }
 
-    /** Restores the host's converters, which springdoc replaces with the receiver's in Swagger's list. */
+    /**
+     * Registers the application's {@code ModelConverter} beans with Swagger again. Swagger has one list of converters
+     * per JVM, in which springdoc has replaced them with the receiver's.
+     */
     @Bean
     static SmartInitializingSingleton restoreConverters(Host host) {
         var converters = host.context().getBeanProvider(ModelConverter.class);

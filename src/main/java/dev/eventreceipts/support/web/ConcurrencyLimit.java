@@ -16,7 +16,10 @@ import org.springframework.web.servlet.HandlerInterceptor;
  */
 class ConcurrencyLimit implements HandlerInterceptor {
 
-    /** About three times what a request needs for a page of events of 256 KB. */
+    /**
+     * The heap that is budgeted for each concurrent request: about three times what a request needs for a page of
+     * events of 256 KB.
+     */
     private static final long HEAP_PER_REQUEST = 64L << 20;
 
     private static final int MIN_REQUESTS = 4;
@@ -70,7 +73,10 @@ class ConcurrencyLimit implements HandlerInterceptor {
         return !request.isUserInRole("ROLE_ADMIN");
     }
 
-    /** Assets need little memory, and OPTIONS is a producer's webhook validation request. */
+    /**
+     * Whether a request counts against the limit. Static files are exempt because they need little memory, and OPTIONS
+     * is exempt because it is a producer's webhook validation request.
+     */
     private static boolean isLimited(HttpServletRequest request, Object handler) {
         return handler instanceof HandlerMethod && !request.getMethod().equals("OPTIONS");
     }

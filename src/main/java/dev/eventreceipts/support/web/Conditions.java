@@ -43,7 +43,9 @@ public final class Conditions {
         return (row, query, criteria) -> row.get("id").in(ids);
     }
 
-    /** From the first time, inclusive, to the second, exclusive. */
+    /**
+     * Matches the rows whose attribute {@code time} lies between {@code from}, inclusive, and {@code to}, exclusive.
+     */
     public static <T> Specification<T> between(String time, @Nullable Instant from, @Nullable Instant to) {
         Specification<T> since =
                 (row, query, criteria) -> from == null ? null : criteria.greaterThanOrEqualTo(row.get(time), from);

@@ -31,7 +31,7 @@ public record OffsetPaging(
         return new OffsetPaging(limit, null);
     }
 
-    /** This page of the list. */
+    /** Returns the part of the complete list that the cursor and the limit select. */
     public <T> Page<T> cut(List<T> all) {
         int size = limit == null ? Paging.DEFAULT_LIMIT : limit;
         long offset = cursor == null ? 0 : Long.parseLong(cursor);

@@ -16,7 +16,7 @@ public record Position(Instant time, UUID id) {
     /** After all rows. */
     public static final Position END = new Position(Instant.parse("9999-01-01T00:00:00Z"));
 
-    /** Before all rows of this time, and after all earlier ones. */
+    /** Creates the position before all rows with this time, and after all earlier rows. */
     public Position(Instant time) {
         this(time, new UUID(0, 0));
     }

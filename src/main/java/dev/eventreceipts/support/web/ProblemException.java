@@ -21,7 +21,7 @@ public class ProblemException extends ErrorResponseException {
         }
     }
 
-    /** @param kind such as {@code rejection} */
+    /** @param kind what was not found, such as {@code rejection} */
     public static ProblemException notFound(String kind) {
         return new ProblemException(ProblemType.NOT_FOUND, "There is no " + kind + " with this id.");
     }

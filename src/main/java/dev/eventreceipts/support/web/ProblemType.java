@@ -61,7 +61,10 @@ public enum ProblemType {
         return status;
     }
 
-    /** The last part of the type's URI. It is also the {@code reason}, unless the type has several reasons. */
+    /**
+     * The last part of the type's URI, such as {@code not-found}. It is also the {@code reason} in the response, unless
+     * the caller supplies a more specific one.
+     */
     public String code() {
         return code;
     }
@@ -78,7 +81,7 @@ public enum ProblemType {
         }
     }
 
-    /** A problem whose reason is the type. */
+    /** Creates a problem of this type, with {@link #code()} as its {@code reason}. */
     ProblemDetail problem(String detail) {
         return problem(detail, code);
     }

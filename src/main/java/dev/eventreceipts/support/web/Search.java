@@ -102,15 +102,18 @@ public final class Search<T> {
         return this;
     }
 
-    /** Applies the filter to one slice of the table at a time. */
+    /**
+     * Makes each query examine only a bounded range of rows, a {@link Slice}, so that no query reads the whole table.
+     */
     public Search<T> inSlices(Slice.Finder slices) {
         this.slices = slices;
         return this;
     }
 
     /**
-     * Takes the slices from several ranges of an index, each of which is sorted by time. In one statement, the database
-     * would read all these ranges whole to sort them.
+     * Like {@link #inSlices}, for rows that lie in several ranges of an index, each of which is sorted by time. The
+     * next rows of each range are read separately and merged in memory, because a single query would read all the
+     * ranges completely to sort them.
      */
     public Search<T> inSlicesOf(List<Specification<T>> ranges) {
         return inSlices((start, order) -> {
@@ -123,8 +126,8 @@ public final class Search<T> {
     }
 
     /**
-     * Reads one page. It may be short or empty and still have a next one: if its rows are {@link Sized large}, or if
-     * the time is up.
+     * Reads one page. A page may be short or empty even though a next page exists, if its rows are {@link Sized large}
+     * or if the search has reached its time limit of half a second.
      */
     public Page<T> read(Paging paging) {
         long deadline = System.nanoTime() + TIME_LIMIT.toNanos();
@@ -171,7 +174,7 @@ public final class Search<T> {
     }
 
     /**
-     * Adds the matching rows of a slice to the page, a few at a time, until the page is full.
+     * Adds the rows of a {@link Slice} that match the filter to the page, a few at a time, until the page is full.
      *
      * @return the position of the last row that was added; null if the slice has no more matching rows
      */
@@ -235,8 +238,9 @@ public final class Search<T> {
     }
 
     /**
-     * The rows after a position, or before it. The condition on the time alone lets the database enter the index at the
-     * position. Spring Data's keyset scrolling leaves that condition out, so each page would read all earlier ones.
+     * Matches the rows after a position, or before it. The separate condition on the time lets the database start its
+     * index scan at the position. Spring Data's keyset scrolling leaves that condition out, so each page would read all
+     * earlier ones.
      */
     private Specification<T> isBeyond(Position position, boolean after) {
         return (row, query, criteria) -> {

@@ -18,7 +18,10 @@ public interface Sized {
     /** About how many bytes the row's payload has, even if it is not loaded: an event's data, or a stored input. */
     long payloadBytes();
 
-    /** Whether no further payload may be loaded or parsed together with the payloads of these rows. */
+    /**
+     * Whether the payloads of these rows add up to {@link #MAX_PAYLOAD_BYTES} or more, so that no further payload may
+     * be loaded or parsed together with them.
+     */
     static boolean reachPayloadLimit(List<? extends Sized> rows) {
         return rows.stream().mapToLong(Sized::payloadBytes).sum() >= MAX_PAYLOAD_BYTES;
     }

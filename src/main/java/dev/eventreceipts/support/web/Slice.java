@@ -22,7 +22,10 @@ import org.springframework.jdbc.core.simple.JdbcClient;
  */
 public record Slice(@Nullable List<UUID> ids, @Nullable Position end) {
 
-    /** How many candidates make a slice. One more than the largest page, to detect whether that page is the last. */
+    /**
+     * The most rows that {@link #fromCandidates} puts into a slice. It is one more than the largest page, so that a
+     * search can detect whether that page is the last.
+     */
     public static final int CANDIDATES = Paging.MAX_LIMIT + 1;
 
     /**
@@ -31,7 +34,7 @@ public record Slice(@Nullable List<UUID> ids, @Nullable Position end) {
      */
     public static final int MAX_SORTED_IN_MEMORY = 5_000;
 
-    /** All rows at once, for a filter that an index serves in the order of the listing. */
+    /** A slice that covers the whole table. Use it if an index finds the matching rows in the order of the listing. */
     public static final Slice ALL = new Slice(null, null);
 
     /** Tells a search which rows to look at next. */
@@ -74,7 +77,7 @@ public record Slice(@Nullable List<UUID> ids, @Nullable Position end) {
     }
 
     /**
-     * The {@link #CANDIDATES} rows that follow a position most closely.
+     * Creates a slice of the first {@link #CANDIDATES} of the given rows that follow {@code start} in this direction.
      *
      * @param candidates in any order. They may come from several ranges of an index; each range must then contribute
      *     its next {@link #CANDIDATES} rows, or all that it has left

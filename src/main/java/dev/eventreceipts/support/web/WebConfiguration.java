@@ -30,9 +30,10 @@ class WebConfiguration implements WebMvcConfigurer {
     @Override
     public void addInterceptors(InterceptorRegistry registry) {
         registry.addInterceptor(new StrictParameterInterceptor());
-        // only operators' requests are limited: GET /events is one, POST /events is a delivery
+        // Only operators' requests are limited, not deliveries. GET /events is an operator's query, whereas POST
+        // /events is a delivery.
         var limit = new ConcurrencyLimit(Runtime.getRuntime().maxMemory(), Duration.ofSeconds(10));
-        // An administrator who has not logged in yet must not wait behind viewers.
+        // The login is exempt, so that an administrator who has not logged in yet does not wait behind viewers.
         registry.addInterceptor(limit).excludePathPatterns("/events", "/webhooks/**", "/error", "/console/login");
         registry.addInterceptor(limit).addPathPatterns("/events").includeHttpMethods(HttpMethod.GET, HttpMethod.HEAD);
     }
@@ -94,13 +95,16 @@ class WebConfiguration implements WebMvcConfigurer {
         configurer.strategies(List.of(WebConfiguration::acceptedMediaTypes));
     }
 
-    /** {@code Accept} chooses between representations of one URL, and never causes a 406. */
+    /**
+     * Returns the media types of the {@code Accept} header, followed by a wildcard. The header can thus choose between
+     * representations of a URL, but never causes a 406.
+     */
     private static List<MediaType> acceptedMediaTypes(NativeWebRequest request) {
         List<MediaType> types = new ArrayList<>();
         try {
             types.addAll(new HeaderContentNegotiationStrategy().resolveMediaTypes(request));
         } catch (HttpMediaTypeNotAcceptableException e) {
-            // not a list of media types
+            // A malformed Accept header is ignored.
         }
         types.removeIf(type -> type.getQualityValue() == 0); // means "not this one" (RFC 9110 section 12.4.2)
         types.add(MediaType.ALL);
