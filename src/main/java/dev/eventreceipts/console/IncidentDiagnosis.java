@@ -24,21 +24,18 @@ class IncidentDiagnosis {
     private final RejectionDiagnosis diagnosis;
     private final ContractProposal proposal;
     private final ContractRegistry contracts;
-    private final TextFormatter texts;
 
     IncidentDiagnosis(
             RejectionGroupService incidents,
             IncidentEventSampler events,
             RejectionDiagnosis diagnosis,
             ContractProposal proposal,
-            ContractRegistry contracts,
-            TextFormatter texts) {
+            ContractRegistry contracts) {
         this.incidents = incidents;
         this.events = events;
         this.diagnosis = diagnosis;
         this.proposal = proposal;
         this.contracts = contracts;
-        this.texts = texts;
     }
 
     void describe(Group group, Model model) {
@@ -55,7 +52,8 @@ class IncidentDiagnosis {
         if (newest.isEmpty()) { // A replay has just closed the last open rejection.
             return;
         }
-        model.addAttribute("newest", newest.get(0)).addAttribute("why", texts.firstViolation(newest.get(0)));
+        model.addAttribute("newest", newest.get(0))
+                .addAttribute("why", newest.get(0).firstViolation());
         boolean isConflict = cause.reason().equals(Reason.IDENTITY_CONFLICT.code());
         if (isFixed) {
             model.addAttribute("forecast", diagnosis.forecast(events.oldest(cause)));
@@ -101,9 +99,9 @@ class IncidentDiagnosis {
         List<MissingField> missingFields = proposal.proposeChange(contract, samples, model);
         Violation why = contract.verdict(samples.get(0)) instanceof Verdict.Rejected rejected
                 ? rejected.violations().get(0)
-                : texts.firstViolation(newest.get(0));
+                : newest.get(0).firstViolation();
         boolean byProducer = List.of(Reason.MISSING_DATA_FIELD, Reason.INVALID_DATA_FIELD, Reason.MISSING_KEY)
-                        .contains(why.kind())
+                        .contains(why.reason())
                 && !incidents.isProvider(cause.producer())
                 && missingFields.stream()
                         .allMatch(missing -> missing.candidates().isEmpty());

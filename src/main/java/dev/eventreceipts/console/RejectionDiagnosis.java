@@ -117,12 +117,12 @@ class RejectionDiagnosis {
      */
     public @Nullable String value(Rejection rejection, Violation why) {
         Rejection loaded = withInput(rejection);
-        if (why.kind() == Reason.IDENTITY_CONFLICT) {
+        if (why.reason() == Reason.IDENTITY_CONFLICT) {
             return describeConflict(loaded);
         }
         Delivery input = loaded.delivery();
         String location = Objects.toString(why.location(), "");
-        Reason reason = why.kind();
+        Reason reason = why.reason();
         String name =
                 switch (reason) {
                     case UNSUPPORTED_CONTEXT_VERSION -> "specversion";
@@ -131,7 +131,7 @@ class RejectionDiagnosis {
                     case DATA_VIOLATES_SCHEMA -> location;
                     case UNSUPPORTED_CONTENT_TYPE -> "content-type";
                     case UNSUPPORTED_CONTENT_ENCODING -> "content-encoding";
-                    case INVALID_ATTRIBUTE, INVALID_DATA_FIELD -> Reason.nameIn(why.reason());
+                    case INVALID_ATTRIBUTE, INVALID_DATA_FIELD -> why.name();
                     default -> "";
                 };
         String value = String.join(", ", input.headers(name.startsWith("content-") ? name : "ce-" + name));

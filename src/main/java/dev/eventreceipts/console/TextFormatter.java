@@ -1,7 +1,5 @@
 package dev.eventreceipts.console;
 
-import dev.eventreceipts.core.cloudevent.Violation;
-import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.operations.replay.ReplayJob;
 import dev.eventreceipts.operations.replay.ReplayService;
@@ -20,7 +18,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import org.springframework.web.util.UriUtils;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Formats stored values for display. Templates call it {@code @textFormatter}. */
 @Component
@@ -29,7 +26,6 @@ class TextFormatter {
     /** The longest query in a link. By default, Tomcat and nginx allow 8 KB for the URL and the headers. */
     private static final int MAX_QUERY_LENGTH = 4_000;
 
-    private final JsonMapper json;
     private final ReplayService replays;
     private final MessageRepository messages;
     private final RejectionRepository rejections;
@@ -37,13 +33,11 @@ class TextFormatter {
     private final LocalAccess local;
 
     TextFormatter(
-            JsonMapper json,
             ReplayService replays,
             MessageRepository messages,
             RejectionRepository rejections,
             HostDatabase database,
             LocalAccess local) {
-        this.json = json;
         this.replays = replays;
         this.messages = messages;
         this.rejections = rejections;
@@ -65,11 +59,6 @@ class TextFormatter {
     /** Shortens a URL to its host and its last segment. */
     public String shorten(String source) {
         return source.replaceFirst("^https?://([^/]+)(/.*)?(/[^/]+)$", "$1/…$3");
-    }
-
-    /** Why an event was rejected. */
-    public Violation firstViolation(Rejection rejection) {
-        return json.readValue(rejection.violations(), Violation[].class)[0];
     }
 
     /** The replay that an audited action was about; null if there is none, or retention has removed it. */

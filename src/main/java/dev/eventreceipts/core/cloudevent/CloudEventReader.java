@@ -144,8 +144,7 @@ public final class CloudEventReader {
             return result;
         }
         List<Violation> violations = new ArrayList<>(invalid.violations());
-        Violation first = violations.get(0);
-        violations.set(0, new Violation(first.reason(), first.detail() + " " + advice, first.location()));
+        violations.set(0, violations.get(0).withAdvice(advice));
         return new Invalid(violations, invalid.event());
     }
 

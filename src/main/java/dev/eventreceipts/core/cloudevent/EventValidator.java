@@ -341,7 +341,7 @@ final class EventValidator {
     }
 
     private void add(Violation violation) {
-        boolean isNew = violations.stream().noneMatch(other -> other.reason().equals(violation.reason()));
+        boolean isNew = violations.stream().noneMatch(other -> other.code().equals(violation.code()));
         if (isNew && violations.size() < MAX_VIOLATIONS) {
             violations.add(violation);
         }

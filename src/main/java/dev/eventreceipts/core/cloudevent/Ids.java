@@ -83,7 +83,7 @@ public final class Ids {
             Stream<String> extensions) {
         return id(event.source(), event.id(), parts -> {
             addContent(event, data, parts.text(producer).text(consumer).text(event.dataschema()));
-            violations.forEach(violation -> parts.text(violation.reason()));
+            violations.forEach(violation -> parts.text(violation.code()));
             extensions
                     .filter(event.extensions()::containsKey)
                     .forEach(name -> parts.text(name).text(event.attribute(name)));
@@ -96,7 +96,7 @@ public final class Ids {
      */
     public static UUID rejectionId(Delivery delivery, ReadResult.Invalid invalid) {
         List<String> reasons =
-                invalid.violations().stream().map(Violation::reason).toList();
+                invalid.violations().stream().map(Violation::code).toList();
         Predicate<String> mayChange = name ->
                 (name.equals("time") || AttributeSyntax.isExtension(name)) && !reasons.contains("invalid-" + name);
         return id(invalid.event().source(), invalid.event().id(), parts -> {

@@ -1,40 +1,47 @@
 package dev.eventreceipts.core.cloudevent;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One rule that an event breaks.
+ * One rule that an event breaks. Responses and the database contain its {@link ViolationView}.
  *
- * @param reason the stable code that clients and operators filter by, such as {@code missing-id}
- * @param detail one sentence for people; says what is allowed, and quotes nothing that a producer sent
+ * @param name the attribute, field or boundary that the reason is about; empty if the reason names none
+ * @param detail one sentence for people
  * @param location a JSON Pointer into the body; null if the location is unknown
  */
-@JsonInclude(JsonInclude.Include.NON_NULL)
 public record Violation(
-        String reason, String detail, @Nullable String location) {
+        Reason reason, String name, String detail, @Nullable String location) {
 
+    /**
+     * Matches the end of a detail that quotes a message of the application, such as "violates @Positive: is too low".
+     * The text is the only sign of that, because a stored violation has no further members.
+     */
     private static final Pattern APPLICATION_CHECK =
             Pattern.compile("(?s)(the constructor of \\S+ rejects|violates @\\S+):.*");
 
     public Violation(Reason reason, String detail) {
-        this(reason.code(), detail, null);
+        this(reason, "", detail, null);
     }
 
-    /** @param name the attribute, field or boundary that the reason names */
     public Violation(Reason reason, String name, String detail) {
-        this(reason.code(name), detail, null);
+        this(reason, name, detail, null);
     }
 
-    /** The reason without the name that its code may contain. */
-    public Reason kind() {
-        return Reason.fromCode(reason);
+    /** The reason with the name filled in, such as {@code missing-id}. */
+    public String code() {
+        return reason.code(name);
     }
 
     /** This violation at a location in the body. */
     public Violation at(String pointer) {
-        return new Violation(reason, detail, pointer);
+        return new Violation(reason, name, detail, pointer);
+    }
+
+    /** This violation with further sentences after its detail. */
+    Violation withAdvice(String advice) {
+        return new Violation(reason, name, detail + " " + advice, location);
     }
 
     /**
@@ -47,5 +54,10 @@ public record Violation(
     /** The detail for the log, without the message of a constraint or a constructor, which may quote the payload. */
     public String detailForLog() {
         return APPLICATION_CHECK.matcher(detail).replaceFirst("$1.");
+    }
+
+    @JsonValue
+    public ViolationView toView() {
+        return new ViolationView(code(), detail, location);
     }
 }

@@ -349,7 +349,7 @@ public record ConsumerContract(
     Verdict verdict(ValidEvent event, List<Condition> conditions) {
         AcceptedVersion accepted = findVersion(event);
         Violation incompatibility = findIncompatibility(event);
-        if (incompatibility != null && incompatibility.kind() == Reason.SCHEMA_VERSION_NOT_ACCEPTED) {
+        if (incompatibility != null && incompatibility.reason() == Reason.SCHEMA_VERSION_NOT_ACCEPTED) {
             return filterUnknownVersion(event, conditions).orElseGet(() -> rejected(incompatibility));
         }
         if (accepted == null) {

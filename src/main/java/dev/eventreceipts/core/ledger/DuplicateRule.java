@@ -108,7 +108,7 @@ final class DuplicateRule {
      */
     private static boolean hasPassedConditions(Verdict verdict) {
         if (verdict instanceof Verdict.Rejected rejected) {
-            return rejected.violations().get(0).kind() != Reason.SCHEMA_VERSION_NOT_ACCEPTED;
+            return rejected.violations().get(0).reason() != Reason.SCHEMA_VERSION_NOT_ACCEPTED;
         }
         return !((Verdict.Accepted) verdict).isFiltered();
     }

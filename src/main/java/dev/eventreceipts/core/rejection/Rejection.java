@@ -5,6 +5,8 @@ import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Header;
 import dev.eventreceipts.core.cloudevent.Reason;
+import dev.eventreceipts.core.cloudevent.Violation;
+import dev.eventreceipts.core.cloudevent.ViolationView;
 import dev.eventreceipts.core.cloudevent.WebhookContext;
 import dev.eventreceipts.support.web.Conditions;
 import dev.eventreceipts.support.web.Links;
@@ -153,6 +155,13 @@ public class Rejection implements Sized {
     /** All violations, a JSON array. */
     public String violations() {
         return violations;
+    }
+
+    /** Why the event was rejected. */
+    public Violation firstViolation() {
+        return JsonMapper.shared()
+                .readValue(violations, ViolationView[].class)[0]
+                .toViolation();
     }
 
     /** The event's schema version, as its consumer identifies it; null if the event is invalid. */

@@ -62,7 +62,7 @@ class DeliveryMetrics {
         }
         for (RejectionDetails rejection : outcome.rejections()) {
             // The tag omits the attribute's or field's name, because a producer could create unlimited tag values.
-            Reason reason = rejection.violations().get(0).kind();
+            Reason reason = rejection.violations().get(0).reason();
             count(
                     producer,
                     rejection.consumer(),

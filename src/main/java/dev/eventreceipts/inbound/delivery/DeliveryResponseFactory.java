@@ -173,6 +173,6 @@ public final class DeliveryResponseFactory {
 
     private static ProblemDetail problem(List<Violation> violations) {
         Violation first = violations.get(0);
-        return ProblemType.valueOf(first.kind().name()).problem(first.detail(), first.reason());
+        return ProblemType.valueOf(first.reason().name()).problem(first.detail(), first.code());
     }
 }

@@ -119,8 +119,8 @@ public class ContractDraft {
      * Finds the fields that the contract would not find in any of these events, even if it accepted their schema
      * version. A field with a default is included if it seems to have moved, because the default would hide the move.
      *
-     * @param contract the contract that applies to these events; for a listener, the {@linkplain
-     *     ConsumerContract#partFor part} that their method declares
+     * @param contract the contract that applies to these events; for a listener, the
+     *     {@linkplain ConsumerContract#partFor part} that their method declares
      */
     public List<MissingField> findMissingFields(ConsumerContract contract, List<ValidEvent> samples) {
         JsonNode before = lastAccepted(contract, samples.get(0).type())
@@ -268,7 +268,7 @@ public class ContractDraft {
                 && !event.json().at(location).isMissingNode();
         return !isCheckedValue
                 && List.of(Reason.MISSING_DATA_FIELD.code(field.name()), Reason.INVALID_DATA_FIELD.code(field.name()))
-                        .contains(violation.reason());
+                        .contains(violation.code());
     }
 
     /**

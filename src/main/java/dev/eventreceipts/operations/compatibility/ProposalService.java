@@ -321,9 +321,9 @@ public class ProposalService {
      * constraint or constructor check, because the developers wrote that check to reject such a value.
      */
     private static Optional<JavaChange> proposeForValue(Violation violation, JsonNode value) {
-        String field = Reason.nameIn(violation.reason());
+        String field = violation.name();
         boolean isAboutField =
-                violation.kind() == Reason.MISSING_DATA_FIELD || violation.kind() == Reason.INVALID_DATA_FIELD;
+                violation.reason() == Reason.MISSING_DATA_FIELD || violation.reason() == Reason.INVALID_DATA_FIELD;
         if (!isAboutField || violation.comesFromApplication()) {
             return Optional.empty();
         }
@@ -350,7 +350,7 @@ public class ProposalService {
             return data.at(violation.location());
         }
         return contract.reads().stream()
-                .filter(field -> field.name().equals(Reason.nameIn(violation.reason())))
+                .filter(field -> field.name().equals(violation.name()))
                 .map(field -> data.at(field.placeIn(data)))
                 .findFirst()
                 .orElse(data);
@@ -359,7 +359,7 @@ public class ProposalService {
     private static List<Violation> findViolations(ConsumerContract contract, ValidEvent event) {
         return contract.verdict(event) instanceof Verdict.Rejected rejected
                 ? rejected.violations().stream()
-                        .filter(violation -> !ordersBy(contract, Reason.nameIn(violation.reason())))
+                        .filter(violation -> !ordersBy(contract, violation.name()))
                         .toList()
                 : List.of();
     }

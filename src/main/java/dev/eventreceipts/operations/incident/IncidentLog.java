@@ -31,7 +31,6 @@ import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 import org.springframework.util.StringUtils;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Logs one warning when an incident opens or becomes critical, and one line when it closes. The warning about
@@ -131,7 +130,7 @@ class IncidentLog {
     }
 
     private String describe(Rejection rejection) {
-        Violation why = JsonMapper.shared().readValue(rejection.violations(), Violation[].class)[0];
+        Violation why = rejection.firstViolation();
         String event = "the event %s (%s%s%s)"
                 .formatted(
                         shorten(rejection.event().id()),
@@ -139,7 +138,7 @@ class IncidentLog {
                         rejection.schemaVersion() == null ? "" : ", version " + shorten(rejection.schemaVersion()),
                         rejection.producer() == null ? "" : ", from " + rejection.producer());
         String what;
-        if (why.kind() == Reason.TYPE_NOT_IN_CONTRACT) {
+        if (why.reason() == Reason.TYPE_NOT_IN_CONTRACT) {
             what = "No consumer subscribes to " + event + ".";
         } else {
             String detail = why.detailForLog();

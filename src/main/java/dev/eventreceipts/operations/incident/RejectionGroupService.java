@@ -36,8 +36,8 @@ import org.springframework.stereotype.Service;
 
 /**
  * Groups the open rejections by their {@link RejectionCause}, and reports the groups as incidents. A provider's events
- * of types to which no consumer subscribes are grouped in the same way, but are not incidents if the {@link
- * UnhandledTypePolicy} expects them.
+ * of types to which no consumer subscribes are grouped in the same way, but are not incidents if the
+ * {@link UnhandledTypePolicy} expects them.
  */
 @Service
 public class RejectionGroupService implements IncidentDetector {

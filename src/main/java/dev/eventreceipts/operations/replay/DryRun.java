@@ -130,7 +130,7 @@ public final class DryRun {
 
     /** Whether a replay would be rejected as an identity conflict: a known source and id with different content. */
     boolean isConflict() {
-        return rejections().anyMatch(rejected -> rejected.violations().get(0).kind() == Reason.IDENTITY_CONFLICT);
+        return rejections().anyMatch(rejected -> rejected.violations().get(0).reason() == Reason.IDENTITY_CONFLICT);
     }
 
     /** Whether a replay would record an event. */
@@ -197,7 +197,7 @@ public final class DryRun {
     private RecordingResult withoutCorrectedRejections(RecordingResult outcome) {
         List<RejectionDetails> rejections = new ArrayList<>();
         for (RejectionDetails rejected : outcome.rejections()) {
-            boolean isConflict = rejected.violations().get(0).kind() == Reason.IDENTITY_CONFLICT;
+            boolean isConflict = rejected.violations().get(0).reason() == Reason.IDENTITY_CONFLICT;
             if (isConflict || !addCorrections(outcome.event(), rejected.consumer())) {
                 rejections.add(rejected);
             }

@@ -257,10 +257,10 @@ class EventReplayer {
     }
 
     /**
-     * Chooses the id under which each event is replayed. A webhook that an operator has {@linkplain
-     * Replayer#recordAsNew recorded as new} has a generated id besides the provider's. It is replayed under the
-     * provider's id if this consumer has already recorded it under that id, or does so in the same step. Otherwise the
-     * consumer would get it twice.
+     * Chooses the id under which each event is replayed. A webhook that an operator has
+     * {@linkplain Replayer#recordAsNew recorded as new} has a generated id besides the provider's. It is replayed under
+     * the provider's id if this consumer has already recorded it under that id, or does so in the same step. Otherwise
+     * the consumer would get it twice.
      */
     private List<Candidate.Valid> withKnownIds(List<Candidate.Valid> events) {
         List<Candidate.Valid> originals =

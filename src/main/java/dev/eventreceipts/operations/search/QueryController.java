@@ -145,10 +145,7 @@ class QueryController {
             @Nullable Instant from,
             @Nullable Instant to) {
         ReceiptFilter receipts() {
-            return ReceiptFilter.ALL
-                    .withSourceAndType(source, type)
-                    .withSchemaVersion(schemaVersion)
-                    .between(from, to);
+            return ReceiptFilter.forExport(source, type, schemaVersion).between(from, to);
         }
     }
 

@@ -11,7 +11,6 @@ import jakarta.persistence.criteria.Path;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.jpa.domain.Specification;
 import tools.jackson.databind.node.StringNode;
@@ -49,43 +48,26 @@ public record ReceiptFilter(
         @Nullable Instant receivedFrom,
         @Nullable Instant receivedTo) {
 
-    public static final ReceiptFilter ALL =
-            new ReceiptFilter(null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
-
-    public ReceiptFilter withId(String id) {
-        return copy(consumer, source, id, type, subject, schemaVersion, filtered, from, to);
+    /** The few filters that the export of events offers. */
+    static ReceiptFilter forExport(@Nullable String source, @Nullable String type, @Nullable Long schemaVersion) {
+        return new ReceiptFilter(
+                null, null, null, null, source, null, type, null, schemaVersion, null, null, null, null, null, null);
     }
 
-    public ReceiptFilter withSubject(String subject) {
-        return copy(consumer, source, id, type, subject, schemaVersion, filtered, from, to);
+    ReceiptFilter withId(String id) {
+        return copy(id, subject, from, to);
     }
 
-    public ReceiptFilter withConsumer(@Nullable String consumer) {
-        return copy(consumer, source, id, type, subject, schemaVersion, filtered, from, to);
-    }
-
-    public ReceiptFilter withSourceAndType(@Nullable String source, @Nullable String type) {
-        return copy(consumer, source, id, type, subject, schemaVersion, filtered, from, to);
-    }
-
-    ReceiptFilter withSchemaVersion(@Nullable Long schemaVersion) {
-        return copy(consumer, source, id, type, subject, schemaVersion, filtered, from, to);
+    ReceiptFilter withSubject(String subject) {
+        return copy(id, subject, from, to);
     }
 
     public ReceiptFilter between(@Nullable Instant from, @Nullable Instant to) {
-        return copy(consumer, source, id, type, subject, schemaVersion, filtered, from, to);
+        return copy(id, subject, from, to);
     }
 
     private ReceiptFilter copy(
-            @Nullable String consumer,
-            @Nullable String source,
-            @Nullable String id,
-            @Nullable String type,
-            @Nullable String subject,
-            @Nullable Long schemaVersion,
-            @Nullable Boolean filtered,
-            @Nullable Instant from,
-            @Nullable Instant to) {
+            @Nullable String id, @Nullable String subject, @Nullable Instant from, @Nullable Instant to) {
         return new ReceiptFilter(
                 q,
                 outcome,
@@ -104,29 +86,23 @@ public record ReceiptFilter(
                 receivedTo);
     }
 
+    /** Whether no filter is set apart from {@code from} and {@code to}. */
     boolean hasOnlyTimes() {
-        return Stream.of(
-                        q,
-                        outcome,
-                        consumer,
-                        producer,
-                        source,
-                        id,
-                        type,
-                        subject,
-                        schemaVersion,
-                        schemaVersionName,
-                        filtered,
-                        receivedFrom,
-                        receivedTo)
-                .allMatch(Objects::isNull);
+        return equals(forExport(null, null, null).between(from, to));
     }
 
+    /** The part of this filter that the traffic statistics can answer. It selects {@link ReceiptKind}s. */
     Traffic.Filter kinds() {
         String version = Objects.toString(schemaVersion, schemaVersionName);
         return new Traffic.Filter(consumer, producer, source, exactType(), version, from, to);
     }
 
+    /**
+     * The conditions of all filters but {@code from} and {@code to}, which the search applies itself.
+     *
+     * <p>To add a filter, add a component and its condition here. The console's list of events has the same filters and
+     * also shows rejections, so add a condition for rejections to {@link EventSearch} as well.
+     */
     Specification<StoredReceipt> conditionsWithoutTimes() {
         return Specification.allOf(
                 RecordedEvent.isAbout("event.", source, id),

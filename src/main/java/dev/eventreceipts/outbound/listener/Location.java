@@ -166,7 +166,7 @@ final class Location {
     private void report(Reason reason, String name, String problem) {
         String location = pointer.matches() ? "the whole data" : pointer.toString();
         var violation = new Violation(reason, name, "%s reads %s, which %s.".formatted(consumer, location, problem));
-        violations.putIfAbsent(violation.reason(), violation.at(pointer.toString()));
+        violations.putIfAbsent(violation.code(), violation.at(pointer.toString()));
     }
 
     List<Violation> violations() {

@@ -208,7 +208,7 @@ final class SingleSignOn {
         if (registration == null) {
             try {
                 registration = register(requireNonNull(provider.get()
-                        .uri(JwtVerifier.configurationOf(settings.issuer()))
+                        .uri(IssuerKeys.configurationOf(settings.issuer()))
                         .retrieve()
                         .body(JSON)));
             } catch (RuntimeException e) {

@@ -208,7 +208,7 @@ class CloudEventReaderTests {
                         invalid -> assertThat(invalid.violations())
                                 .hasSize(5)
                                 .anyMatch(violation -> violation.detail().contains("bad-name"))
-                                .allSatisfy(violation -> assertThat(violation.reason() + violation.detail())
+                                .allSatisfy(violation -> assertThat(violation.code() + violation.detail())
                                         .endsWith(".")
                                         .doesNotContain("secret", "xxx")));
     }
@@ -303,7 +303,7 @@ class CloudEventReaderTests {
 
         assertThat(read(batch("[" + events + "]"))).isInstanceOfSatisfying(ReadResult.Invalid.class, invalid -> {
             assertThat(invalid.violations())
-                    .extracting(violation -> violation.reason() + violation.location())
+                    .extracting(violation -> violation.code() + violation.location())
                     .containsExactly("missing-id/1", "source-outside-orders-boundary/2");
             assertThat(invalid.event()).isEqualTo(new EventSummary("urn:checkout:orders", null, "paid", "order-104"));
         });
@@ -336,8 +336,10 @@ class CloudEventReaderTests {
 
         assertThat(read(binary(headers, body.formatted(event()))))
                 .isEqualTo(new ReadResult.Invalid(
-                        List.of(new Violation(
-                                contentType == null ? "unsupported-content-type" : "missing-id", detail, null)),
+                        List.of(
+                                contentType == null
+                                        ? new Violation(Reason.UNSUPPORTED_CONTENT_TYPE, detail)
+                                        : new Violation(Reason.MISSING_ATTRIBUTE, "id", detail)),
                         valid(read(structured(event()))).summary()));
         assertThat(reasons(read(binary(headers, body.formatted(Deliveries.DATA)))))
                 .startsWith("missing-id");

@@ -95,7 +95,7 @@ final class Deliveries {
     /** Empty if the delivery is valid. */
     static List<String> reasons(ReadResult result) {
         return result instanceof ReadResult.Invalid invalid
-                ? invalid.violations().stream().map(Violation::reason).toList()
+                ? invalid.violations().stream().map(Violation::code).toList()
                 : List.of();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
+import dev.eventreceipts.core.cloudevent.ViolationView;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +74,8 @@ class VerdictTests {
     void nothingIsGuessed(String version, String data, String reason, String detail) {
         assertThat(violations(ORDERS, event(version, null, data)))
                 .first()
-                .isEqualTo(new Violation(reason, detail, null));
+                .extracting(Violation::toView)
+                .isEqualTo(new ViolationView(reason, detail, null));
     }
 
     @ParameterizedTest
@@ -91,14 +93,14 @@ class VerdictTests {
         String data = "{\"status\":\"paid\",\"state\":\"PAID\",\"money\":{\"currency\":\"EUR\"},\"coupon\":\"c\"}";
 
         assertThat(violations(ORDERS, event(version, dataschema, data)))
-                .extracting(Violation::reason)
+                .extracting(Violation::code)
                 .isEqualTo(reason == null ? List.of() : List.of(reason));
     }
 
     @Test
     void allViolationsAreListedInTheOrderOfTheContract() {
         assertThat(violations(ORDERS, event("1", "urn:other", "{\"coupon\":1,\"currency\":2}")))
-                .extracting(Violation::reason)
+                .extracting(Violation::code)
                 .containsExactly(
                         "dataschema-mismatch", "missing-data-status", "invalid-data-currency", "invalid-data-coupon");
     }
@@ -124,7 +126,7 @@ class VerdictTests {
                         accepted -> assertThat(accepted.projection())
                                 .isEqualToIgnoringCase("{\"f\":%s}".formatted(valid.replace("1e", "1e+"))));
         assertThat(violations(contract, event("1", null, "{\"f\":%s}".formatted(invalid))))
-                .extracting(Violation::reason)
+                .extracting(Violation::code)
                 .containsExactly("invalid-data-f");
     }
 
@@ -170,7 +172,7 @@ class VerdictTests {
                 "{ id: a, types: [paid], when: [/status=paid], accepts: [{ version: 1, dataschema: 'urn:orders:1' }] }");
 
         assertThat(violations(contract, event(null, "urn:orders:3", "{\"state\":\"paid\"}")))
-                .extracting(Violation::reason)
+                .extracting(Violation::code)
                 .containsExactly("dataschema-mismatch");
     }
 

@@ -26,7 +26,7 @@ final class Candidates {
 
     static List<String> reasons(RecordingResult outcome) {
         return outcome.rejections().stream()
-                .map(rejection -> rejection.violations().get(0).reason())
+                .map(rejection -> rejection.violations().get(0).code())
                 .toList();
     }
 

@@ -20,21 +20,18 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.http.HttpHeaders;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A provider sends many types that no consumer subscribes to, and a few that a consumer rejects. */
 class UnhandledTypesIntegrationTests {
@@ -56,9 +53,7 @@ class UnhandledTypesIntegrationTests {
         }
     }
 
-    /** Each test continues with the rejections of the previous test. */
-    @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-    @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+    /** Each test has a database of its own, because the tests compare totals. */
     @ExtendWith(OutputCaptureExtension.class)
     abstract static class Cases {
 
@@ -71,7 +66,7 @@ class UnhandledTypesIntegrationTests {
 
         abstract String newDatabase();
 
-        @BeforeAll
+        @BeforeEach
         void start(@TempDir Path directory) throws IOException {
             contracts = directory;
             Files.writeString(contracts.resolve("builds.yaml"), """
@@ -91,20 +86,17 @@ class UnhandledTypesIntegrationTests {
             ada = running.client().as("Basic " + HttpHeaders.encodeBasicAuth("ada", "ada-password", null));
         }
 
-        @AfterAll
+        @AfterEach
         void stop() {
             running.close();
         }
 
         @Test
-        @Order(1)
         void unhandledTypesAreOneLineAndNoIncident(CapturedOutput log) throws IOException {
-            for (int i = 0; i < 110; i++) {
-                send("other." + i % 55, 10);
-            }
+            sendUnhandled(55);
 
-            assertThat(ada.get("/incidents").text())
-                    .contains("\"items\":[]", "\"total\":0", "{\"producer\":\"ci\",\"types\":55,\"events\":110}");
+            assertThat(readTotals()).isEqualTo(new Totals(0, 0, true, List.of(new Unhandled("ci", 55, 110))));
+            assertThat(readAll("/incidents?limit=20")).isEmpty();
             assertThat(running.consolePage("/console"))
                     .contains("No open incidents", "55 unhandled types", "/console/producer?name=ci");
             assertThat(running.consolePage("/console/producer?name=ci"))
@@ -125,16 +117,15 @@ class UnhandledTypesIntegrationTests {
         }
 
         @Test
-        @Order(2)
         void totalsCoverAllPagesAndConsumersComeFirst() throws IOException {
             for (int i = 0; i < 3; i++) {
-                send("", 10);
+                send("");
             }
             for (int i = 0; i < 52; i++) {
-                send("build." + i, 10);
+                send("build." + i);
             }
 
-            assertThat(ada.get("/incidents?limit=1").text()).contains("\"total\":53,\"events\":55,\"exact\":true");
+            assertThat(readTotals()).isEqualTo(new Totals(53, 55, true, List.of()));
             List<String> titles = readAll("/incidents?limit=20");
             assertThat(titles).hasSize(53).doesNotHaveDuplicates().endsWith("No type in events from ci");
             String overview = running.consolePage("/console");
@@ -146,29 +137,32 @@ class UnhandledTypesIntegrationTests {
         }
 
         @Test
-        @Order(3)
         void subscribingToAnUnhandledTypeOpensNoIncident() throws IOException {
+            sendUnhandled(2);
+
             subscribeTo("other.0");
 
-            assertThat(ada.get("/incidents?limit=1").text())
-                    .contains("\"total\":53,\"events\":55", "\"types\":55,\"events\":110");
+            assertThat(readTotals()).isEqualTo(new Totals(0, 0, true, List.of(new Unhandled("ci", 2, 4))));
             assertThat(readAll("/unhandled-types?producer=ci&limit=200"))
                     .contains("A consumer now subscribes to the stored events of other.0 from ci");
         }
 
         @Test
-        @Order(4)
         void unhandledEventsExpireAfterSevenDaysAndOtherRejectionsStay() {
+            sendUnhandled(2);
+            send("build.failed");
+            send("");
+
             runRetentionInDays(6);
-            assertThat(ada.get("/incidents").at("/unhandled/0/events")).isEqualTo("110");
+            assertThat(readTotals()).isEqualTo(new Totals(2, 2, true, List.of(new Unhandled("ci", 2, 4))));
 
             runRetentionInDays(8);
-            assertThat(ada.get("/incidents?limit=1").text()).contains("\"total\":53,\"events\":55", "\"unhandled\":[]");
+            assertThat(readTotals()).isEqualTo(new Totals(2, 2, true, List.of()));
         }
 
         @Test
         void unhandledEventsExpireNoLaterThanData() {
-            String rejection = send("brief", 10).at("/rejection");
+            String rejection = send("brief").at("/rejection");
             var limits = new RetentionLimits(Duration.ofDays(1), null, null, Duration.ofDays(7));
 
             ManualRetention.removeBatch(running, limits, Instant.now().plus(Duration.ofDays(2)));
@@ -178,12 +172,12 @@ class UnhandledTypesIntegrationTests {
 
         @Test
         void eventsOfALostSubscriberStayAnIncidentEvenIfItSubscribesAgain() throws IOException {
-            String unhandled = send("lost", 10).at("/rejection");
-            String retried = send("retried", "lost", 10).at("/rejection");
+            String unhandled = send("lost").at("/rejection");
+            String retried = send("retried", "lost").at("/rejection");
             subscribeTo("lost");
             subscribeTo("nothing");
-            String lost = send("lost", 10).at("/rejection");
-            send("retried", "lost", 10);
+            String lost = send("lost").at("/rejection");
+            send("retried", "lost");
             runRetentionInDays(700);
             subscribeTo("lost");
             runRetentionInDays(700);
@@ -200,12 +194,12 @@ class UnhandledTypesIntegrationTests {
         void dismissingAnIncidentLetsLaterEventsExpireButNotThoseThatItLeftOpen() throws IOException {
             subscribeTo("ended");
             subscribeTo("nothing");
-            send("dismissed", "ended", 10);
-            String undecided = send("undecided", "ended", 10).at("/rejection");
+            send("dismissed", "ended");
+            String undecided = send("undecided", "ended").at("/rejection");
 
             running.bean(DismissalService.class).dismissAll(ofType("ended").withId("dismissed"), "ada", "on purpose");
-            send("undecided", "ended", 10);
-            String later = send("ended", 10).at("/rejection");
+            send("undecided", "ended");
+            String later = send("ended").at("/rejection");
             runRetentionInDays(8);
 
             assertThat(ada.get(later).status()).isEqualTo(404);
@@ -214,8 +208,8 @@ class UnhandledTypesIntegrationTests {
 
         @Test
         void dismissingUnhandledEventsIsNoDecisionAboutALostSubscriber() throws IOException {
-            String single = send("single", 10).at("/rejection");
-            send("bulk", 10);
+            String single = send("single").at("/rejection");
+            send("bulk");
             subscribeTo("single, bulk");
             subscribeTo("nothing");
 
@@ -223,8 +217,8 @@ class UnhandledTypesIntegrationTests {
                             .status())
                     .isEqualTo(200);
             running.bean(DismissalService.class).dismissAll(ofType("bulk"), "ada", "old");
-            send("single", 10);
-            send("bulk", 10);
+            send("single");
+            send("bulk");
 
             assertThat(readAll("/incidents?limit=200"))
                     .contains("No consumer subscribes to single from ci", "No consumer subscribes to bulk from ci");
@@ -232,7 +226,7 @@ class UnhandledTypesIntegrationTests {
 
         @Test
         void unhandledEventThatAConsumerRejectsInAReplayStays() throws IOException {
-            String unhandled = send("replayed", 10).at("/rejection");
+            String unhandled = send("replayed").at("/rejection");
             subscribeTo("replayed");
 
             ada.post(unhandled + "/replay", JSON, "{}");
@@ -256,12 +250,29 @@ class UnhandledTypesIntegrationTests {
             return RejectionFilter.ALL.withCause("type-not-in-contract", "", "ci", type, "1");
         }
 
-        private Response send(String type, int bytes) {
-            return send(Receiver.newId(), type, bytes);
+        /** Sends two events each of so many types, to which no consumer subscribes. */
+        private void sendUnhandled(int types) {
+            for (int i = 0; i < 2 * types; i++) {
+                send("other." + i % types);
+            }
         }
 
-        private Response send(String id, String type, int bytes) {
-            String body = "{\"id\":\"%s\",\"type\":\"%s\",\"log\":\"%s\"}".formatted(id, type, "x".repeat(bytes));
+        /** The totals of {@code GET /incidents}: how many incidents are open, and how many events they concern. */
+        record Totals(int total, int events, boolean exact, List<Unhandled> unhandled) {}
+
+        record Unhandled(String producer, int types, int events) {}
+
+        private Totals readTotals() {
+            return JsonMapper.shared().treeToValue(ada.get("/incidents?limit=1").body(), Totals.class);
+        }
+
+        private Response send(String type) {
+            return send(Receiver.newId(), type);
+        }
+
+        /** Sends an event without the field {@code branch}, so that each consumer of its type rejects it. */
+        private Response send(String id, String type) {
+            String body = "{\"id\":\"%s\",\"type\":\"%s\"}".formatted(id, type);
             return running.client().post("/webhooks/ci", Map.of("X-Token", TOKEN), body);
         }
 

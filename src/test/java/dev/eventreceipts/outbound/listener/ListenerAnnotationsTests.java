@@ -208,7 +208,7 @@ class ListenerAnnotationsTests {
                 .isInstanceOfSatisfying(
                         Verdict.Rejected.class,
                         rejected -> assertThat(rejected.violations().stream()
-                                        .map(each -> each.reason() + ": " + each.detail())
+                                        .map(each -> each.code() + ": " + each.detail())
                                         .collect(Collectors.joining()))
                                 .isEqualTo("invalid-data-" + violation));
     }

@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.listener;
 
+import dev.eventreceipts.core.cloudevent.Violation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.argumentSet;
@@ -402,8 +403,8 @@ class OrdinaryTypesTests {
     void rejectionNamesTheFieldAndQuotesNothing(Reads<?> bean, String data, String reason) {
         Verdict verdict = find(bean).declaration().contract().verdict(event(data));
 
-        assertThat(verdict)
-                .isInstanceOf(Verdict.Rejected.class)
+        assertThat(verdict).isInstanceOf(Verdict.Rejected.class);
+        assertThat(((Verdict.Rejected) verdict).violations().stream().map(Violation::toView).toList())
                 .asString()
                 .contains(reason)
                 .doesNotContain("secret");

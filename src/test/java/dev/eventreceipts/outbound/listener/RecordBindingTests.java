@@ -352,7 +352,7 @@ class RecordBindingTests {
     private static String rejection(Class<?> type, String object) {
         return ((Verdict.Rejected) verdict(type, STRIPE, body(object)))
                 .violations().stream()
-                        .map(violation -> violation.reason() + ": " + violation.detail())
+                        .map(violation -> violation.code() + ": " + violation.detail())
                         .collect(Collectors.joining("\n"));
     }
 
