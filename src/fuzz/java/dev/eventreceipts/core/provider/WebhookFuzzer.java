@@ -9,10 +9,8 @@ import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.EventRules;
 import dev.eventreceipts.core.cloudevent.Header;
 import dev.eventreceipts.core.contract.EventFuzzer;
-import dev.eventreceipts.core.provider.KnownProvidersTests.Sample;
+import dev.eventreceipts.core.provider.ProviderFile.Example;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +20,6 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.springframework.util.CollectionUtils;
 import tools.jackson.core.JsonPointer;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * No request makes the definition of a known provider throw. Events are also read from requests with a wrong signature:
@@ -36,36 +33,35 @@ public final class WebhookFuzzer {
             false,
             new EventRules.SchemaVersion(JsonPointer.compile("/v")));
 
-    private static final List<Sample> SAMPLES = new ArrayList<>();
+    private static final List<Example> EXAMPLES = new ArrayList<>();
     private static final Map<String, ProviderDefinition> PROVIDERS = new HashMap<>();
 
     private WebhookFuzzer() {}
 
-    /** The first byte of an input chooses the sample, whose provider and secret apply. */
+    /** The first byte of an input chooses the example, whose provider and secret apply. */
     public static void fuzzerInitialize() throws IOException {
         List<String> inputs = new ArrayList<>();
-        for (String line : Files.readAllLines(Path.of("src/test/resources/webhooks.jsonl"))) {
-            Sample sample = JsonMapper.shared().readValue(line, Sample.class);
-            var input = new StringBuilder().append((char) SAMPLES.size());
-            input.append("-\nQuery: ").append(Objects.toString(sample.query(), ""));
-            sample.headers().forEach((name, value) -> input.append("\n" + name + ": " + value));
-            inputs.add(input + "\n\n" + new String(sample.body().getBytes(UTF_8), ISO_8859_1));
-            SAMPLES.add(sample);
-            PROVIDERS.computeIfAbsent(sample.provider(), ProviderDefinition::valueOf);
+        for (Example example : ProviderFile.selectedExamples().toList()) {
+            var input = new StringBuilder().append((char) EXAMPLES.size());
+            input.append("-\nQuery: ").append(Objects.toString(example.query(), ""));
+            example.headers().forEach((name, value) -> input.append("\n" + name + ": " + value));
+            inputs.add(input + "\n\n" + new String(example.body().getBytes(UTF_8), ISO_8859_1));
+            EXAMPLES.add(example);
+            PROVIDERS.computeIfAbsent(example.provider(), ProviderDefinition::valueOf);
         }
         Corpus.seed("webhooks", inputs);
     }
 
     public static void fuzzerTestOneInput(byte[] input) {
-        Sample sample = SAMPLES.get(input.length == 0 ? 0 : Byte.toUnsignedInt(input[0]) % SAMPLES.size());
-        ProviderDefinition webhook = PROVIDERS.get(sample.provider());
+        Example example = EXAMPLES.get(input.length == 0 ? 0 : Byte.toUnsignedInt(input[0]) % EXAMPLES.size());
+        ProviderDefinition webhook = PROVIDERS.get(example.provider());
         Delivery sent = Corpus.toRequest(input);
         Function<String, String> headers = name -> CollectionUtils.firstElement(sent.headers(name));
-        var request = new IncomingWebhook(headers, headers.apply("Query"), sample.url(), sent.body());
-        List<String> secrets = List.of(sample.secret());
-        Instant now = Instant.ofEpochSecond(sample.now());
+        var request = new IncomingWebhook(headers, headers.apply("Query"), example.url(), sent.body());
+        List<String> secrets = List.of(example.secret());
+        Instant now = Instant.ofEpochSecond(example.now());
 
-        webhook.answerVerification(Objects.toString(sample.method(), "POST"), request, secrets, null, now);
+        webhook.answerVerification(Objects.toString(example.method(), "POST"), request, secrets, null, now);
         if (webhook.signature() != null) {
             webhook.verifier().verify(request, secrets, now);
         }

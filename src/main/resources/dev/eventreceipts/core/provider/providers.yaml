@@ -1,6 +1,5 @@
 # The definitions of the known providers. Users write the same keys below "webhook:"; src/docs/providers.md explains them.
-# To add a provider, define it here, add a signed request to src/test/resources/webhooks.jsonl, and a row to src/docs/providers.md.
-# Then update the numbers in README.md.
+# .github/CONTRIBUTING.md explains how to add a provider.
 # Set payload.object only if all events of the provider have their object there, and payload.times only if all use the same unit.
 # Changing an id, a type or a subject turns retries of recorded events into new events or identity conflicts.
 # A time must grow with each change of the object: the mode "latest" drops an event whose time is older.

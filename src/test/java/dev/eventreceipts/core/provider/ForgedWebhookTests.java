@@ -5,10 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.StrictJson;
-import dev.eventreceipts.core.provider.KnownProvidersTests.Sample;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import dev.eventreceipts.core.provider.ProviderFile.Example;
 import java.security.Key;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,14 +24,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.springframework.util.StringUtils;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Changes the sample requests of each provider without the secret. What gets through may differ from the sample only in
- * what {@code src/docs/providers.md} lists as unsigned. {@code -Dforgery.seed=} repeats a run, and
+ * Changes the example requests of each provider without the secret. What gets through is what the provider leaves
+ * unsigned, and {@link ProviderTableTests} publishes it. {@code -Dforgery.seed=} repeats a run, and
  * {@code -Dforgery.rounds=} makes it longer.
  */
 class ForgedWebhookTests {
@@ -55,85 +50,70 @@ class ForgedWebhookTests {
             "eventCode",
             "success");
 
-    private static List<String> manual;
-
     @BeforeAll
-    static void readManual() throws IOException {
+    static void printSeed() {
         System.out.println("forgery.seed=" + SEED);
-        manual = Files.readAllLines(Path.of("src/docs/providers.md"));
     }
 
     static Stream<String> providers() {
-        return ProviderDefinition.knownProviders().stream();
+        return ProviderFile.selectedProviders().stream();
     }
 
-    @ParameterizedTest
+    @ForEachProvider
     @MethodSource("providers")
-    void onlyWhatTheManualListsAsUnsignedCanBeChanged(String provider) throws IOException {
-        String row = manual.stream()
-                .filter(line -> line.contains(" | `" + provider + "` | "))
-                .findFirst()
-                .orElseThrow();
-        Set<String> listed = listedAsUnsigned(row);
-        Set<String> found = new TreeSet<>();
-        boolean isSigned = false;
-        for (Sample sample : KnownProvidersTests.events()
-                .filter(each -> each.provider().equals(provider))
-                .toList()) {
-            Attack attack = new Attack(sample);
-            if (attack.scheme.sendsSecret()) { // whoever has read a request knows the secret
-                assertThat(row).containsAnyOf("| no | no | all |", "everything is unsigned");
+    void onlyWhatTheManualListsAsUnsignedCanBeChanged(String provider) {
+        Set<String> unsigned = findUnsigned(provider);
+        for (Attack attack : attacksOn(provider)) {
+            if (attack.scheme.sendsSecret()) { // Whoever has read such a request knows the secret.
                 attack.assertNothingPassesWithoutTheSecret();
+                if (!unsigned.contains("everything")) {
+                    assertThat(ProviderFile.of(provider).note()).contains("everything is unsigned");
+                }
             } else {
-                isSigned = true;
-                found.addAll(attack.tryEachChange());
-                attack.assertRandomChangesStayWithin(listed);
+                attack.assertRandomChangesStayWithin(unsigned);
             }
         }
-        Set<String> unsigned = !isSigned || found.contains("data") ? Set.of("everything") : found;
-        assertThat(listed).as("unsigned at %s", provider).isEqualTo(unsigned);
     }
 
-    /** Reads the columns "replay protection", "body signed" and "unsigned attributes". */
-    private static Set<String> listedAsUnsigned(String row) {
-        if (row.contains("| no | no | all |")) {
-            return Set.of("everything");
-        }
-        String[] columns = row.split(" \\| ");
-        Set<String> listed = new TreeSet<>(List.of(StringUtils.tokenizeToStringArray(columns[5], ",")));
-        if (!columns[3].equals("yes")) {
-            listed.add("age");
-        }
-        switch (columns[4]) {
-            case "some fields" -> listed.add("other fields");
-            case "not the field boundaries" -> listed.add("field boundaries");
-            default -> assertThat(columns[4]).isEqualTo("yes");
-        }
-        return listed;
+    /**
+     * Finds out what an attacker can change in an intercepted request: attributes such as "id", the request's "age",
+     * parts of the data, or "everything".
+     */
+    static Set<String> findUnsigned(String provider) {
+        List<Attack> signed = attacksOn(provider).stream()
+                .filter(attack -> !attack.scheme.sendsSecret())
+                .toList();
+        Set<String> found = new TreeSet<>();
+        signed.forEach(attack -> found.addAll(attack.tryEachChange()));
+        return signed.isEmpty() || found.contains("data") ? Set.of("everything") : found;
     }
 
-    /** Changes of one sample. */
+    private static List<Attack> attacksOn(String provider) {
+        return ProviderFile.of(provider).withEvents().map(Attack::new).toList();
+    }
+
+    /** Changes of one example. */
     private static final class Attack {
 
         private final Random random = new Random(SEED);
-        private final Sample sample;
+        private final Example example;
         private final ProviderDefinition webhook;
         private final SignatureScheme scheme;
         private final List<String> readHeaders;
         private final List<Forgery> originals = new ArrayList<>();
 
-        Attack(Sample sample) {
-            this.sample = sample;
-            this.webhook = ProviderDefinition.valueOf(sample.provider());
-            IncomingWebhook request = request(new Forgery(sample.headers(), sample.body()));
-            Key key = webhook.signature().parseKey(sample.secret());
+        Attack(Example example) {
+            this.example = example;
+            this.webhook = ProviderDefinition.valueOf(example.provider());
+            IncomingWebhook request = request(new Forgery(example.headers(), example.body()));
+            Key key = webhook.signature().parseKey(example.secret());
             boolean isFirst = webhook.otherSignature() == null
                     || (key != null
                             && SignatureVerifier.verify(
                                             webhook.signature(),
                                             request,
                                             List.of(key),
-                                            Instant.ofEpochSecond(sample.now()))
+                                            Instant.ofEpochSecond(example.now()))
                                     == null);
             this.scheme = isFirst ? webhook.signature() : webhook.otherSignature();
             this.readHeaders = Stream.concat(
@@ -141,23 +121,23 @@ class ForgedWebhookTests {
                             scheme.content().headerNames())
                     .distinct()
                     .toList();
-            originals.add(new Forgery(sample.headers(), sample.body()));
+            originals.add(new Forgery(example.headers(), example.body()));
             if (!scheme.usesPublicKey()
                     && !scheme.sendsSecret()
                     && scheme.content().toString().contains("{body}")
-                    && sample.body().startsWith("{")) {
+                    && example.body().startsWith("{")) {
                 originals.add(signWithAttackersText(originals.get(0)));
             }
         }
 
-        /** The sample as the provider signs it when a customer has chosen the time and a form as a name. */
+        /** The example as the provider signs it when a customer has chosen the time and a form as a name. */
         private Forgery signWithAttackersText(Forgery original) {
             String time = Objects.toString(request(original).text(scheme.timestamp()), "");
             String name = Stream.of(".", ":", "")
                     .map(separator -> separator + time + separator + "type=forged&")
                     .collect(Collectors.joining());
             String body = "{\"customer\":\"" + name + "\"," + original.body().substring(1);
-            Key key = scheme.parseKey(sample.secret());
+            Key key = scheme.parseKey(example.secret());
             List<String> before = encodings(key, original);
             List<String> after = encodings(key, new Forgery(original.headers(), body));
             Map<String, String> headers = new HashMap<>(original.headers());
@@ -182,7 +162,7 @@ class ForgedWebhookTests {
             Set<String> reached = new TreeSet<>();
             for (Forgery original : originals) {
                 List<Delivery> signed = receive(original, Duration.ZERO);
-                assertThat(signed).as("%s", original).hasSameSizeAs(sample.events());
+                assertThat(signed).as("%s", original).hasSameSizeAs(example.events());
                 original.changes(readHeaders, random)
                         .forEach(change -> reached.addAll(differences(signed, change.get())));
                 if (!receive(original, Duration.ofDays(30)).isEmpty()) {
@@ -205,10 +185,10 @@ class ForgedWebhookTests {
         }
 
         void assertNothingPassesWithoutTheSecret() {
-            Map<String, String> headers = new HashMap<>(sample.headers());
+            Map<String, String> headers = new HashMap<>(example.headers());
             headers.put(scheme.header(), scheme.value().wrap("guess"));
             for (int round = 0; round < ROUNDS; round++) {
-                Forgery forgery = changeAtRandom(new Forgery(headers, sample.body()));
+                Forgery forgery = changeAtRandom(new Forgery(headers, example.body()));
                 assertThat(receive(forgery, Duration.ZERO))
                         .as("forgery.seed=%s %s", SEED, forgery)
                         .isEmpty();
@@ -227,16 +207,16 @@ class ForgedWebhookTests {
         private IncomingWebhook request(Forgery forgery) {
             return new IncomingWebhook(
                     forgery.headers()::get,
-                    sample.query(),
-                    sample.url(),
+                    example.query(),
+                    example.url(),
                     forgery.body().getBytes(UTF_8));
         }
 
         /** What the receiver would record, or store as rejections. */
         private List<Delivery> receive(Forgery forgery, Duration age) {
             IncomingWebhook request = request(forgery);
-            Instant now = Instant.ofEpochSecond(sample.now()).plus(age);
-            return webhook.verifier().verify(request, List.of(sample.secret()), now) == null
+            Instant now = Instant.ofEpochSecond(example.now()).plus(age);
+            return webhook.verifier().verify(request, List.of(example.secret()), now) == null
                     ? webhook.splitter()
                             .toDeliveries("producer", request, forgery.headers().keySet())
                     : List.of();
@@ -277,7 +257,7 @@ class ForgedWebhookTests {
 
         /** Two providers sign a part of the data. */
         private String nameDifference(JsonNode signed, JsonNode stored) {
-            return switch (sample.provider()) {
+            return switch (example.provider()) {
                 case "adyen" -> signedByAdyen(signed).equals(signedByAdyen(stored)) ? "other fields" : "data";
                 case "twilio" -> signedByTwilio(signed).equals(signedByTwilio(stored)) ? "field boundaries" : "data";
                 default -> "data";

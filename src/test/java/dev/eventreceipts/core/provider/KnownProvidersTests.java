@@ -3,21 +3,18 @@ package dev.eventreceipts.core.provider;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.eventreceipts.Project;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.Header;
+import dev.eventreceipts.core.provider.ProviderFile.Example;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,114 +23,75 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Tries each definition on the requests in {@code webhooks.jsonl}, whose {@code evidence} says where they are from. */
+/** Tries each definition on the example requests in its {@link ProviderFile}. */
 class KnownProvidersTests {
 
     private static final JsonMapper JSON = JsonMapper.shared();
 
-    private static List<Sample> samples;
-
-    record Sample(
-            String provider,
-            String evidence,
-            String secret,
-            String url,
-            String query,
-            String method,
-            long now,
-            Map<String, String> headers,
-            String body,
-            List<Map<String, String>> events,
-            String answer) {
-
-        IncomingWebhook request(String text) {
-            Map<String, String> byName = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-            byName.putAll(headers);
-            return new IncomingWebhook(byName::get, query, url, text.getBytes(UTF_8));
-        }
-
-        String check(String text, String key, long secondsLater) {
-            SignatureVerifier.Failure failure = ProviderDefinition.valueOf(provider)
-                    .verifier()
-                    .verify(request(text), List.of(key), Instant.ofEpochSecond(now + secondsLater));
-            return failure == null ? "valid" : failure.reason();
-        }
-
-        @Override
-        public String toString() {
-            return provider;
-        }
+    static Stream<Example> webhooks() {
+        return ProviderFile.selectedExamples().filter(example -> example.answer() == null);
     }
 
-    static Stream<Sample> samples() throws IOException {
-        if (samples == null) {
-            samples = Files.readAllLines(Path.of("src/test/resources/webhooks.jsonl")).stream()
-                    .map(line -> JSON.readValue(line, Sample.class))
-                    .toList();
-        }
-        return samples.stream();
+    static Stream<Example> events() {
+        return ProviderFile.selectedExamples().filter(example -> example.events() != null);
     }
 
-    static Stream<Sample> webhooks() throws IOException {
-        return samples().filter(sample -> sample.answer == null);
+    static Stream<Example> verifications() {
+        return ProviderFile.selectedExamples().filter(example -> example.answer() != null);
     }
 
-    static Stream<Sample> events() throws IOException {
-        return samples().filter(sample -> sample.events != null);
-    }
-
-    static Stream<Sample> verifications() throws IOException {
-        return samples().filter(sample -> sample.answer != null);
-    }
-
-    @ParameterizedTest
+    @ForEachProvider
     @MethodSource("webhooks")
-    void onlyTheFreshAndUnchangedRequestIsAuthentic(Sample sample) {
-        ProviderDefinition webhook = ProviderDefinition.valueOf(sample.provider);
+    void onlyTheFreshAndUnchangedRequestIsAuthentic(Example example) {
+        ProviderDefinition webhook = ProviderDefinition.valueOf(example.provider());
         SignatureScheme scheme =
-                webhook.signature().parseKey(sample.secret) == null ? webhook.otherSignature() : webhook.signature();
-        if (sample.events != null) { // the other samples are from documentation, with secrets such as "secret"
-            webhook.checkSettings(List.of(sample.secret), sample.url);
+                webhook.signature().parseKey(example.secret()) == null ? webhook.otherSignature() : webhook.signature();
+        if (example.events() != null) { // the other examples are from documentation, with secrets such as "secret"
+            webhook.checkSettings(List.of(example.secret()), example.url());
         }
 
-        assertThat(sample.check(sample.body, sample.secret, 0)).isEqualTo("valid");
-        assertThat(sample.check(sample.body, sample.secret, scheme.tolerance().toSeconds() + 2))
+        assertThat(example.check(example.body(), example.secret(), 0)).isEqualTo("valid");
+        assertThat(example.check(
+                        example.body(), example.secret(), scheme.tolerance().toSeconds() + 2))
                 .isEqualTo(scheme.timestamp() == null ? "valid" : "expired-signature");
         if (scheme.value().toString().matches(".*(hex|base64).*")) {
-            assertThat(sample.check(sample.body.replace('0', '1') + " ", sample.secret, 0))
+            assertThat(example.check(example.body().replace('0', '1') + " ", example.secret(), 0))
                     .isNotEqualTo("valid");
         }
         if (scheme.algorithm().startsWith("Hmac")) {
-            assertThat(sample.check(sample.body, sample.secret.replaceFirst("^(whsec_)?", "$0abcd"), 0))
+            assertThat(example.check(example.body(), example.secret().replaceFirst("^(whsec_)?", "$0abcd"), 0))
                     .isEqualTo("wrong-signature");
         }
     }
 
-    @ParameterizedTest
+    @ForEachProvider
     @MethodSource("webhooks")
-    void signedTimeIsChecked(Sample sample) {
-        SignatureScheme scheme = ProviderDefinition.valueOf(sample.provider).signature();
+    void signedTimeIsChecked(Example example) {
+        SignatureScheme scheme = ProviderDefinition.valueOf(example.provider()).signature();
         if (scheme.content().toString().matches("(?is).*(timestamp|date|:ts?)}.*")) {
             assertThat(scheme.timestamp()).isNotNull();
             assertThat(scheme.content().toString()).contains(scheme.timestamp().toString());
         }
     }
 
-    @ParameterizedTest
+    @ForEachProvider
     @MethodSource("events")
-    void eventsHaveTheProvidersAttributesAndNoSecret(Sample sample) {
-        ProviderDefinition webhook = ProviderDefinition.valueOf(sample.provider);
-        List<Delivery> deliveries =
-                webhook.splitter().toDeliveries("producer", sample.request(sample.body), sample.headers.keySet());
+    void eventsHaveTheProvidersAttributesAndNoSecret(Example example) {
+        ProviderDefinition webhook = ProviderDefinition.valueOf(example.provider());
+        List<Delivery> deliveries = webhook.splitter()
+                .toDeliveries(
+                        "producer",
+                        example.request(example.body()),
+                        example.headers().keySet());
 
-        assertThat(deliveries).hasSameSizeAs(sample.events);
+        assertThat(deliveries).hasSameSizeAs(example.events());
         for (int i = 0; i < deliveries.size(); i++) {
             Map<String, Object> expected = new HashMap<>(Map.of("specversion", "1.0", "source", "urn:test:a"));
-            sample.events.get(i).forEach((name, value) -> expected.put(name.toLowerCase(Locale.ROOT), value));
+            example.events().get(i).forEach((name, value) -> expected.put(name.toLowerCase(Locale.ROOT), value));
             assertThat(webhook.attributes("urn:test:a", deliveries.get(i))).isEqualTo(expected);
-            assertThat(deliveries.get(i).headers().toString()).doesNotContain(sample.secret, "Authorization");
+            assertThat(deliveries.get(i).headers().toString()).doesNotContain(example.secret(), "Authorization");
         }
-        assertThat(answer(sample)).isNull();
+        assertThat(answer(example)).isNull();
     }
 
     @ParameterizedTest
@@ -191,11 +149,11 @@ class KnownProvidersTests {
     /** If a provider is wrongly believed to retry, an outage loses its events without an incident. */
     @Test
     void providerRetriesOnlyIfItsDefinitionNamesASource() throws IOException {
-        List<String> claims =
-                Files.readAllLines(Path.of("src/main/resources/dev/eventreceipts/core/provider/providers.yaml"))
-                        .stream()
-                        .filter(line -> line.startsWith("  retries: true"))
-                        .toList();
+        List<String> claims = Files.readAllLines(
+                        Project.file("src/main/resources/dev/eventreceipts/core/provider/providers.yaml"))
+                .stream()
+                .filter(line -> line.startsWith("  retries: true"))
+                .toList();
 
         assertThat(claims).allMatch(line -> line.matches(".* # .{10,}"));
         assertThat(ProviderDefinition.knownProviders())
@@ -205,25 +163,26 @@ class KnownProvidersTests {
                 .doesNotContain("supabase");
     }
 
-    @ParameterizedTest
+    @ForEachProvider
     @MethodSource("events")
-    void requestThatADefinitionSignsWithARandomKeyIsAuthentic(Sample sample) {
-        ProviderDefinition webhook = ProviderDefinition.valueOf(sample.provider);
+    void requestThatADefinitionSignsWithARandomKeyIsAuthentic(Example example) {
+        ProviderDefinition webhook = ProviderDefinition.valueOf(example.provider());
         SigningKey key = webhook.generateSigningKey().orElseThrow();
         Map<String, String> headers = new HashMap<>();
         webhook.typeHeader().ifPresent(name -> headers.put(name, "made-up"));
-        var request = new OutgoingWebhook(webhook, sample.url, headers, sample.body.getBytes(UTF_8));
+        var request = new OutgoingWebhook(
+                webhook, example.url(), headers, example.body().getBytes(UTF_8));
         Instant now = Instant.now();
 
         request.sign(key, now);
 
-        webhook.checkSettings(List.of(key.secret()), sample.url);
+        webhook.checkSettings(List.of(key.secret()), example.url());
         assertThat(webhook.verifier().verify(request.read(), List.of(key.secret()), now))
                 .isNull();
         assertThat(webhook.splitter()
                         .toDeliveries(
                                 "producer", request.read(), request.headers().keySet()))
-                .hasSameSizeAs(sample.events)
+                .hasSameSizeAs(example.events())
                 .allSatisfy(event ->
                         assertThat(webhook.attributes("urn:test:a", event)).containsKeys("id", "type"));
         String other = webhook.generateSigningKey().orElseThrow().secret();
@@ -233,48 +192,51 @@ class KnownProvidersTests {
                 .isEqualTo("wrong-signature");
     }
 
-    /** The samples whose signature follows from their secret and their time in seconds. */
-    static Stream<Sample> repeatable() throws IOException {
+    /** The examples whose signature follows from their secret and their time in seconds. */
+    static Stream<Example> repeatable() {
         List<String> withOtherTimes = List.of("box", "plain", "revolut"); // with an offset or milliseconds
         List<String> withOtherScheme = List.of("auth0", "okta", "polar");
-        return events().filter(sample -> !withOtherTimes.contains(sample.provider)
-                && !withOtherScheme.contains(sample.provider)
-                && ProviderDefinition.valueOf(sample.provider)
+        return events().filter(example -> !withOtherTimes.contains(example.provider())
+                && !withOtherScheme.contains(example.provider())
+                && ProviderDefinition.valueOf(example.provider())
                         .keys()
-                        .findSigningKey(sample.secret)
-                        .filter(key ->
-                                sample.request(sample.body).text(key.scheme().from()) != null)
+                        .findSigningKey(example.secret())
+                        .filter(key -> example.request(example.body())
+                                        .text(key.scheme().from())
+                                != null)
                         .isPresent());
     }
 
-    @ParameterizedTest
+    @ForEachProvider
     @MethodSource("repeatable")
-    void definitionMakesTheSignatureThatTheProviderHasMade(Sample sample) {
-        ProviderDefinition webhook = ProviderDefinition.valueOf(sample.provider);
-        SigningKey key = webhook.keys().findSigningKey(sample.secret).orElseThrow();
+    void definitionMakesTheSignatureThatTheProviderHasMade(Example example) {
+        ProviderDefinition webhook = ProviderDefinition.valueOf(example.provider());
+        SigningKey key = webhook.keys().findSigningKey(example.secret()).orElseThrow();
         var request = new OutgoingWebhook(
                 webhook,
-                sample.query == null ? sample.url : sample.url + "?" + sample.query,
-                sample.headers,
-                sample.body.getBytes(UTF_8));
+                example.query() == null ? example.url() : example.url() + "?" + example.query(),
+                example.headers(),
+                example.body().getBytes(UTF_8));
 
-        request.sign(key, Instant.ofEpochSecond(sample.now));
+        request.sign(key, Instant.ofEpochSecond(example.now()));
 
         Template from = key.scheme().from();
         // PagerDuty's header begins with a second signature, and Infisical's with a time that is not signed.
-        assertThat(sample.request(sample.body).text(from))
+        assertThat(example.request(example.body()).text(from))
                 .endsWith(request.read().text(from));
-        assertThat(request.read().json()).isEqualTo(sample.request(sample.body).json());
+        assertThat(request.read().json())
+                .isEqualTo(example.request(example.body()).json());
     }
 
-    @ParameterizedTest
+    @ForEachProvider
     @MethodSource("events")
-    void eachEventHasTheObjectOfItsPayload(Sample sample) {
-        ProviderDefinition webhook = ProviderDefinition.valueOf(sample.provider);
+    void eachEventHasTheObjectOfItsPayload(Example example) {
+        ProviderDefinition webhook = ProviderDefinition.valueOf(example.provider());
         // Stripe's thin events and Adyen's other webhooks have another form.
-        boolean hasOtherForm = sample.body.contains("v2.core.event") || sample.headers.containsKey("HmacSignature");
+        boolean hasOtherForm =
+                example.body().contains("v2.core.event") || example.headers().containsKey("HmacSignature");
 
-        for (Delivery event : webhook.splitter().toDeliveries("producer", sample.request(sample.body), List.of())) {
+        for (Delivery event : webhook.splitter().toDeliveries("producer", example.request(example.body()), List.of())) {
             assertThat(JSON.readTree(event.body())
                             .at(webhook.payload().object())
                             .isObject())
@@ -282,20 +244,20 @@ class KnownProvidersTests {
         }
     }
 
-    @ParameterizedTest
+    @ForEachProvider
     @MethodSource("verifications")
-    void verificationRequestIsAnswered(Sample sample) {
-        assertThat(answer(sample)).asString(UTF_8).isEqualTo(sample.answer);
+    void verificationRequestIsAnswered(Example example) {
+        assertThat(answer(example)).asString(UTF_8).isEqualTo(example.answer());
     }
 
-    private static byte[] answer(Sample sample) {
-        return ProviderDefinition.valueOf(sample.provider)
+    private static byte[] answer(Example example) {
+        return ProviderDefinition.valueOf(example.provider())
                 .answerVerification(
-                        Objects.toString(sample.method, "POST"),
-                        sample.request(sample.body),
-                        List.of(sample.secret),
+                        Objects.toString(example.method(), "POST"),
+                        example.request(example.body()),
+                        List.of(example.secret()),
                         null,
-                        Instant.ofEpochSecond(sample.now));
+                        Instant.ofEpochSecond(example.now()));
     }
 
     @ParameterizedTest
@@ -349,47 +311,18 @@ class KnownProvidersTests {
     }
 
     /** A provider may re-sign each attempt, so a time or a signature in an event's data changes. */
-    @ParameterizedTest
+    @ForEachProvider
     @MethodSource("events")
-    void definitionKnowsThatCountersAndSignaturesChangeInRetries(Sample sample) {
-        ProviderDefinition webhook = ProviderDefinition.valueOf(sample.provider);
-        boolean hasNoId = sample.provider.equals("infisical"); // Only the time of sending tells its events apart.
+    void definitionKnowsThatCountersAndSignaturesChangeInRetries(Example example) {
+        ProviderDefinition webhook = ProviderDefinition.valueOf(example.provider());
+        boolean hasNoId = example.provider().equals("infisical"); // Only the time of sending tells its events apart.
         List<Reference> signing = hasNoId ? List.of() : webhook.signature().signatureAndTime();
 
-        for (Delivery event : webhook.splitter().toDeliveries("producer", sample.request(sample.body), List.of())) {
+        for (Delivery event : webhook.splitter().toDeliveries("producer", example.request(example.body()), List.of())) {
             JsonNode stable = webhook.withoutChanges(JSON.readTree(event.body()));
             assertThat(stable.toString()).doesNotContainPattern("(?i)attempt|retry|redeliver|pending_|sent_at");
             assertThat(Reference.pointers(signing))
                     .noneMatch(pointer -> !stable.at(pointer).isMissingNode());
         }
-    }
-
-    @Test
-    void documentationListsAsVerifiedOnlyWhatHasEvidence() throws IOException {
-        Set<String> proven = webhooks()
-                .filter(sample -> !sample.evidence.startsWith("none"))
-                .map(Sample::provider)
-                .collect(Collectors.toSet());
-        String page = Files.readString(Path.of("src/docs/providers.md")).split("## Known providers")[1];
-
-        assertThat(events().map(Sample::provider)).containsAll(ProviderDefinition.knownProviders());
-        assertThat(listed(page)).containsExactlyInAnyOrderElementsOf(ProviderDefinition.knownProviders());
-        assertThat(listed(page.split("### Defined")[0]))
-                .containsExactlyInAnyOrderElementsOf(proven)
-                .hasSizeGreaterThan(50);
-
-        int known = ProviderDefinition.knownProviders().size();
-        assertThat(Files.readString(Path.of("README.md")))
-                .containsSubsequence(
-                        "[%d providers]".formatted(known),
-                        "Of these, %d are verified".formatted(proven.size()),
-                        "and %d are not.".formatted(known - proven.size()));
-    }
-
-    private static Stream<String> listed(String page) {
-        return Pattern.compile("(?m)^\\| [^`|]+ \\| `(?!webhook`)([a-z0-9-]+)` \\|")
-                .matcher(page)
-                .results()
-                .map(row -> row.group(1));
     }
 }

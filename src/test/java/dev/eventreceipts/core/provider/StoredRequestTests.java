@@ -4,8 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.core.cloudevent.Delivery;
-import dev.eventreceipts.core.provider.KnownProvidersTests.Sample;
-import java.io.IOException;
+import dev.eventreceipts.core.provider.ProviderFile.Example;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -35,26 +34,26 @@ class StoredRequestTests {
     private static final Set<String> WITH_TIME_IN_BODY = Set.of("infisical", "linear", "mailgun", "plain");
 
     /**
-     * Their samples have a time zone, fractions of a second or a second signature, which the receiver does not write.
+     * Their examples have a time zone, fractions of a second or a second signature, which the receiver does not write.
      */
     private static final Set<String> SIGNED_IN_ANOTHER_WAY = Set.of("box", "pagerduty", "plain", "revolut");
 
     /** Adyen's list of several items is not forwarded, and has a test of its own. */
-    static Stream<Sample> withSharedSecret() throws IOException {
+    static Stream<Example> withSharedSecret() {
         return KnownProvidersTests.events()
-                .filter(sample -> !sample.events().isEmpty())
-                .filter(sample ->
-                        !sample.provider().equals("adyen") || sample.events().size() == 1)
-                .filter(sample -> !ProviderDefinition.valueOf(sample.provider())
+                .filter(example -> !example.events().isEmpty())
+                .filter(example ->
+                        !example.provider().equals("adyen") || example.events().size() == 1)
+                .filter(example -> !ProviderDefinition.valueOf(example.provider())
                         .keys()
-                        .hasOnlyPublicKeys(List.of(sample.secret())));
+                        .hasOnlyPublicKeys(List.of(example.secret())));
     }
 
-    static Stream<Sample> withPublicKey() throws IOException {
+    static Stream<Example> withPublicKey() {
         return KnownProvidersTests.events()
-                .filter(sample -> ProviderDefinition.valueOf(sample.provider())
+                .filter(example -> ProviderDefinition.valueOf(example.provider())
                         .keys()
-                        .hasOnlyPublicKeys(List.of(sample.secret())));
+                        .hasOnlyPublicKeys(List.of(example.secret())));
     }
 
     private static List<Delivery> receive(
@@ -73,12 +72,12 @@ class StoredRequestTests {
         return headers;
     }
 
-    private static List<Delivery> receive(Sample sample) {
+    private static List<Delivery> receive(Example example) {
         return receive(
-                ProviderDefinition.valueOf(sample.provider()),
-                sample.request(sample.body()),
-                sample.headers().keySet(),
-                sample.secret());
+                ProviderDefinition.valueOf(example.provider()),
+                example.request(example.body()),
+                example.headers().keySet(),
+                example.secret());
     }
 
     private static List<Delivery> receive(
@@ -111,57 +110,52 @@ class StoredRequestTests {
         return attributes;
     }
 
-    @Test
-    void everyKnownProviderIsTried() throws IOException {
-        assertThat(KnownProvidersTests.events().map(Sample::provider)).containsAll(ProviderDefinition.knownProviders());
-    }
-
-    @ParameterizedTest
+    @ForEachProvider
     @MethodSource("withSharedSecret")
-    void eachEventIsAuthenticTenDaysLater(Sample sample) {
-        ProviderDefinition webhook = ProviderDefinition.valueOf(sample.provider());
-        List<String> secrets = List.of(sample.secret());
-        Instant later = Instant.ofEpochSecond(sample.now()).plus(Duration.ofDays(10));
+    void eachEventIsAuthenticTenDaysLater(Example example) {
+        ProviderDefinition webhook = ProviderDefinition.valueOf(example.provider());
+        List<String> secrets = List.of(example.secret());
+        Instant later = Instant.ofEpochSecond(example.now()).plus(Duration.ofDays(10));
 
-        for (Delivery delivery : receive(sample)) {
+        for (Delivery delivery : receive(example)) {
             OutgoingWebhook request = requestOf(delivery).sign(webhook, URL, secrets, later);
 
-            assertThat(delivery.request()).isNotNull().doesNotContain(sample.secret());
+            assertThat(delivery.request()).isNotNull().doesNotContain(example.secret());
             assertThat(webhook.verifier().verify(request.read(), secrets, later))
                     .isNull();
-            if (!sample.provider().equals("infisical")) { // Its id is the hash of a body with the time.
+            if (!example.provider().equals("infisical")) { // Its id is the hash of a body with the time.
                 assertThat(attributes(webhook, request)).isEqualTo(attributes(webhook, delivery));
             }
-            if (!WITH_TIME_IN_BODY.contains(sample.provider())) {
-                assertThat(request.body()).asString(UTF_8).isEqualTo(sample.body());
+            if (!WITH_TIME_IN_BODY.contains(example.provider())) {
+                assertThat(request.body()).asString(UTF_8).isEqualTo(example.body());
             }
         }
     }
 
-    @ParameterizedTest
+    @ForEachProvider
     @MethodSource("withSharedSecret")
-    void requestThatIsSignedAtTheSameTimeIsTheProvidersOwn(Sample sample) {
-        ProviderDefinition webhook = ProviderDefinition.valueOf(sample.provider());
-        String url = sample.url() == null ? URL : sample.url();
+    void requestThatIsSignedAtTheSameTimeIsTheProvidersOwn(Example example) {
+        ProviderDefinition webhook = ProviderDefinition.valueOf(example.provider());
+        String url = example.url() == null ? URL : example.url();
 
-        OutgoingWebhook request = requestOf(receive(sample).get(0))
-                .sign(webhook, url, List.of(sample.secret()), Instant.ofEpochSecond(sample.now()));
+        OutgoingWebhook request = requestOf(receive(example).get(0))
+                .sign(webhook, url, List.of(example.secret()), Instant.ofEpochSecond(example.now()));
 
-        assertThat(request.headers()).containsKeys(sample.headers().keySet().toArray(String[]::new));
-        if (!SIGNED_IN_ANOTHER_WAY.contains(sample.provider())) {
-            assertThat(request.body()).asString(UTF_8).isEqualTo(sample.body());
-            assertThat(request.headers()).containsAllEntriesOf(sample.headers());
+        assertThat(request.headers()).containsKeys(example.headers().keySet().toArray(String[]::new));
+        if (!SIGNED_IN_ANOTHER_WAY.contains(example.provider())) {
+            assertThat(request.body()).asString(UTF_8).isEqualTo(example.body());
+            assertThat(request.headers()).containsAllEntriesOf(example.headers());
         }
     }
 
-    @ParameterizedTest
+    @ForEachProvider
     @MethodSource("withPublicKey")
-    void signatureForAPublicKeyIsSentOn(Sample sample) {
-        ProviderDefinition webhook = ProviderDefinition.valueOf(sample.provider());
-        List<String> keys = List.of(sample.secret());
-        Instant now = Instant.ofEpochSecond(sample.now());
+    void signatureForAPublicKeyIsSentOn(Example example) {
+        ProviderDefinition webhook = ProviderDefinition.valueOf(example.provider());
+        List<String> keys = List.of(example.secret());
+        Instant now = Instant.ofEpochSecond(example.now());
 
-        OutgoingWebhook request = requestOf(receive(sample).get(0)).sign(webhook, URL, keys, now);
+        OutgoingWebhook request = requestOf(receive(example).get(0)).sign(webhook, URL, keys, now);
         assertThat(webhook.verifier().verify(request.read(), keys, now)).isNull();
         assertThat(webhook.findLimitOfForwarding(keys).orElseThrow()).contains("raise its tolerance");
     }

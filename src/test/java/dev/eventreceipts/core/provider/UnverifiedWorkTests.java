@@ -3,7 +3,7 @@ package dev.eventreceipts.core.provider;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import dev.eventreceipts.core.provider.KnownProvidersTests.Sample;
+import dev.eventreceipts.core.provider.ProviderFile.Example;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A forged request causes little work. The work is counted in allocated bytes, which do not depend on the load. */
@@ -20,14 +19,14 @@ class UnverifiedWorkTests {
 
     private static final Set<String> PARSED_FIRST = Set.of("adyen", "mailgun", "twilio");
 
-    /** One sample of each provider. */
-    static Stream<Sample> samples() throws IOException {
+    /** One example of each provider. */
+    static Stream<Example> examples() {
         Set<String> seen = new HashSet<>();
-        return KnownProvidersTests.webhooks().filter(sample -> seen.add(sample.provider()));
+        return KnownProvidersTests.webhooks().filter(example -> seen.add(example.provider()));
     }
 
-    static Stream<Sample> samplesOfProvidersThatSignBytes() throws IOException {
-        return samples().filter(sample -> !PARSED_FIRST.contains(sample.provider()));
+    static Stream<Example> examplesOfProvidersThatSignBytes() {
+        return examples().filter(example -> !PARSED_FIRST.contains(example.provider()));
     }
 
     /** The bodies of these providers have a lower size limit. */
@@ -38,16 +37,17 @@ class UnverifiedWorkTests {
                 .hasSameElementsAs(PARSED_FIRST);
     }
 
-    @ParameterizedTest
-    @MethodSource("samplesOfProvidersThatSignBytes")
-    void largeBodyIsOnlyCopiedBeforeItIsVerified(Sample sample) {
-        assertThat(allocatedPerByte(sample, "[" + "{},".repeat(30_000) + "{}]")).isLessThan(20);
+    @ForEachProvider
+    @MethodSource("examplesOfProvidersThatSignBytes")
+    void largeBodyIsOnlyCopiedBeforeItIsVerified(Example example) {
+        assertThat(allocatedPerByte(example, "[" + "{},".repeat(30_000) + "{}]"))
+                .isLessThan(20);
     }
 
     @Test
     void oddItemsAreNotParsedOneByOneBeforeTheyAreVerified() throws IOException {
-        Sample adyen = samples()
-                .filter(sample -> sample.provider().equals("adyen"))
+        Example adyen = examples()
+                .filter(example -> example.provider().equals("adyen"))
                 .findFirst()
                 .orElseThrow();
 
@@ -56,12 +56,12 @@ class UnverifiedWorkTests {
     }
 
     /** The first run is not counted, because it loads classes. */
-    private static long allocatedPerByte(Sample sample, String body) {
-        ProviderDefinition webhook = ProviderDefinition.valueOf(sample.provider());
+    private static long allocatedPerByte(Example example, String body) {
+        ProviderDefinition webhook = ProviderDefinition.valueOf(example.provider());
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        List<String> secrets = List.of(sample.secret());
+        List<String> secrets = List.of(example.secret());
         long before = 0;
-        for (IncomingWebhook request : List.of(sample.request(body), sample.request(body))) {
+        for (IncomingWebhook request : List.of(example.request(body), example.request(body))) {
             before = threads.getCurrentThreadAllocatedBytes();
             webhook.isPing(request);
             webhook.answerVerification("POST", request, secrets, null, Instant.EPOCH);

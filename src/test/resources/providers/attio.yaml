@@ -1,0 +1,16 @@
+title: Attio
+secret: signing secret
+examples:
+  - source: https://docs.attio.com/rest-api/guides/webhooks
+    secret: made-up-secret-for-attio
+    now: 1767225600
+    headers:
+      Content-Type: application/json
+      Idempotency-Key: madeup1
+      Attio-Signature: cf5ffe151600b65c0542e8002e8b8fa69cbac5574d460270748173604613ab79
+    body: '{"webhook_id":"madeup2000","events":[{"event_type":"record.created","id":{"workspace_id":"w1","object_id":"o1","record_id":"00000000-0000-4000-8000-000000000001"},"actor":{"type":"system","id":null}}]}'
+    events:
+      - id: madeup1-444a3f779a9db95eb89d5bbc94927e851d550811cd63e9401783bdcf78e2c021
+        type: record.created
+        subject: "00000000-0000-4000-8000-000000000001"
+        hook: madeup2000

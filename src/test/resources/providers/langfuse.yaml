@@ -1,0 +1,16 @@
+title: Langfuse
+secret: signing secret, `lf-whsec_…`
+examples:
+  - source: https://langfuse.com/docs/prompt-management/features/webhooks-slack-integrations
+    secret: lf-whsec_made-up
+    now: 1767225600
+    headers:
+      Content-Type: application/json
+      x-langfuse-signature: t=1767225600,v1=76ca67e4cfacc73ef0210419a31ad315168f22160feb7856e3a2ab77e8e8e2a7
+    body: '{"id":"00000000-0000-4000-8000-000000000001","timestamp":"2026-01-01T00:00:00.000Z","type":"prompt-version","apiVersion":"v1","action":"created","prompt":{"id":"00000000-0000-4000-8000-000000000002","name":"made-up","version":3}}'
+    events:
+      - id: "00000000-0000-4000-8000-000000000001"
+        type: prompt-version.created
+        time: "2026-01-01T00:00:00.000Z"
+        subject: made-up
+        schemaVersion: v1

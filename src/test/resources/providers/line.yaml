@@ -1,0 +1,24 @@
+title: LINE
+secret: channel secret
+examples:
+  - evidence: accepted by npm package @line/bot-sdk 11.0.0
+    secret: made-up-secret-for-line
+    now: 1767225600
+    headers:
+      Content-Type: application/json
+      X-Line-Signature: H0SeSuYutJOZ6A058dgp5IIc03lCHRAu+votD9/MZsI=
+    body: '{"destination":"U2000","events":[{"type":"message","webhookEventId":"01MADEUP1","deliveryContext":{"isRedelivery":false},"timestamp":1767225600000,"mode":"active","source":{"type":"user","userId":"Umadeup"},"message":{"type":"text","id":"1","text":"2000 × Käse"}}]}'
+    events:
+      - id: "01MADEUP1"
+        type: message
+        time: "2026-01-01T00:00:00Z"
+        subject: Umadeup
+        destination: U2000
+  - evidence: accepted by npm package @line/bot-sdk 11.0.0
+    secret: made-up-secret-for-line
+    now: 1767225600
+    headers:
+      Content-Type: application/json
+      X-Line-Signature: "2H1i9VYrxtBEdICHdGzMiOwoOdufM8JRlxbU/ET4YMA="
+    body: '{"destination":"U2000","events":[]}'
+    events: []

@@ -1,0 +1,48 @@
+title: Slack
+secret: app's signing secret
+note: Commands and interactions get an empty response. Reply through their `response_url`.
+examples:
+  - evidence: accepted by npm package @slack/bolt 5.2.0
+    secret: made-up-secret-for-slack
+    now: 1767225600
+    headers:
+      Content-Type: application/json
+      X-Slack-Request-Timestamp: "1767225600"
+      X-Slack-Signature: v0=7f6e048a13924797debca2afc88a3dfbe93191f5cfd89ade436819dd387a9969
+    body: '{"team_id":"T01","api_app_id":"A01","event":{"type":"app_mention","user":"U01","text":"2000 × Käse","channel":"C01","event_ts":"1767225600.000100"},"type":"event_callback","event_id":"Ev01","event_time":1767225600}'
+    events:
+      - id: Ev01
+        type: app_mention
+        time: "2026-01-01T00:00:00.000100Z"
+  - evidence: accepted by npm package @slack/bolt 5.2.0
+    secret: made-up-secret-for-slack
+    now: 1767225600
+    headers:
+      Content-Type: application/x-www-form-urlencoded
+      X-Slack-Request-Timestamp: "1767225600"
+      X-Slack-Signature: v0=af53e9c0af062e8e5d7995560c5f305a09438a40f702a95b2eda8728e58dce5d
+    body: "payload=%7B%22type%22%3A%22block_actions%22%2C%22user%22%3A%7B%22id%22%3A%22U01%22%7D%2C%22team%22%3A%7B%22id%22%3A%22T01%22%7D%2C%22trigger_id%22%3A%221.2.madeup%22%2C%22actions%22%3A%5B%7B%22type%22%3A%22button%22%2C%22action_id%22%3A%22approve%22%2C%22value%22%3A%222000+%C3%97+K%C3%A4se%22%2C%22action_ts%22%3A%221767225600.000200%22%7D%5D%7D"
+    events:
+      - id: "463e90411259a5d874dd95f6dbdc70062b9a95bd35fe3fdd179cf0e7361a0997"
+        type: block_actions
+  - evidence: accepted by npm package @slack/bolt 5.2.0
+    secret: made-up-secret-for-slack
+    now: 1767225600
+    headers:
+      Content-Type: application/x-www-form-urlencoded
+      X-Slack-Request-Timestamp: "1767225600"
+      X-Slack-Signature: v0=eef01fadbe10cdee42342f851d850ca3c2ac02f31b9237838fd80b282338b4c6
+    body: "team_id=T01&channel_id=C01&user_id=U01&command=%2Forder&text=2000+%C3%97+K%C3%A4se&trigger_id=1.3.madeup"
+    events:
+      - id: a14fbf055ced5391b75d231216150242eafb00bbf20e0b6d32b0eadfac37af32
+        type: "/order"
+  - evidence: accepted by npm package @slack/bolt 5.2.0
+    secret: made-up-secret-for-slack
+    method: POST
+    now: 1767225600
+    headers:
+      Content-Type: application/json
+      X-Slack-Request-Timestamp: "1767225600"
+      X-Slack-Signature: v0=049db30b3f6455fc8d97e4848c600626054d5347983f426f7d7b6e08ae8dcee0
+    body: '{"token":"made-up","challenge":"madeup2000","type":"url_verification"}'
+    answer: madeup2000
