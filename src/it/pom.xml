@@ -2,7 +2,10 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- Applications that use the library. ./mvnw -Phosts verify fills in the versions and builds them. -->
+  <!--
+    Applications that test how the library gets along with unusual hosts. ./mvnw -Phosts verify fills in the versions, and
+    builds them together with the examples.
+  -->
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
@@ -16,9 +19,9 @@
   <packaging>pom</packaging>
 
   <modules>
-    <module>shop</module>
-    <module>stock</module>
-    <module>stripe</module>
+    <module>../examples/shop</module>
+    <module>../examples/stock</module>
+    <module>../examples/stripe</module>
     <module>crowded</module>
     <module>crowded-with-receiver</module>
     <module>bare</module>

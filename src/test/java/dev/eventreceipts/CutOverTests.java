@@ -26,7 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** Follows {@code stripe.md} with the versions of {@code src/it/stripe} on one database. {@code -Phosts} builds it. */
+/**
+ * Follows {@code stripe.md} with the versions of {@code src/examples/stripe} on one database. {@code -Phosts} builds
+ * it.
+ */
 class CutOverTests {
 
     private static final String SECRET = "whsec_8Jq2vXn4Lr7TzKd1Wm5Yb9Hc3Fp6Gs0A";
@@ -134,7 +137,7 @@ class CutOverTests {
         environment.put("SPRING_DATASOURCE_USERNAME", "postgres");
         environment.put("STRIPE_WEBHOOK_SECRET", SECRET);
         environment.put("STRIPE_API_KEY", "sk_test_unused");
-        Path jar = PackagedReceiver.jar(Path.of("target/hosts/it/stripe/target"));
+        Path jar = PackagedReceiver.jar(Project.file("target/hosts/examples/stripe/target"));
         return PackagedReceiver.start(jar, directory, environment);
     }
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.stripe.net.Webhook;
 import dev.eventreceipts.PackagedReceiver;
+import dev.eventreceipts.Project;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.core.cloudevent.Fingerprint;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** Kills {@code src/it/shop} while five of its listeners write rows. */
+/** Kills {@code src/examples/shop} while five of its listeners write rows. */
 class HostFaultTests {
 
     private static final int IDS_PER_ROUND = 40;
@@ -176,7 +177,7 @@ class HostFaultTests {
         environment.put("STRIPE_WEBHOOK_SECRET", SECRET);
         environment.put("GITHUB_WEBHOOK_SECRET", SECRET);
         environment.put("WAREHOUSE_TOKEN_SHA256", Fingerprint.sha256(SECRET.getBytes(UTF_8)));
-        Path jar = PackagedReceiver.jar(Path.of("target/hosts/it/shop/target"));
+        Path jar = PackagedReceiver.jar(Project.file("target/hosts/examples/shop/target"));
         return PackagedReceiver.start(jar, directory, environment);
     }
 

@@ -3,13 +3,16 @@
   <modelVersion>4.0.0</modelVersion>
 
   <parent>
-    <groupId>com.acme</groupId>
-    <artifactId>hosts</artifactId>
-    <version>1</version>
+    <groupId>org.springframework.boot</groupId>
+    <artifactId>spring-boot-starter-parent</artifactId>
+    <version>4.2.0</version>
+    <relativePath/>
   </parent>
 
+  <groupId>com.acme</groupId>
   <artifactId>stock</artifactId>
-  <description>The example of the guide "Receive CloudEvents": a listener, and a sender in its test</description>
+  <version>1</version>
+  <description>A listener for two versions of a CloudEvent</description>
 
   <dependencies>
     <dependency>
@@ -19,11 +22,22 @@
     <dependency>
       <groupId>dev.eventreceipts</groupId>
       <artifactId>event-receipts</artifactId>
-      <version>@project.version@</version>
+      <version>2.0.0</version>
+    </dependency>
+    <dependency>
+      <!-- for the console -->
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-thymeleaf</artifactId>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <!-- for the tests and the profile "demo" -->
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
       <scope>runtime</scope>
     </dependency>
     <dependency>
@@ -32,15 +46,10 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.h2database</groupId>
-      <artifactId>h2</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <!-- for the sender -->
       <groupId>io.cloudevents</groupId>
       <artifactId>cloudevents-json-jackson</artifactId>
-      <version>@cloudevents.version@</version>
+      <version>4.0.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -68,4 +77,18 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-maven-plugin</artifactId>
+        <configuration>
+          <classifier>exec</classifier>
+          <!-- only for spring-boot:run -->
+          <profiles>demo</profiles>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -3,13 +3,16 @@
   <modelVersion>4.0.0</modelVersion>
 
   <parent>
-    <groupId>com.acme</groupId>
-    <artifactId>hosts</artifactId>
-    <version>1</version>
+    <groupId>org.springframework.boot</groupId>
+    <artifactId>spring-boot-starter-parent</artifactId>
+    <version>4.2.0</version>
+    <relativePath/>
   </parent>
 
+  <groupId>com.acme</groupId>
   <artifactId>shop</artifactId>
-  <description>The example of the manual: listeners of Stripe, GitHub and CloudEvents</description>
+  <version>1</version>
+  <description>Listeners for Stripe, GitHub and CloudEvents</description>
 
   <dependencies>
     <dependency>
@@ -19,7 +22,7 @@
     <dependency>
       <groupId>dev.eventreceipts</groupId>
       <artifactId>event-receipts</artifactId>
-      <version>@project.version@</version>
+      <version>2.0.0</version>
     </dependency>
     <dependency>
       <!-- for the console -->
@@ -32,19 +35,20 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
+      <!-- for the tests and the profile "demo" -->
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-test</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.h2database</groupId>
-      <artifactId>h2</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.cloudevents</groupId>
       <artifactId>cloudevents-spring</artifactId>
-      <version>@cloudevents.version@</version>
+      <version>4.0.1</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -56,6 +60,8 @@
         <artifactId>spring-boot-maven-plugin</artifactId>
         <configuration>
           <classifier>exec</classifier>
+          <!-- only for spring-boot:run -->
+          <profiles>demo</profiles>
         </configuration>
       </plugin>
     </plugins>

@@ -3,13 +3,16 @@
   <modelVersion>4.0.0</modelVersion>
 
   <parent>
-    <groupId>com.acme</groupId>
-    <artifactId>hosts</artifactId>
-    <version>1</version>
+    <groupId>org.springframework.boot</groupId>
+    <artifactId>spring-boot-starter-parent</artifactId>
+    <version>4.2.0</version>
+    <relativePath/>
   </parent>
 
+  <groupId>com.acme</groupId>
   <artifactId>stripe</artifactId>
-  <description>The example of stripe.md: a Stripe controller, and the listener that replaces it. CutOverTests runs both</description>
+  <version>1</version>
+  <description>A Stripe controller, and the listener that replaces it</description>
 
   <dependencies>
     <dependency>
@@ -19,7 +22,12 @@
     <dependency>
       <groupId>dev.eventreceipts</groupId>
       <artifactId>event-receipts</artifactId>
-      <version>@project.version@</version>
+      <version>2.0.0</version>
+    </dependency>
+    <dependency>
+      <!-- for the console -->
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-thymeleaf</artifactId>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>
@@ -27,9 +35,15 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
+      <!-- for the tests and the profile "demo" -->
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>com.stripe</groupId>
       <artifactId>stripe-java</artifactId>
-      <version>@stripe.version@</version>
+      <version>31.1.0</version>
     </dependency>
   </dependencies>
 
@@ -40,6 +54,8 @@
         <artifactId>spring-boot-maven-plugin</artifactId>
         <configuration>
           <classifier>exec</classifier>
+          <!-- only for spring-boot:run -->
+          <profiles>demo,receiver</profiles>
         </configuration>
       </plugin>
     </plugins>
