@@ -19,7 +19,7 @@ class AlertRulesIntegrationTests {
 
     @Test
     void everyMetricInTheRulesAndTheDashboardExists(@TempDir Path contracts) throws IOException {
-        Path files = Path.of("src/deploy/chart/files");
+        Path files = Project.file("src/deploy/chart/files");
         // A metric has an underscore, and is not a function, a YAML key or one of Grafana's variables.
         List<String> metrics = Pattern.compile("\\b[a-z]+_\\w++(?![(:])")
                 .matcher(Files.readString(files.resolve("alerts.yaml"))
@@ -28,7 +28,7 @@ class AlertRulesIntegrationTests {
                 .map(name -> "# TYPE " + name.group().replaceFirst("_(bucket|count)$", "") + " ")
                 .toList();
         assertThat(metrics).isNotEmpty();
-        Files.copy(Path.of("src/test/resources/outbox-contracts/billing.yaml"), contracts.resolve("billing.yaml"));
+        Files.copy(Project.file("src/test/resources/outbox-contracts/billing.yaml"), contracts.resolve("billing.yaml"));
         Files.writeString(
                 contracts.resolve("mail.yaml"),
                 "{ id: mail, types: [billing], reads: [{ field: orderId, type: string }], deliver-to: mail }");

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -19,9 +18,9 @@ class ConfigurationReferenceTests {
 
     @Test
     void listsEverySettingWithItsDefault() throws IOException {
-        JsonNode metadata =
-                JsonMapper.shared().readTree(Path.of("target/classes/META-INF/spring-configuration-metadata.json"));
-        String reference = Files.readString(Path.of("src/docs/configuration.md"));
+        JsonNode metadata = JsonMapper.shared()
+                .readTree(Project.file("target/classes/META-INF/spring-configuration-metadata.json"));
+        String reference = Files.readString(Project.file("src/docs/configuration.md"));
 
         assertThat(KEY_AND_DEFAULT.matcher(reference).results().map(MatchResult::group))
                 .containsExactlyInAnyOrderElementsOf(metadata.path("properties")

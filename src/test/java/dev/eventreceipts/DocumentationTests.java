@@ -14,13 +14,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.util.StringUtils;
 
 /** The manual quotes code that the build runs, and its links lead somewhere. */
 class DocumentationTests {
 
-    private static final Path README = Path.of("README.md");
-    private static final Path INDEX = Path.of("src/docs/README.md");
+    private static final Path README = Project.file("README.md");
+    private static final Path INDEX = Project.file("src/docs/README.md");
 
     /** The files that the build compiles or runs, without whitespace. */
     private static List<String> sources;
@@ -28,8 +29,8 @@ class DocumentationTests {
     @BeforeAll
     static void readSources() throws IOException {
         sources = new ArrayList<>();
-        for (String directory : List.of("src/it", "src/test", "http-samples")) {
-            try (Stream<Path> files = Files.walk(Path.of(directory))) {
+        for (String directory : List.of("src/examples", "src/it", "src/test", "http-samples")) {
+            try (Stream<Path> files = Files.walk(Project.file(directory))) {
                 for (Path file : files.filter(DocumentationTests::isSource).toList()) {
                     sources.add(StringUtils.trimAllWhitespace(Files.readString(file)));
                 }
@@ -40,7 +41,7 @@ class DocumentationTests {
     /** A directory {@code target} beside a {@code pom.xml} is build output, which may be out of date. */
     private static boolean isSource(Path file) {
         String name = file.toString().replace('\\', '/');
-        return name.matches(".*\\.(java|properties)") && !name.matches("src/it/[^/]+/target/.*");
+        return name.matches(".*\\.(java|properties)") && !name.matches(".*/src/(examples|it)/[^/]+/target/.*");
     }
 
     /** A quote may leave out what stands between its paragraphs, and between its imports. */
@@ -49,7 +50,7 @@ class DocumentationTests {
     void codeIsQuotedFromAnApplication(Path page) throws IOException {
         assertThat(findAll("(?ms)^ *```(?:java|properties)\n(.*?)^ *```$", page).stream()
                         .flatMap(block -> Stream.of(block.split("\n\n|\n(?=import )"))))
-                .allMatch(DocumentationTests::isInASource, "are in src/it, src/test or http-samples");
+                .allMatch(DocumentationTests::isInASource, "are in src/examples, src/test or http-samples");
     }
 
     private static boolean isInASource(String quote) {
@@ -61,17 +62,35 @@ class DocumentationTests {
     void indexLinksEveryPage() throws IOException {
         assertThat(findAll("]\\(([^)#\\s]+)", INDEX).stream()
                         .map(link -> INDEX.resolveSibling(link).normalize()))
-                .containsAll(
-                        pages().stream().filter(page -> !page.equals(INDEX)).toList());
+                .containsAll(findPagesIn("src/docs").stream()
+                        .filter(page -> !page.equals(INDEX))
+                        .toList());
     }
 
+    /** The README, the manual, the examples' READMEs and the pages for contributors. */
     static List<Path> pages() throws IOException {
-        try (Stream<Path> files = Files.list(Path.of("src/docs"))) {
-            return Stream.concat(
-                            Stream.of(README),
-                            files.filter(file -> file.toString().endsWith(".md")))
-                    .toList();
+        List<Path> pages = new ArrayList<>(List.of(README));
+        for (String directory : List.of("src/docs", "src/examples", ".github")) {
+            pages.addAll(findPagesIn(directory));
         }
+        return pages;
+    }
+
+    private static List<Path> findPagesIn(String directory) throws IOException {
+        try (Stream<Path> files = Files.walk(Project.file(directory))) {
+            return files.filter(file -> file.toString().endsWith(".md")).toList();
+        }
+    }
+
+    /** An example's POM can be copied into another project, so it names its versions itself. */
+    @ParameterizedTest
+    @ValueSource(strings = {"shop", "stock", "stripe"})
+    void exampleUsesTheVersionsOfThisProject(String example) throws IOException {
+        String versions = "(?s)(?:starter-parent|event-receipts)</artifactId>\\s+<version>(.*?)<";
+
+        assertThat(findAll(versions, Project.file("src/examples", example, "pom.xml")))
+                .hasSize(2)
+                .isEqualTo(findAll(versions, Project.file("pom.xml")));
     }
 
     @ParameterizedTest

@@ -33,7 +33,7 @@ import org.springframework.http.HttpHeaders;
 /** Runs the executable jars of {@code src/it/crowded}, with and without the library. {@code -Phosts} builds them. */
 class HostTests {
 
-    private static final Path HOSTS = Path.of("target/hosts/it");
+    private static final Path HOSTS = Project.file("target/hosts/it");
     private static final Path JAR = PackagedReceiver.jar(HOSTS.resolve("crowded-with-receiver/target"));
     private static final String PATH = "/event-receipts";
     private static final String ALLOW_IN_MEMORY = "EVENTRECEIPTS_DATABASE_ALLOWINMEMORY";
@@ -56,7 +56,7 @@ class HostTests {
                 directory,
                 Map.of(
                         "SPRING_CONFIG_IMPORT",
-                        Path.of("src/test/resources/secured.yaml").toUri().toString(),
+                        Project.file("src/test/resources/secured.yaml").toUri().toString(),
                         "SPRING_DATASOURCE_URL",
                         PostgresServer.newDatabase(),
                         "SPRING_DATASOURCE_USERNAME",
@@ -263,7 +263,7 @@ class HostTests {
     @Test
     void trainingRunOfTheProgramCreatesAllBeans() throws InterruptedException {
         try (var program = PackagedReceiver.launch(
-                PackagedReceiver.jar(Path.of("target")),
+                PackagedReceiver.jar(Project.file("target")),
                 directory,
                 Map.of("JDK_JAVA_OPTIONS", "-Dspring.context.exit=onRefresh -verbose:class"))) {
             assertThat(program.exitCode()).isZero();

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Verifies the directory tree that {@code development.md} describes. */
+/** Verifies the directory tree that {@code architecture.md} describes. */
 class ModularityTests {
 
     private static final String ROOT = "dev.eventreceipts";

@@ -33,8 +33,8 @@ public @interface OnH2 {
         /** The JDBC URL of a new, empty database. */
         public static String newDatabase() {
             try {
-                Path directory = Files.createTempDirectory(Path.of("target"), "h2-");
-                return "jdbc:h2:file:./" + directory.resolve("receiver") + ";WRITE_DELAY=0;DB_CLOSE_ON_EXIT=FALSE";
+                Path directory = Files.createTempDirectory(Project.file("target"), "h2-");
+                return "jdbc:h2:file:" + directory.resolve("receiver") + ";WRITE_DELAY=0;DB_CLOSE_ON_EXIT=FALSE";
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

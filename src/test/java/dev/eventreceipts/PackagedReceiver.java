@@ -2,6 +2,7 @@ package dev.eventreceipts;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.eventreceipts.standalone.EventReceiptsApplication;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -14,6 +15,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -54,7 +56,7 @@ public final class PackagedReceiver implements AutoCloseable {
     /** This project's jar, {@link #extract extracted} once. */
     public static synchronized Path extractedJar() {
         if (extracted == null) {
-            extracted = extract(jar(Path.of("target")));
+            extracted = extract(jar(Project.file("target")));
         }
         return extracted;
     }
@@ -66,9 +68,9 @@ public final class PackagedReceiver implements AutoCloseable {
      */
     public static Path extractWith(String testClass) throws IOException {
         Path jar = Files.copy(
-                jar(Path.of("target")),
-                Files.createTempDirectory(Path.of("target"), "team-").resolve("receiver.jar"));
-        Path compiled = Path.of("target/test-classes", STANDALONE);
+                jar(Project.file("target")),
+                Files.createTempDirectory(Project.file("target"), "team-").resolve("receiver.jar"));
+        Path compiled = Project.file("target/test-classes", STANDALONE);
         try (FileSystem entries = FileSystems.newFileSystem(jar);
                 DirectoryStream<Path> classes = Files.newDirectoryStream(compiled, testClass + "*.class")) {
             Path added = Files.createDirectories(entries.getPath("BOOT-INF/classes", STANDALONE));
@@ -84,7 +86,7 @@ public final class PackagedReceiver implements AutoCloseable {
     /** Extracts a jar and makes an archive of its classes. That takes 15 s, and saves 5 s a start. */
     public static Path extract(Path jar) {
         try {
-            Path home = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "extracted-");
+            Path home = Files.createTempDirectory(Project.file("target"), "extracted-");
             Runtime.getRuntime().addShutdownHook(new Thread(() -> FileSystemUtils.deleteRecursively(home.toFile())));
             Path copy = home.resolve(jar.getFileName());
             run(java(home, "-Djarmode=tools", "-jar", jar.toString(), "extract", "--destination", "."));
@@ -122,14 +124,29 @@ public final class PackagedReceiver implements AutoCloseable {
 
     /** Starts a jar and does not wait for it. Its database file, if any, is below the directory. */
     public static PackagedReceiver launch(Path jar, Path directory, Map<String, String> environment) {
+        List<String> program = new ArrayList<>(List.of("-jar", jar.toString()));
+        if (Files.exists(jar.resolveSibling(CLASSES))) {
+            program.add(0, "-XX:SharedArchiveFile=" + jar.resolveSibling(CLASSES));
+        }
+        return launch(program, directory, environment);
+    }
+
+    /** Starts the program from the class path of the tests, so that a test needs no jar. Returns when it is ready. */
+    public static PackagedReceiver startFromClasses(Path directory, Map<String, String> environment) {
+        List<String> program =
+                List.of("-cp", System.getProperty("java.class.path"), EventReceiptsApplication.class.getName());
+        PackagedReceiver receiver = launch(program, directory, environment);
+        receiver.awaitReadiness();
+        return receiver;
+    }
+
+    private static PackagedReceiver launch(List<String> program, Path directory, Map<String, String> environment) {
         try {
             int port = freePort();
             Path log = Files.createTempFile(directory, "receiver-", ".log");
-            ProcessBuilder builder = java(directory, "-jar", jar.toString(), "--server.port=" + port)
-                    .redirectOutput(log.toFile());
-            if (Files.exists(jar.resolveSibling(CLASSES))) {
-                builder.command().add(1, "-XX:SharedArchiveFile=" + jar.resolveSibling(CLASSES));
-            }
+            ProcessBuilder builder =
+                    java(directory, program.toArray(String[]::new)).redirectOutput(log.toFile());
+            builder.command().add("--server.port=" + port);
             builder.environment().putAll(environment);
             return new PackagedReceiver(builder.start(), port, log);
         } catch (IOException e) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Imports do not show who depends on a table, so this test reads the sources. */
 class TableOwnershipTests {
 
-    private static final Path SOURCES = Path.of("src/main/java/dev/eventreceipts");
+    private static final Path SOURCES = Project.file("src/main/java/dev/eventreceipts");
     private static final Pattern TABLE = Pattern.compile("\\bevent_receipts_([a-z_]+)");
 
     private static final Map<String, List<String>> TABLES_BY_PACKAGE = Map.ofEntries(

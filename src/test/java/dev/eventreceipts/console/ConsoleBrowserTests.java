@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.OnH2;
+import dev.eventreceipts.Project;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.revision.ContractRegistry;
@@ -44,7 +45,7 @@ import org.springframework.core.io.ClassPathResource;
  */
 class ConsoleBrowserTests {
 
-    private static final Path SCREENSHOTS = Path.of("target", "screenshots");
+    private static final Path SCREENSHOTS = Project.file("target", "screenshots");
     private static final String SCRIPT = "<script>alert(1)</script><img src=x onerror=alert(1)>";
     private static final String LONG = "W".repeat(900);
 
@@ -84,7 +85,7 @@ class ConsoleBrowserTests {
     static void start() throws IOException {
         Files.createDirectories(SCREENSHOTS);
         Files.copy(
-                Path.of("src/main/resources/dev/eventreceipts/core/revision/orders-projection.yaml"),
+                Project.file("src/main/resources/dev/eventreceipts/core/revision/orders-projection.yaml"),
                 contracts.resolve("orders.yaml"));
         Files.writeString(contracts.resolve("payments.yaml"), PAYMENTS);
         running = RunningReceiver.start(

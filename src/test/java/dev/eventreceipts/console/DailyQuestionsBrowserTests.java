@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.PostgresServer;
+import dev.eventreceipts.Project;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.provider.OutgoingWebhook;
 import dev.eventreceipts.core.provider.ProviderDefinition;
@@ -239,7 +240,7 @@ class DailyQuestionsBrowserTests {
     }
 
     private void screenshot(String name) throws IOException {
-        Path folder = Files.createDirectories(Path.of("target", "screenshots"));
+        Path folder = Files.createDirectories(Project.file("target", "screenshots"));
         Files.write(folder.resolve("daily-" + name + "-" + width + ".png"), ConsoleBrowserTests.wholePage(browser));
     }
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import dev.eventreceipts.OnH2;
+import dev.eventreceipts.Project;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebServer;
@@ -96,7 +97,7 @@ class NightBrowserTests {
     @BeforeEach
     void start() throws IOException {
         billing = new WebServer(this::book);
-        Files.copy(Path.of("src/test/resources/outbox-contracts/billing.yaml"), contracts.resolve("billing.yaml"));
+        Files.copy(Project.file("src/test/resources/outbox-contracts/billing.yaml"), contracts.resolve("billing.yaml"));
         running = RunningReceiver.start(
                 OnH2.Database.newDatabase(),
                 "--spring.config.additional-location=classpath:secured.yaml",
@@ -272,7 +273,7 @@ class NightBrowserTests {
     /** Checks the page's accessibility, and saves a screenshot. */
     private void inspect(String name) throws IOException {
         assertThat(ConsoleBrowserTests.axeFindings(browser)).isEmpty();
-        Path folder = Files.createDirectories(Path.of("target", "screenshots"));
+        Path folder = Files.createDirectories(Project.file("target", "screenshots"));
         Files.write(folder.resolve("night-" + name + ".png"), browser.getScreenshotAs(OutputType.BYTES));
     }
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import dev.eventreceipts.PostgresServer;
+import dev.eventreceipts.Project;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
@@ -158,7 +159,7 @@ class RepairBrowserTests {
 
     /** Checks the accessibility and the width of the page on a phone and on a desktop, and saves screenshots. */
     private static void inspect(String name) throws IOException {
-        Path folder = Files.createDirectories(Path.of("target", "screenshots"));
+        Path folder = Files.createDirectories(Project.file("target", "screenshots"));
         for (int width : List.of(390, 1400)) {
             browser.executeCdpCommand(
                     "Emulation.setDeviceMetricsOverride",

@@ -3,13 +3,13 @@ package dev.eventreceipts.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.OnH2;
+import dev.eventreceipts.Project;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.detection.IncidentKind;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -51,7 +51,7 @@ class RunbooksIntegrationTests {
 
     @Test
     void everyAlertLinksToARunbook() throws IOException {
-        Object yaml = new Yaml().load(Files.readString(Path.of("src/deploy/chart/files/alerts.yaml")));
+        Object yaml = new Yaml().load(Files.readString(Project.file("src/deploy/chart/files/alerts.yaml")));
         List<String> linked = new ArrayList<>();
         for (JsonNode rule : JsonMapper.shared().valueToTree(yaml).at("/groups/0/rules")) {
             String template = rule.at("/annotations/runbook_url").asString("");

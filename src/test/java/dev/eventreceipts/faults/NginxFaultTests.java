@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.eventreceipts.OnH2;
 import dev.eventreceipts.OpenIdProvider;
 import dev.eventreceipts.PackagedReceiver;
+import dev.eventreceipts.Project;
 import dev.eventreceipts.RawHttp;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RoundRobin;
@@ -157,7 +158,7 @@ class NginxFaultTests {
     }
 
     private Process start(int port, String servers) throws IOException {
-        String configuration = Files.readString(Path.of("src/docs/nginx.conf"))
+        String configuration = Files.readString(Project.file("src/docs/nginx.conf"))
                 .replace("127.0.0.1:8080", servers)
                 .replace("listen 80;", "listen 127.0.0.1:" + port + ";")
                 .replace("/run/", directory + "/")

@@ -33,7 +33,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.jdbc.Sql;
 
-/** Runs the manual's examples that no application in {@code src/it} contains. */
+/** Runs the manual's examples that no application in {@code src/examples} contains. */
 @Tag("slow")
 @DirtiesContext
 @SpringBootTest(

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.eventreceipts.Project;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -276,8 +276,8 @@ class ContractYamlTests {
                 "http-samples/two-consumers/contracts/orders-projection-2.yaml",
                 "src/docs/contracts.md"
             })
-    void exampleIsValidAndNamesTheSchemaForEditors(Path file) throws IOException {
-        String text = Files.readString(file).replaceFirst("(?s)^.*?## Keys\\s+```yaml\n(.*?)```.*", "$1");
+    void exampleIsValidAndNamesTheSchemaForEditors(String file) throws IOException {
+        String text = Files.readString(Project.file(file)).replaceFirst("(?s)^.*?## Keys\\s+```yaml\n(.*?)```.*", "$1");
 
         assertThat(read(text).reads()).isNotEmpty();
         assertThat(text).startsWith("# yaml-language-server: $schema=").containsPattern("[=/]contract.schema.json\n");

@@ -1,5 +1,6 @@
 package dev.eventreceipts.core.revision;
 
+import dev.eventreceipts.Project;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -12,7 +13,7 @@ public final class ContractDirectory {
 
     public ContractDirectory() {
         try {
-            path = Files.createTempDirectory(Path.of("target"), "contracts-");
+            path = Files.createTempDirectory(Project.file("target"), "contracts-");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.OnH2;
+import dev.eventreceipts.Project;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
@@ -24,7 +25,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
@@ -87,7 +87,7 @@ class TopicIntegrationTests {
                 OnH2.Database.newDatabase(),
                 "--spring.config.additional-location=classpath:secured.yaml",
                 "--spring.kafka.bootstrap-servers=" + broker.getBrokersAsString(),
-                "--event-receipts.contracts=src/test/resources/topic-contracts",
+                "--event-receipts.contracts=" + Project.file("src/test/resources/topic-contracts"),
                 "--event-receipts.topics.orders.producer=shop",
                 "--event-receipts.topics.counts.producer=warehouse",
                 "--event-receipts.producers.warehouse.webhook.id={count-id}",
@@ -375,7 +375,7 @@ class TopicIntegrationTests {
     @Test
     @Tag("variant")
     void sampleIsRecorded() throws IOException {
-        String[] sample = Files.readString(Path.of("http-samples/kafka/order.txt"))
+        String[] sample = Files.readString(Project.file("http-samples/kafka/order.txt"))
                 .strip()
                 .split("\t", -1);
         var record = new ProducerRecord<byte[], byte[]>("orders", sample[1].getBytes(StandardCharsets.UTF_8));

@@ -33,7 +33,7 @@ class CompatibilityIntegrationTests {
     @OnPostgres
     class OnPostgresTests extends Checks {}
 
-    @TestPropertySource(properties = "event-receipts.contracts=http-samples/two-consumers/contracts")
+    @TestPropertySource(properties = "event-receipts.contracts=${basedir:.}/http-samples/two-consumers/contracts")
     abstract static class Checks {
 
         private static final String CONTRACT = """

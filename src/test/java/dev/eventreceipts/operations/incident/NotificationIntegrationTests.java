@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.eventreceipts.PostgresServer;
+import dev.eventreceipts.Project;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
@@ -78,7 +79,7 @@ class NotificationIntegrationTests {
         });
         chat.start();
         contracts = directory;
-        String recipe = Files.readString(Path.of("src/docs/operations.md"))
+        String recipe = Files.readString(Project.file("src/docs/operations.md"))
                 .replaceFirst("(?s).*`contracts/incidents.yaml`:\\s+```yaml\n(.*?)```.*", "$1");
         Files.writeString(contracts.resolve("incidents.yaml"), recipe);
         Files.writeString(contracts.resolve("all.yaml"), "{ id: all, types: ['*'], from: [shop] }");

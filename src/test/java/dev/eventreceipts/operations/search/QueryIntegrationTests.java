@@ -35,7 +35,7 @@ class QueryIntegrationTests {
     @OnPostgres
     class OnPostgresTests extends Queries {}
 
-    @TestPropertySource(properties = "event-receipts.contracts=http-samples/two-consumers/contracts")
+    @TestPropertySource(properties = "event-receipts.contracts=${basedir:.}/http-samples/two-consumers/contracts")
     abstract static class Queries {
 
         private static final String FIRST = "orders-projection@1";

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import dev.eventreceipts.EventHandler;
+import dev.eventreceipts.Project;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.ReceiverBean;
@@ -181,7 +182,7 @@ abstract class AbstractOutboxIntegrationTests {
     @DynamicPropertySource
     static void targets(DynamicPropertyRegistry settings) throws IOException {
         var contracts = new ContractDirectory();
-        FileSystemUtils.copyRecursively(Path.of("src/test/resources/outbox-contracts"), Path.of(contracts.path()));
+        FileSystemUtils.copyRecursively(Project.file("src/test/resources/outbox-contracts"), Path.of(contracts.path()));
         String url = SERVER.url() + "/";
         settings.add("event-receipts.contracts", contracts::path);
         settings.add("event-receipts.targets.billing.url", () -> url);

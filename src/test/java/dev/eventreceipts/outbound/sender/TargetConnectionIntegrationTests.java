@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.PackagedReceiver;
+import dev.eventreceipts.Project;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import java.io.BufferedReader;
@@ -102,20 +103,19 @@ class TargetConnectionIntegrationTests {
                 """.replace("PLAIN", "" + plain.getLocalPort())
                 .replace("SECURE", "" + secure.getLocalPort()));
         Path contracts = Files.createDirectory(directory.resolve("contracts"));
-        String contract = Files.readString(Path.of("src/test/resources/outbox-contracts/mail.yaml"));
+        String contract = Files.readString(Project.file("src/test/resources/outbox-contracts/mail.yaml"));
         for (String target :
                 List.of("plain", "moving", "jvm", "bundle", "impostor", "proxied", "tunnel", "both", "forbidden")) {
             Files.writeString(contracts.resolve(target + ".yaml"), contract.replace("mail", target));
         }
-        receiver = PackagedReceiver.start(
-                PackagedReceiver.jar(Path.of("target")), directory, Map.of("JDK_JAVA_OPTIONS", """
+        receiver = PackagedReceiver.startFromClasses(
+                directory, Map.of("JDK_JAVA_OPTIONS", """
                 -Djdk.net.hosts.file=hosts -Dsun.net.inetaddr.ttl=1
                 -Dhttp.proxyHost=127.0.0.1 -Dhttp.proxyPort=%1$d -Dhttps.proxyHost=127.0.0.1 -Dhttps.proxyPort=%1$d
                 -Dhttp.nonProxyHosts=localhost|shop_billing|moving|impostor
                 -Djavax.net.ssl.keyStore=jvm.p12 -Djavax.net.ssl.keyStorePassword=secret
                 -Djavax.net.ssl.trustStore=jvm.p12 -Djavax.net.ssl.trustStorePassword=secret
-                """.formatted(
-                                plain.getLocalPort())));
+                """.formatted(plain.getLocalPort())));
     }
 
     @AfterAll

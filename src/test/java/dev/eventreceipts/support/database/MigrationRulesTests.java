@@ -2,6 +2,7 @@ package dev.eventreceipts.support.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.eventreceipts.Project;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,10 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** New migrations neither block deliveries nor break the previous version. The rules are in development.md. */
+/** New migrations neither block deliveries nor break the previous version. The rules are in CONTRIBUTING.md. */
 class MigrationRulesTests {
 
-    private static final Path MIGRATIONS = Path.of("src/main/resources/dev/eventreceipts/support/database");
+    private static final Path MIGRATIONS = Project.file("src/main/resources/dev/eventreceipts/support/database");
     /** These create the tables, so nothing uses the tables yet. */
     private static final int INITIAL_MIGRATIONS = 2;
 

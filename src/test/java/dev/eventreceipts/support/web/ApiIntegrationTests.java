@@ -6,6 +6,7 @@ import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.dialect.Dialects;
 import dev.eventreceipts.OnH2;
+import dev.eventreceipts.Project;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.ReceiverBean;
@@ -13,8 +14,6 @@ import jakarta.persistence.Entity;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.net.http.HttpRequest;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -86,7 +85,6 @@ class ApiIntegrationTests {
     /** Clients rely on the API, so each change of it must show in a review. */
     @Test
     void descriptionEqualsTheCommittedOne() throws IOException {
-        Path committed = Path.of("src/docs/openapi.json");
         ObjectNode description = (ObjectNode) get("/api/openapi.json").body();
         description.remove("servers");
         // One method serves all webhooks, and springdoc numbers its operations in no fixed order.
@@ -104,11 +102,8 @@ class ApiIntegrationTests {
                         .writeValueAsString(description)
                         .replace("\r\n", "\n")
                 + "\n";
-        Path generated = Files.writeString(Path.of("target/openapi.json"), actual);
 
-        assertThat(generated)
-                .as("The API has changed. If that is intended, copy %s to %s", generated, committed)
-                .hasSameTextualContentAs(committed);
+        Project.assertGenerated("src/docs/openapi.json", actual);
     }
 
     /** A new column of an entity would otherwise become part of the API. */
