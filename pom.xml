@@ -360,6 +360,37 @@
       <scope>provided</scope>
     </dependency>
 
+    <!-- ===== Our tests: browsers ===== -->
+    <dependency>
+      <!-- only for its axe.min.js -->
+      <groupId>com.deque.html.axe-core</groupId>
+      <artifactId>selenium</artifactId>
+      <version>${axe.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <!-- would bring the drivers of all browsers -->
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.htmlunit</groupId>
+      <artifactId>htmlunit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.seleniumhq.selenium</groupId>
+      <artifactId>selenium-chrome-driver</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.seleniumhq.selenium</groupId>
+      <artifactId>selenium-support</artifactId>
+      <scope>test</scope>
+    </dependency>
+
     <!-- ===== Our tests: frameworks and servers ===== -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -408,37 +439,6 @@
       <!-- Hibernate Validator needs it to run, which it does only in tests -->
       <groupId>com.fasterxml</groupId>
       <artifactId>classmate</artifactId>
-      <scope>test</scope>
-    </dependency>
-
-    <!-- ===== Our tests: browsers ===== -->
-    <dependency>
-      <!-- only for its axe.min.js -->
-      <groupId>com.deque.html.axe-core</groupId>
-      <artifactId>selenium</artifactId>
-      <version>${axe.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <!-- would bring the drivers of all browsers -->
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.htmlunit</groupId>
-      <artifactId>htmlunit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.seleniumhq.selenium</groupId>
-      <artifactId>selenium-chrome-driver</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.seleniumhq.selenium</groupId>
-      <artifactId>selenium-support</artifactId>
       <scope>test</scope>
     </dependency>
 

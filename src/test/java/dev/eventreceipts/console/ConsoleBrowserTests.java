@@ -40,7 +40,7 @@ import org.openqa.selenium.logging.LoggingPreferences;
 import org.springframework.core.io.ClassPathResource;
 
 /**
- * The pages in Chromium: {@code ./mvnw -Pbrowser verify}. Debian has it in the packages chromium and chromium-driver.
+ * The pages in Chromium: {@code ./mvnw test -Dtest='*BrowserTests'}. Debian has it in the packages chromium and chromium-driver.
  * Screenshots are in {@code target/screenshots}.
  */
 class ConsoleBrowserTests {

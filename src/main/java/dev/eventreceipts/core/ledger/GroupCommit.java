@@ -36,9 +36,7 @@ final class GroupCommit implements AutoCloseable {
     private static final int MAX_BYTES = 1 << 20;
 
     /**
-     * How long a group may take before another writer begins the next one, and so how long deliveries may wait behind a
-     * locked row or a distant database. It is not shorter because a writer on a busy machine may wait several
-     * milliseconds for a CPU core, and a second writer would then only halve the size of the groups.
+     * How long one thread may take to commit its group of deliveries before a second thread starts on the next group. This limits the wait behind a locked row or a distant database. A shorter time would also start a second thread when the first merely waits for a CPU core, which gains nothing and makes the groups smaller.
      */
     private static final Duration HELD_UP_AFTER = Duration.ofMillis(15);
 

@@ -11,11 +11,7 @@
  *       the event. {@link dev.eventreceipts.core.provider.OutgoingWebhook} signs it again, with the same definition.
  * </ul>
  *
- * <p><b>To add a provider,</b> change no production code. Add its definition to {@code providers.yaml} in this
- * package's resources, a signed sample request to {@code src/test/resources/webhooks.jsonl}, and a row to
- * {@code src/docs/providers.md}. {@code KnownProvidersTests} and {@code ForgedWebhookTests} check that the three agree;
- * {@code KnownProvidersTests.Sample} lists a sample's fields. A sample whose {@code evidence} begins with {@code none}
- * belongs to the manual's table of unverified providers.
+ * <p><b>To add a provider,</b> change no production code. Add its definition to {@code providers.yaml} in this package's resources, and an example to {@code src/test/resources/providers}. {@code CONTRIBUTING.md} has the steps.
  */
 @NullMarked
 package dev.eventreceipts.core.provider;

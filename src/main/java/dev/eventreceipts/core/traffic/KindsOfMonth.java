@@ -6,11 +6,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the {@linkplain ReceiptKind kinds} of one month and limits their number, because producers can send any number
- * of different sources, types and field names. As the limits are reached, new receipts are counted under less specific
- * kinds: first without the shape, then without the source, and finally under an {@linkplain ReceiptKind#isOverflow
- * overflow} kind. The last limit applies per producer, so that one producer cannot hide the types and versions of the
- * others. Not thread-safe.
+ * Limits how many {@linkplain ReceiptKind kinds} the traffic statistics have in one month. A kind is a combination of values such as source, type and JSON structure, and producers can send any number of those.
+ *
+ * <p>When there are too many kinds, new receipts are counted with less detail: first without the JSON structure, then without the source, and finally under one {@linkplain ReceiptKind#isOverflow overflow} kind. That final step is taken for each producer separately, so that one producer cannot hide the types and versions of the others. Not thread-safe.
  */
 final class KindsOfMonth {
 

@@ -61,9 +61,7 @@ class IncidentLog {
     private final Map<List<Object>, Bucket> limits = new ConcurrentHashMap<>();
 
     /**
-     * The rejections that {@link #logUnhandled} has yet to log: for each event type to which no consumer subscribes,
-     * the id of its first rejection, by the hash of the rejection's cause. Delivery threads only add to this map, and
-     * leave the logging to that scheduled method.
+     * The rejections that the scheduled method {@link #logUnhandled} has yet to log, so that delivery threads need not do it. The key is a hash that stands for an event type without a subscriber, and the value is the id of that type's first rejection.
      */
     private final Map<Long, UUID> queued = new ConcurrentHashMap<>();
 

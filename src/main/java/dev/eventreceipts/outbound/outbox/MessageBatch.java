@@ -31,7 +31,7 @@ public record MessageBatch(List<Item> items) {
         return items.size() > 1;
     }
 
-    /** Whether this attempt counts for none of the messages, so that they are leased again and sent one by one. */
+    /** Whether a batch of several messages has failed as a whole. Its messages are then sent again one by one, and the failure does not count towards their attempts. */
     boolean isRolledBackBy(Attempt attempt) {
         return isShared() && !attempt.isConfirmed();
     }

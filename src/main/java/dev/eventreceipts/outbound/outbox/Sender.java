@@ -47,7 +47,7 @@ public interface Sender {
         return Attempt.of("not sent", Outcome.NOT_PROCESSED, Availability.UNAVAILABLE);
     }
 
-    /** Like {@link #resultOfException()}, with what the exception says. */
+    /** Returns {@link #resultOfException()}, with the exception as the error that operators see. */
     default Attempt resultOfException(Throwable failure) {
         return resultOfException().causedBy(failure);
     }

@@ -59,7 +59,8 @@ public final class JwtVerifier {
         }
         try {
             return decoder.decode(token).getExpiresAt() != null;
-        } catch (BadJwtException e) {
+        } catch (BadJwtException | ClassCastException | IllegalArgumentException e) {
+            // Spring's validators throw the last two for a signed claim of an unexpected type.
             return false;
         } catch (JwtException e) {
             throw new ProblemException(
