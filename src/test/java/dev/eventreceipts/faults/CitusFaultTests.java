@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A coordinator and two workers. The receiver connects to the coordinator, and its schema starts on the first worker.
+ * A coordinator and two workers. The receiver connects to the coordinator, and its schema starts on {@link #worker}.
  */
 class CitusFaultTests {
 
@@ -53,6 +53,11 @@ class CitusFaultTests {
         environment.put("EVENTRECEIPTS_TARGETS_UNREACHABLE_IDEMPOTENT", "true");
         receiver = PackagedReceiver.start(directory, environment);
         producers = new Producers(attempt -> receiver.client());
+        if (portsOfSchema().contains(otherWorker.port())) { // Citus's choice depends on the random ports.
+            Database chosen = otherWorker;
+            otherWorker = worker;
+            worker = chosen;
+        }
         assertThat(portsOfSchema()).containsExactly(worker.port());
     }
 

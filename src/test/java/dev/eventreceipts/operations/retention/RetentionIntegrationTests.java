@@ -471,7 +471,7 @@ class RetentionIntegrationTests {
                 30 | update event_receipts_audit_entry set at = %s
                 30 | update event_receipts_audit_item set at = %s
                 30 | update event_receipts_job set ended_at = %s
-                20 | insert into event_receipts_tombstone (id, erased_at) select id, %s from event_receipts_receipt""")
+                20 | insert into event_receipts_tombstone (id, erased_at) values ('00000000-0000-8000-8000-000000000001', %s)""")
         void lagCoversEverythingThatExpires(int days, String backdate, @ReceiverBean DismissalService dismissals) {
             String id = Receiver.newId();
             receiver.binary(id, Receiver.data(3, "paid"));
