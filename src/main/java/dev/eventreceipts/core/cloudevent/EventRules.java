@@ -10,8 +10,9 @@ import tools.jackson.core.JsonPointer;
  * What the receiver requires of every event beyond the CloudEvents specification.
  *
  * @param boundary the sources from which this receiver accepts events
- * @param requireSubject whether an event without a subject is rejected
- * @param requireSchemaVersion whether an event is rejected unless its data is JSON with an integer schema version
+ * @param requireSubject whether an event without a subject is rejected. The sample contract turns this on
+ * @param requireSchemaVersion whether an event is rejected unless its data is JSON with an integer schema version. The
+ *     sample contract turns this on
  * @param schemaVersion where events name the schema version of their data
  */
 @ConfigurationProperties("event-receipts")
@@ -24,9 +25,9 @@ public record EventRules(
     /**
      * The sources from which this receiver accepts events. An event from any other source is rejected.
      *
-     * @param name lower-case letters, digits and hyphens; part of the reason {@code source-outside-<name>-boundary}
-     * @param sources the sources that are accepted. One that ends in ":", "/" or "#" is a prefix, "*" is any, others
-     *     are exact
+     * @param name a name for the accepted sources, which appears in the reason {@code source-outside-<name>-boundary}
+     * @param sources the sources that the receiver accepts. One that ends in {@code :}, {@code /} or {@code #} is a
+     *     prefix. With the sample contract, only {@code urn:checkout:} is accepted
      */
     public record Boundary(
             @DefaultValue("application") String name,
@@ -45,7 +46,7 @@ public record EventRules(
     /**
      * Where events name the schema version of their data.
      *
-     * @param pointer a JSON Pointer into the data
+     * @param pointer the JSON Pointer to the schema version in an event's data
      */
     public record SchemaVersion(
             @DefaultValue("/schemaVersion") JsonPointer pointer) {}

@@ -77,7 +77,8 @@ public enum EventOutcome {
     }
 
     /**
-     * Alternative conditions: a rejection has this outcome if it meets any of them. They are not combined with OR, so that each can be read from one range of the index {@code rejection_by_filter}.
+     * Alternative conditions: a rejection has this outcome if it meets any of them. They are not combined with OR, so
+     * that each can be read from one range of the index {@code rejection_by_filter}.
      */
     public List<Specification<Rejection>> rejections() {
         Specification<Rejection> isOpen = Conditions.equal("resolution", Resolution.OPEN);

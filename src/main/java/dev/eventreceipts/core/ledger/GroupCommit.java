@@ -36,7 +36,9 @@ final class GroupCommit implements AutoCloseable {
     private static final int MAX_BYTES = 1 << 20;
 
     /**
-     * How long one thread may take to commit its group of deliveries before a second thread starts on the next group. This limits the wait behind a locked row or a distant database. A shorter time would also start a second thread when the first merely waits for a CPU core, which gains nothing and makes the groups smaller.
+     * How long one thread may take to commit its group of deliveries before a second thread starts on the next group.
+     * This limits the wait behind a locked row or a distant database. A shorter time would also start a second thread
+     * when the first merely waits for a CPU core, which gains nothing and makes the groups smaller.
      */
     private static final Duration HELD_UP_AFTER = Duration.ofMillis(15);
 

@@ -304,7 +304,9 @@ final class GroupRecorder {
     }
 
     /**
-     * Builds the receipts that a replay has to insert. If another consumer has already stored the event, they refer to that row. It may be of any age, because retention {@linkplain ReceiptTable#pauseRetention is paused} and cannot delete it meanwhile.
+     * Builds the receipts that a replay has to insert. If another consumer has already stored the event, they refer to
+     * that row. It may be of any age, because retention {@linkplain ReceiptTable#pauseRetention is paused} and cannot
+     * delete it meanwhile.
      */
     private Map<UUID, NewReceipt> proposeForReplay(List<Candidate.Valid> events, KnownReceipts known) {
         return proposeReceipts(events, known, Instant.MIN);

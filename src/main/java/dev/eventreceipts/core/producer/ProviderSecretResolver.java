@@ -4,6 +4,7 @@ import dev.eventreceipts.TenantSecrets;
 import dev.eventreceipts.support.host.Buckets;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
+import dev.eventreceipts.support.security.AuthenticationMetrics;
 import io.github.bucket4j.Bucket;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
@@ -83,13 +84,7 @@ public class ProviderSecretResolver {
                     .filter(secret -> isValid(provider, tenant, secret))
                     .toList();
         } catch (Exception e) { // A bean in Kotlin may throw a checked exception.
-            metrics.counter(
-                            "event_receipts.authentication.failures",
-                            "producer",
-                            provider.name(),
-                            "reason",
-                            "secrets-unavailable")
-                    .increment();
+            AuthenticationMetrics.countFailure(metrics, provider.name(), "secrets-unavailable");
             if (loggedFailures.tryConsume(1)) {
                 log.error("TenantSecrets fails for {}/{}, so its webhooks are answered 503", provider, tenant, e);
             }

@@ -20,12 +20,14 @@ import tools.jackson.databind.node.StringNode;
  * The handshake with which a provider checks a webhook URL, such as Slack's {@code url_verification}. The request is
  * answered and not recorded. These are the settings below {@code verification}.
  *
- * @param method {@code POST} or {@code GET}; a {@code GET} is never signed
+ * @param method the method of the request by which the provider verifies the URL: {@code POST} or {@code GET}
  * @param when identifies verification requests: a request is one if this template can be filled from it
+ * @param signed whether that request is signed; a {@code GET} never is
  * @param secret where the request has a value that must equal the producer's verify token or, if there is none, one of
  *     its secrets
- * @param content the text whose HMAC replaces {@code {hex}} in the answer
+ * @param content the text whose HMAC replaces <code>{hex}</code> in the answer
  * @param answer the body of the response, as text or as a JSON object
+ * @param status the status of the response
  */
 public record EndpointVerification(
         @DefaultValue("POST") String method,

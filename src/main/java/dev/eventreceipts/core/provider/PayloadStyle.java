@@ -10,9 +10,11 @@ import org.springframework.util.StringUtils;
 /**
  * How a provider writes its payloads. With this, a listener's record needs no annotations.
  *
- * @param object a JSON Pointer to the object that the event is about; by default the whole body
- * @param names how the names of fields are written; without it, the application's naming strategy applies
- * @param times the unit of times that are numbers; without it, times must be RFC 3339 strings
+ * @param object a JSON Pointer to the object that a listener's record represents. The default is the whole body
+ * @param names how the names of fields are written: {@code camel-case}, {@code snake_case}, {@code kebab-case} or
+ *     {@code pascal-case}. The default is the application's naming strategy
+ * @param times the unit of times that are numbers: {@code seconds} or {@code milliseconds}. Without it, times must be
+ *     RFC 3339 strings
  */
 public record PayloadStyle(
         @DefaultValue("") String object,

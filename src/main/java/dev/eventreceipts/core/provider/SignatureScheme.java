@@ -28,18 +28,20 @@ import org.springframework.util.Assert;
  *
  * @param header the name of the header with the signature
  * @param from where the signature is, if it is not in a header
- * @param value the signature's format: text around {@code {hex}}, {@code {base64}} or {@code {base64url}}; for the
- *     secret itself, {@code {secret}} or, in Base64, {@code {basic}}
+ * @param value the signature's format: text around <code>{hex}</code>, <code>{base64}</code> or <code>{base64url}
+ *     </code>; for the secret itself, <code>{secret}</code> or, in Base64, <code>{basic}</code>
  * @param content what is signed
  * @param freeText the only placeholder of {@code content} whose value may contain the separators between placeholders,
- *     such as the dots in {@code {id}.{time}.{body}}
+ *     such as the dots in <code>{id}.{time}.{body}</code>
  * @param outsideEvents whether a signature in the body is outside the {@code events}, and not in each of them
  * @param timestamp where the time of signing is
- * @param timestampFormat how the receiver writes that time when it signs
+ * @param timestampFormat how the receiver writes that time when it signs: {@code seconds}, {@code milliseconds},
+ *     {@code rfc-3339}, {@code without-zone} or {@code http-date}
  * @param separator what the receiver writes between the time and the signature, if one header has both
  * @param tolerance how old a signature may be
  * @param algorithm the Java name, such as {@code HmacSHA1}, {@code Ed25519} or {@code SHA256withECDSA}
- * @param key the format of a secret: {@code {text}}, {@code {hex}} or {@code {base64}}, optionally after a prefix
+ * @param key the format of a secret: <code>{text}</code>, <code>{hex}</code> or <code>{base64}</code>, optionally after
+ *     a prefix. The default is <code>{text}</code>, and <code>{base64}</code> for a public key
  */
 public record SignatureScheme(
         @Nullable String header,

@@ -11,7 +11,8 @@
  *       the event. {@link dev.eventreceipts.core.provider.OutgoingWebhook} signs it again, with the same definition.
  * </ul>
  *
- * <p><b>To add a provider,</b> change no production code. Add its definition to {@code providers.yaml} in this package's resources, and an example to {@code src/test/resources/providers}. {@code CONTRIBUTING.md} has the steps.
+ * <p><b>To add a provider,</b> change no production code. Add its definition to {@code providers.yaml} in this
+ * package's resources, and an example to {@code src/test/resources/providers}. {@code CONTRIBUTING.md} has the steps.
  */
 @NullMarked
 package dev.eventreceipts.core.provider;

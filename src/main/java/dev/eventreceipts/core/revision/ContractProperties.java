@@ -9,11 +9,10 @@ import org.springframework.util.Assert;
 /**
  * Where the contracts are, and how long they outlive the instances that declare them.
  *
- * @param contracts the directory with one YAML file for each consumer; may begin with classpath:. The default is
- *     "contracts" in the working directory. If that does not exist, the standalone program has a sample contract, and
- *     an application has no contract
+ * @param contracts the directory with one YAML file for each consumer, which may begin with {@code classpath:}. The
+ *     default is {@code contracts}, or the sample contract in the standalone program if that directory does not exist
  * @param keepUndeclaredConsumers how long a consumer stays active if no running instance declares it. The default is
- *     ten minutes, and zero with the embedded database and in tests
+ *     {@code 10m}, and {@code 0s} with the embedded database and in tests
  * @param instanceTimeout how long an instance counts as running after its last heartbeat; at least 3s
  */
 @ConfigurationProperties("event-receipts")

@@ -72,11 +72,8 @@ class ListenerIdCheck implements SmartInitializingSingleton {
                                         + " With another id, it would handle events twice.")
                                 .formatted(method, id, oldId),
                         ("Change the id back to %1$s; you can rename the class and the method instead."
-                                        + " If the id must change, keep the listener %1$s, add %2$s as a second"
-                                        + " method, and let a cutover time decide which of them handles an event, as"
-                                        + " \"Change a listener's id\" in library-reference.md shows."
                                         + " If %2$s does different work, give its method another name."
-                                        + " To merge the listeners for two versions, see \"Merge two listeners\" on the same page.")
+                                        + " To merge the listeners for two versions, follow the warning in the log of the running release, and rename the method whose id changes.")
                                 .formatted(oldId, id));
             }
         }

@@ -6,9 +6,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how many {@linkplain ReceiptKind kinds} the traffic statistics have in one month. A kind is a combination of values such as source, type and JSON structure, and producers can send any number of those.
+ * Limits how many {@linkplain ReceiptKind kinds} the traffic statistics have in one month. A kind is a combination of
+ * values such as source, type and JSON structure, and producers can send any number of those.
  *
- * <p>When there are too many kinds, new receipts are counted with less detail: first without the JSON structure, then without the source, and finally under one {@linkplain ReceiptKind#isOverflow overflow} kind. That final step is taken for each producer separately, so that one producer cannot hide the types and versions of the others. Not thread-safe.
+ * <p>When there are too many kinds, new receipts are counted with less detail: first without the JSON structure, then
+ * without the source, and finally under one {@linkplain ReceiptKind#isOverflow overflow} kind. That final step is taken
+ * for each producer separately, so that one producer cannot hide the types and versions of the others. Not thread-safe.
  */
 final class KindsOfMonth {
 

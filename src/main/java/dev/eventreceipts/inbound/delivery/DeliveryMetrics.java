@@ -87,7 +87,7 @@ class DeliveryMetrics {
 
     private void count(@Nullable String producer, @Nullable String consumer, String state, String reason) {
         Counter.builder("event_receipts.deliveries")
-                .description("Deliveries by result")
+                .description("Delivered events, once for each consumer, with the state and the reason of the response")
                 .tag("producer", producer == null ? NONE : producer)
                 .tags("consumer", consumer == null ? NONE : consumer, "state", state, "reason", reason)
                 .register(registry)

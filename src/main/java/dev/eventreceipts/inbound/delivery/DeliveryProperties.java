@@ -8,8 +8,8 @@ import org.springframework.util.unit.DataSize;
 /**
  * The limits of a delivery.
  *
- * @param maxEventSize the largest body of a delivery, 64KB to 64MB. By default 256KB for CloudEvents, and 5MB for the
- *     webhooks of providers
+ * @param maxEventSize the largest body of a delivery, from 64KB to 64MB. The default is {@code 256KB}, and {@code 5MB}
+ *     for providers' webhooks
  */
 @ConfigurationProperties("event-receipts")
 public record DeliveryProperties(@Nullable DataSize maxEventSize) {

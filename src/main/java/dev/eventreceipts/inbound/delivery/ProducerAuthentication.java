@@ -16,6 +16,7 @@ import dev.eventreceipts.core.provider.StandardWebhooks;
 import dev.eventreceipts.core.traffic.ProducerActivity;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.security.AccessRules;
+import dev.eventreceipts.support.security.AuthenticationMetrics;
 import dev.eventreceipts.support.security.JwtVerifier;
 import dev.eventreceipts.support.security.LocalAccess;
 import dev.eventreceipts.support.security.RequestOrigin;
@@ -360,13 +361,7 @@ public class ProducerAuthentication {
     }
 
     private ProblemException unauthorized(HttpServletRequest request, String reason, String detail) {
-        metrics.counter(
-                        "event_receipts.authentication.failures",
-                        "producer",
-                        DeliveryMetrics.producerOf(request),
-                        "reason",
-                        reason)
-                .increment();
+        AuthenticationMetrics.countFailure(metrics, DeliveryMetrics.producerOf(request), reason);
         ProblemException problem = new ProblemException(ProblemType.UNAUTHORIZED, detail);
         problem.getHeaders().set(HttpHeaders.WWW_AUTHENTICATE, "Bearer");
         return problem;

@@ -7,6 +7,7 @@ import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.ConsumptionProbe;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.HashMap;
@@ -51,7 +52,10 @@ class RateLimiter {
         }
         ConsumptionProbe probe = limit.bucket().tryConsumeAndReturnRemaining(1);
         if (!probe.isConsumed()) {
-            metrics.counter("event_receipts.deliveries.throttled", "producer", producer)
+            Counter.builder("event_receipts.deliveries.throttled")
+                    .description("Requests that exceeded the producer's rate")
+                    .tag("producer", producer)
+                    .register(metrics)
                     .increment();
             String detail = "%s may send %s events a minute.".formatted(producer, limit.eventsPerMinute());
             throw new ProblemException(ProblemType.TOO_MANY_REQUESTS, detail)

@@ -80,7 +80,10 @@ final class ListenerCode {
                         .toList());
     }
 
-    /** Generates the source code of an {@code @At} annotation, which tells a listener where a field is in the payload. It lists the new location first, and then the earlier ones. */
+    /**
+     * Generates the source code of an {@code @At} annotation, which tells a listener where a field is in the payload.
+     * It lists the new location first, and then the earlier ones.
+     */
     static String at(Field field, JsonPointer moved) {
         Stream<JsonPointer> pointers = Stream.concat(Stream.of(moved, field.pointer()), field.otherPointers().stream());
         return "@At(%s)"

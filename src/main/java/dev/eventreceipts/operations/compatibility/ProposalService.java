@@ -199,7 +199,7 @@ public class ProposalService {
         if (other.isPresent()) {
             // A method for this version, or a replay after it, would handle the events a second time.
             return List.of(JavaChange.ofAdvice(
-                    "no method for this version, because the listener %s has one. Give both methods the same id, as \"Merge two listeners\" in library-reference.md explains"
+                    "no method for this version, because the listener %s has one. Give both methods the same id, as the warning in the startup log explains"
                             .formatted(other.get().id())));
         }
         ConsumerContract contract = listener.partFor(event);

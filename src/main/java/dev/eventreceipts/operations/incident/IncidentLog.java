@@ -61,7 +61,9 @@ class IncidentLog {
     private final Map<List<Object>, Bucket> limits = new ConcurrentHashMap<>();
 
     /**
-     * The rejections that the scheduled method {@link #logUnhandled} has yet to log, so that delivery threads need not do it. The key is a hash that stands for an event type without a subscriber, and the value is the id of that type's first rejection.
+     * The rejections that the scheduled method {@link #logUnhandled} has yet to log, so that delivery threads need not
+     * do it. The key is a hash that stands for an event type without a subscriber, and the value is the id of that
+     * type's first rejection.
      */
     private final Map<Long, UUID> queued = new ConcurrentHashMap<>();
 

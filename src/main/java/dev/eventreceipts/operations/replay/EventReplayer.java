@@ -257,7 +257,10 @@ class EventReplayer {
     }
 
     /**
-     * Chooses the id under which each event is replayed, so that the consumer does not get it twice. The choice matters only for a webhook that an operator has {@linkplain Replayer#recordAsNew recorded under a generated id}. If this consumer has the same content under the provider's id, in the ledger or in this list, the provider's id is used and the webhook is a duplicate. In all other cases, the generated id is used.
+     * Chooses the id under which each event is replayed, so that the consumer does not get it twice. The choice matters
+     * only for a webhook that an operator has {@linkplain Replayer#recordAsNew recorded under a generated id}. If this
+     * consumer has the same content under the provider's id, in the ledger or in this list, the provider's id is used
+     * and the webhook is a duplicate. In all other cases, the generated id is used.
      */
     private List<Candidate.Valid> withKnownIds(List<Candidate.Valid> events) {
         List<Candidate.Valid> originals =

@@ -85,6 +85,8 @@ class ReplayController {
     /**
      * Either {@code rejections} or {@code events}.
      *
+     * @param rejections replays the open rejections that match these filters; set either this or {@code events}
+     * @param events replays the stored events to which a consumer subscribes, and which it has not processed
      * @param rate the maximum number of inputs per second
      * @param preview whether to only count the inputs
      */

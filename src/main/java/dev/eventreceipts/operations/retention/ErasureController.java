@@ -30,7 +30,10 @@ class ErasureController {
     /**
      * Either {@code subject}, or {@code source} and {@code id}, or {@code text}.
      *
+     * @param subject erases the events with exactly this subject
      * @param source with {@code subject} or {@code text}, limits the erasure to this source
+     * @param id with {@code source}, erases everything about this one event
+     * @param text erases the events that contain this text of 4 to 1,000 characters, in any case
      * @param preview whether to only count what would be erased
      * @param operator not needed if the operator is logged in
      */

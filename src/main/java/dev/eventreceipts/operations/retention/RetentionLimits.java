@@ -12,9 +12,11 @@ import org.springframework.boot.convert.DurationUnit;
  * Retention periods, each at least an hour. Without a period, the data is stored forever. A plain number means days.
  *
  * @param data how long an event's data, projections, subject and extensions are stored after it was received, and a
- *     rejection after it was closed
- * @param receipts how long a receipt is stored after the last delivery of its event. A later delivery counts as new
- * @param audit how long an entry of the audit log is stored, and a job after it has ended
+ *     rejection after it was closed, such as {@code 30d}. The default is forever
+ * @param receipts how long a receipt is stored after the last delivery of its event. A later delivery counts as new.
+ *     The default is forever
+ * @param audit how long an entry of the audit log is stored, and a replay or an erasure after it has ended. The default
+ *     is forever
  * @param unhandled how long a provider's event of an unhandled type is stored after it was received. If the period for
  *     data is shorter, that period applies
  */

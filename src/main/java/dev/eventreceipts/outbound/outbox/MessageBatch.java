@@ -31,7 +31,10 @@ public record MessageBatch(List<Item> items) {
         return items.size() > 1;
     }
 
-    /** Whether a batch of several messages has failed as a whole. Its messages are then sent again one by one, and the failure does not count towards their attempts. */
+    /**
+     * Whether a batch of several messages has failed as a whole. Its messages are then sent again one by one, and the
+     * failure does not count towards their attempts.
+     */
     boolean isRolledBackBy(Attempt attempt) {
         return isShared() && !attempt.isConfirmed();
     }

@@ -128,7 +128,7 @@ class OutboxController {
     @PostMapping("/outbox/" + DECISION)
     @Operation(
             summary =
-                    "Applies a decision to all messages that match; by default, retry covers the retrying and failed ones")
+                    "Applies the decision retry, confirm, dismiss or resend to all messages that match; by default, retry covers the retrying and failed ones")
     ResponseEntity<Changed> decideMessages(
             @PathVariable("decision") String verb,
             MessageFilter filter,

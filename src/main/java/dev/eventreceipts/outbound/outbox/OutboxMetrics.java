@@ -19,7 +19,7 @@ class OutboxMetrics {
     OutboxMetrics(TargetStatusService reports, MeterRegistry registry) {
         this.reports = reports;
         this.unfinished = MultiGauge.builder("event_receipts.outbox.messages")
-                .description("Messages that are not finished")
+                .description("Events that are pending, retrying, failed or uncertain, up to 100,000")
                 .register(registry);
     }
 

@@ -34,7 +34,7 @@ import org.springframework.util.Assert;
 /**
  * Where recorded events go.
  *
- * @param targets by the name that contracts use in {@code deliver-to}
+ * @param targets where recorded events go, by the name that contracts use in {@code deliver-to}
  */
 @ConfigurationProperties("event-receipts")
 public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets) implements TargetNames {
@@ -150,19 +150,22 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
      * A URL, a Kafka topic or a bean that gets recorded events.
      *
      * @param name the key of this entry in {@code targets}
-     * @param url gets each event as a POST request. Set only one of {@code url}, {@code topic} and {@code handler}
+     * @param url the URL that gets each event as a POST request. Set only one of {@code url}, {@code topic} and
+     *     {@code handler}
      * @param topic the name of a Kafka topic; needs {@code spring.kafka.bootstrap-servers}
-     * @param handler the name of an {@link EventHandler} bean; by default the target's name
-     * @param idempotent whether the target may get a message again after an unknown outcome; required with {@code url}
-     * @param headers are added to each request; their values count as secrets
-     * @param signingKey a secret, {@code whsec_…}; requests are then signed as Standard Webhooks 1.0.0 says
+     * @param handler the name of an {@code EventHandler} bean. The default is the target's name
+     * @param idempotent whether the target may get an event again after an unknown outcome. The default is {@code true}
+     *     with a topic or {@code forward-to}; required with a URL
+     * @param headers headers to add to each request; their values count as secrets
+     * @param signingKey a secret of the form {@code whsec_…}, with which requests are signed according to Standard
+     *     Webhooks
      * @param sslBundle the name of a bundle in {@code spring.ssl.bundle}, instead of the certificates of the JVM
      * @param timeout the limit for a whole request, or for a handler's transaction
-     * @param slots the setting {@code concurrency}: how many messages each instance sends at the same time: by default
-     *     16 to a URL, 100 to a topic, and 4 to a handler, which holds a database connection
+     * @param slots how many events each instance sends at the same time. The default is 16 to a URL, 100 to a topic,
+     *     and 4 to a handler
      * @param send what the target gets: the {@code event}, in which adapted fields are also where the contract reads
      *     them; the {@code original} as it was received; or the {@code receipt} with the values that the contract
-     *     reads. Null stands for {@code event}
+     *     reads. The default is {@code event}
      */
     record TargetSettings(
             String name,

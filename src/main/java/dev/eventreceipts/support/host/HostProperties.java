@@ -10,8 +10,9 @@ import org.springframework.util.Assert;
  *
  * @param enabled whether the application starts the receiver
  * @param path the prefix of all the receiver's URLs; empty in the standalone program
- * @param console whether there is a console; by default, if the host has Thymeleaf
- * @param apiDescription whether there is an OpenAPI description; by default, if the host has springdoc
+ * @param console whether the console is enabled. The default is {@code true} if the application has Thymeleaf
+ * @param apiDescription whether the OpenAPI description is served. The default is {@code true} if the application has
+ *     springdoc
  */
 @ConfigurationProperties("event-receipts")
 public record HostProperties(

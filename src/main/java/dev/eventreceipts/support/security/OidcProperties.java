@@ -17,8 +17,9 @@ import org.springframework.util.Assert;
  * @param clientId the receiver's client id at the identity provider
  * @param clientSecret the receiver's client secret; omit it for a public client
  * @param scopes the scopes to request in addition to {@code openid}
- * @param audience the claim {@code aud} of tokens for the API; by default the client id
- * @param baseUrl the URL at which browsers reach the receiver; by default that of the request
+ * @param audience the claim {@code aud} of tokens for the API. The default is the client id
+ * @param baseUrl the URL at which browsers reach the receiver, without {@code /console}. The default is the URL of the
+ *     request
  * @param rolesClaim the claim with the user's groups or roles; use dots for a nested claim
  * @param roles the values of that claim that grant each role
  */

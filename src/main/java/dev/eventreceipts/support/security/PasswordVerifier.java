@@ -76,13 +76,7 @@ class PasswordVerifier extends BCryptPasswordEncoder {
                 throw tooMany(Duration.ofNanos(attempt.getNanosToWaitForRefill()));
             }
             if (!verifiedDigests.contains(digest) && !holding(cpu, MAX_WAITING, comparison)) {
-                metrics.counter(
-                                "event_receipts.authentication.failures",
-                                "producer",
-                                "none",
-                                "reason",
-                                "wrong-password")
-                        .increment();
+                AuthenticationMetrics.countFailure(metrics, "none", "wrong-password");
                 return false;
             }
             verifiedDigests.add(digest);

@@ -49,7 +49,7 @@ class ProviderTableTests {
             %s""";
 
     private static final String HEADER = """
-            | provider | `webhook` | secret | replay protection | body signed | unsigned attributes | note |
+            | Provider | `webhook` | Secret | Replay protection | Body signed | Unsigned attributes | Note |
             |---|---|---|---|---|---|---|
             """;
 

@@ -96,7 +96,7 @@ class ListenerAdviceIntegrationTests {
             stock  | counted | {'sku':'a','shelf':4}                         | In Stock.first, write @JsonAlias on count if the field has a new name, or @Nullable (org.jspecify.annotations.Nullable) only if the field is optional.
             stock  | counted | {'sku':'a','count':-1,'oldCount':5}           | ``
             notes  | noted   | {'text':null}                                 | ``
-            notes  | noted   | {'schemaVersion':2,'text':'a'}                | Beside Stock.note, write no method for this version, because the listener notes-v2 has one. Give both methods the same id, as "Merge two listeners" in library-reference.md explains.
+            notes  | noted   | {'schemaVersion':2,'text':'a'}                | Beside Stock.note, write no method for this version, because the listener notes-v2 has one. Give both methods the same id, as the warning in the startup log explains.
             months | closed  | {'schemaVersion':-1}                          | ``
             months | closed  | {'schemaVersion':'2025-04-30.basil'}          | Beside Stock.close, write a new method and record with @WebhookListener(id = "months", type = "closed", versions = "2025-04-30.basil"). Or, if the fields mean the same in this version, write versions = {"2025-03-31.basil", "*.basil"} on the existing method.
             places | moved   | {'schemaVersion':2,'place':{'id':'a'}}        | Beside Stock.move, write a new method and record with @WebhookListener(id = "places", type = "moved", versions = "2"). Or, if the fields mean the same in this version, write versions = {"1", "2"} on the existing method.
