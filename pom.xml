@@ -11,7 +11,7 @@
 
   <groupId>dev.eventreceipts</groupId>
   <artifactId>event-receipts</artifactId>
-  <version>2.0.0</version>
+  <version>1.0.0</version>
   <name>Event Receipts</name>
   <description>A transactional inbox for webhooks and CloudEvents, with deduplication, retries and replay</description>
   <licenses>
@@ -34,7 +34,7 @@
   <properties>
     <java.version>17</java.version>
     <!-- makes the build reproducible; change it with the version -->
-    <project.build.outputTimestamp>2026-12-27T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2026-12-29T00:00:00Z</project.build.outputTimestamp>
     <!-- with -DskipTests, the tests are not compiled either, and Failsafe is skipped too -->
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests>
@@ -69,6 +69,8 @@
     <axe.version>4.10.1</axe.version>
     <jazzer.version>0.30.0</jazzer.version>
     <exec.version>3.6.2</exec.version>
+    <gpg.version>3.2.8</gpg.version>
+    <central-publishing.version>0.12.0</central-publishing.version>
     <!--
       For the JVMs of tests, which end before a second compiler would pay. With one compiler, the code cache has only 48 MB
       by default. The integration tests fill that within a minute, and then the JVM discards and recompiles code.
@@ -891,7 +893,7 @@
       </build>
     </profile>
     <profile>
-      <!-- adds sources, Javadoc and an SBOM: ./mvnw -Prelease verify -->
+      <!-- adds sources, Javadoc and an SBOM in the phase package, signs in verify, and uploads in deploy: ./mvnw -Prelease deploy -->
       <id>release</id>
       <build>
         <plugins>
@@ -933,6 +935,29 @@
             <configuration>
               <includeProvidedScope>false</includeProvidedScope>
             </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>${gpg.version}</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>sign</goal>
+                </goals>
+                <configuration>
+                  <!-- needs no gpg program, and reads the key from MAVEN_GPG_KEY and MAVEN_GPG_PASSPHRASE -->
+                  <signer>bc</signer>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- replaces deploy. The upload waits in Maven Central's portal until somebody publishes it there -->
+            <groupId>org.sonatype.central</groupId>
+            <artifactId>central-publishing-maven-plugin</artifactId>
+            <version>${central-publishing.version}</version>
+            <extensions>true</extensions>
           </plugin>
         </plugins>
       </build>

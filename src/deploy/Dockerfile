@@ -1,4 +1,4 @@
-# From the root of the checkout: docker build -f src/deploy/Dockerfile -t event-receipts:2.0.0 .
+# From the root of the checkout: docker build -f src/deploy/Dockerfile -t event-receipts:1.0.0 .
 ARG BUILD_IMAGE=maven:3.9-eclipse-temurin-25
 ARG RUNTIME_IMAGE=eclipse-temurin:25-jre
 

@@ -5,7 +5,7 @@ name: event-receipts
 
 services:
   receiver:
-    image: event-receipts:2.0.0
+    image: event-receipts:1.0.0
     build:
       context: ../..
       dockerfile: src/deploy/Dockerfile

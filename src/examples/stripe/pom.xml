@@ -22,7 +22,7 @@
     <dependency>
       <groupId>dev.eventreceipts</groupId>
       <artifactId>event-receipts</artifactId>
-      <version>2.0.0</version>
+      <version>1.0.0</version>
     </dependency>
     <dependency>
       <!-- for the console -->

@@ -70,7 +70,7 @@ class MigrationRulesTests {
                 "create table fresh (a int not null); create index i on fresh (a); insert into fresh values (1)",
                 "create index concurrently if not exists i on old (a)",
                 "alter table old add column a numeric(9, 2), add column b boolean default false not null",
-                "alter table old drop column a; -- unused since 2.1.0"
+                "alter table old drop column a; -- unused since 1.1.0"
             })
     void migrationThatOnlyAddsIsAllowed(String sql) {
         assertThat(findViolations(sql)).isEmpty();
