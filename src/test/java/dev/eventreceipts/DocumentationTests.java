@@ -29,7 +29,7 @@ class DocumentationTests {
     @BeforeAll
     static void readSources() throws IOException {
         sources = new ArrayList<>();
-        for (String directory : List.of("src/examples", "src/it", "src/test", "http-samples")) {
+        for (String directory : List.of("src/examples", "src/test", "http-samples")) {
             try (Stream<Path> files = Files.walk(Project.file(directory))) {
                 for (Path file : files.filter(DocumentationTests::isSource).toList()) {
                     sources.add(StringUtils.trimAllWhitespace(Files.readString(file)));
@@ -41,7 +41,7 @@ class DocumentationTests {
     /** A directory {@code target} beside a {@code pom.xml} is build output, which may be out of date. */
     private static boolean isSource(Path file) {
         String name = file.toString().replace('\\', '/');
-        return name.matches(".*\\.(java|properties)") && !name.matches(".*/src/(examples|it)/[^/]+/target/.*");
+        return name.matches(".*\\.(java|properties)") && !name.matches(".*/src/examples/[^/]+/target/.*");
     }
 
     /** A quote may leave out what stands between its paragraphs, and between its imports. */

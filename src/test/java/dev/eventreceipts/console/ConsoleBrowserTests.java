@@ -29,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
@@ -40,8 +41,8 @@ import org.openqa.selenium.logging.LoggingPreferences;
 import org.springframework.core.io.ClassPathResource;
 
 /**
- * The pages in Chromium: {@code ./mvnw test -Dtest='*BrowserTests'}. Debian has it in the packages chromium and chromium-driver.
- * Screenshots are in {@code target/screenshots}.
+ * The pages in Chromium: {@code ./mvnw test -Dtest='*BrowserTests'}. Debian has it in the packages chromium and
+ * chromium-driver. Screenshots are in {@code target/screenshots}.
  */
 class ConsoleBrowserTests {
 
@@ -366,6 +367,20 @@ class ConsoleBrowserTests {
         assertThat(browser.getCurrentUrl()).contains("/console/events?", "from=", "to=");
     }
 
+    @Test
+    void erasureIsPreviewedBeforeAnythingIsErased() throws IOException {
+        for (int i = 0; i < 3; i++) {
+            pay("""
+                {"schemaVersion":1,"amount":12.00,"customer":{"id":"cus_5150","email":"ada@example.com"}}""", 201);
+        }
+
+        open("/console/erasures");
+        browser.findElement(By.name("text")).sendKeys("ada@example.com", Keys.ENTER);
+
+        awaitText("main", "What would be erased", "3 lose their data");
+        illustrate(browser, "erasure", 700);
+    }
+
     /** The story that the console is for. */
     @Test
     void renamedFieldIsFoundInTheContractAndItsEventsAreReplayed() throws IOException {
@@ -379,7 +394,11 @@ class ConsoleBrowserTests {
         browser.findElement(By.linkText("payments@1 does not accept schema version 2"))
                 .click();
         awaitText(".diff .missing", "customerId is missing here");
-        Files.write(SCREENSHOTS.resolve("incident-with-fix.png"), wholePage(browser));
+        // The manual should not show the name of a temporary directory.
+        browser.executeScript(
+                "document.querySelectorAll('code').forEach(code => code.textContent = code.textContent.replace(arguments[0], 'contracts'))",
+                contracts.toString());
+        illustrate(browser, "rejected", 900);
 
         replaceAccepts(contracts.resolve("payments.yaml"), text("#fix pre").replace("# adapt", "adapt"));
         running.bean(ContractRegistry.class).reload();
@@ -459,5 +478,17 @@ class ConsoleBrowserTests {
         Map<String, Object> image = browser.executeCdpCommand(
                 "Page.captureScreenshot", Map.of("captureBeyondViewport", true, "clip", clip));
         return Base64.getDecoder().decode(String.valueOf(image.get("data")));
+    }
+
+    /** Takes a screenshot for the manual. It replaces the committed one only with {@code -Dregenerate}. */
+    static void illustrate(ChromeDriver browser, String name, int height) throws IOException {
+        browser.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", 1200, "height", height, "deviceScaleFactor", 1, "mobile", false));
+        browser.executeCdpCommand(
+                "Emulation.setEmulatedMedia",
+                Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", "light"))));
+        Path folder = Boolean.getBoolean("regenerate") ? Project.file("src/docs/images") : SCREENSHOTS;
+        Files.write(Files.createDirectories(folder).resolve(name + ".png"), browser.getScreenshotAs(OutputType.BYTES));
     }
 }

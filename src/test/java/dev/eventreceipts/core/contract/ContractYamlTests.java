@@ -273,11 +273,10 @@ class ContractYamlTests {
             strings = {
                 "src/main/resources/dev/eventreceipts/core/revision/orders-projection.yaml",
                 "http-samples/two-consumers/contracts/orders-projection-1.yaml",
-                "http-samples/two-consumers/contracts/orders-projection-2.yaml",
-                "src/docs/contracts.md"
+                "http-samples/two-consumers/contracts/orders-projection-2.yaml"
             })
     void exampleIsValidAndNamesTheSchemaForEditors(String file) throws IOException {
-        String text = Files.readString(Project.file(file)).replaceFirst("(?s)^.*?## Keys\\s+```yaml\n(.*?)```.*", "$1");
+        String text = Files.readString(Project.file(file));
 
         assertThat(read(text).reads()).isNotEmpty();
         assertThat(text).startsWith("# yaml-language-server: $schema=").containsPattern("[=/]contract.schema.json\n");

@@ -79,7 +79,7 @@ class NotificationIntegrationTests {
         });
         chat.start();
         contracts = directory;
-        String recipe = Files.readString(Project.file("src/docs/operations.md"))
+        String recipe = Files.readString(Project.file("src/docs/monitoring.md"))
                 .replaceFirst("(?s).*`contracts/incidents.yaml`:\\s+```yaml\n(.*?)```.*", "$1");
         Files.writeString(contracts.resolve("incidents.yaml"), recipe);
         Files.writeString(contracts.resolve("all.yaml"), "{ id: all, types: ['*'], from: [shop] }");

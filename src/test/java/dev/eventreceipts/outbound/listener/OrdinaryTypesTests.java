@@ -1,6 +1,5 @@
 package dev.eventreceipts.outbound.listener;
 
-import dev.eventreceipts.core.cloudevent.Violation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.argumentSet;
@@ -20,6 +19,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import dev.eventreceipts.At;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractYaml;
 import dev.eventreceipts.core.contract.JsonValues;
@@ -404,7 +404,8 @@ class OrdinaryTypesTests {
         Verdict verdict = find(bean).declaration().contract().verdict(event(data));
 
         assertThat(verdict).isInstanceOf(Verdict.Rejected.class);
-        assertThat(((Verdict.Rejected) verdict).violations().stream().map(Violation::toView).toList())
+        assertThat(((Verdict.Rejected) verdict)
+                        .violations().stream().map(Violation::toView).toList())
                 .asString()
                 .contains(reason)
                 .doesNotContain("secret");

@@ -22,14 +22,14 @@ class Stock {
         }
     }
 
-    @WebhookListener(id = "count-stock", type = "com.acme.goods.arrived")
+    @WebhookListener(id = "count-stock", from = "warehouse", type = "com.acme.goods.arrived")
     void count(Goods goods, Receipt receipt) {
         jdbc.update("insert into stock_entry values (?, ?, ?)", receipt.eventId(), goods.article(), goods.quantity());
     }
 
     record GoodsV2(String article, int boxes, int perBox) {}
 
-    @WebhookListener(id = "count-stock", type = "com.acme.goods.arrived", versions = "2")
+    @WebhookListener(id = "count-stock", from = "warehouse", type = "com.acme.goods.arrived", versions = "2")
     void count(GoodsV2 goods, Receipt receipt) {
         count(new Goods(goods.article(), goods.boxes() * goods.perBox()), receipt);
     }
