@@ -75,13 +75,23 @@ class JwtVerifierTests {
                 .isFalse();
     }
 
+    /** Spring expects an object in {@code cnf}. Its exception must not become a 500. */
+    @Test
+    void signedClaimOfAnUnexpectedTypeIsNotAccepted() throws JOSEException {
+        assertThat(tokens.accepts(sign(key, new JWTClaimsSet.Builder().claim("cnf", "text"))))
+                .isFalse();
+    }
+
     private static ECKey newKey(String id) throws JOSEException {
         return new ECKeyGenerator(Curve.P_256).keyID(id).generate();
     }
 
     private String sign(ECKey signer) throws JOSEException {
-        var claims = new JWTClaimsSet.Builder()
-                .issuer(issuer.url())
+        return sign(signer, new JWTClaimsSet.Builder());
+    }
+
+    private String sign(ECKey signer, JWTClaimsSet.Builder claims) throws JOSEException {
+        claims.issuer(issuer.url())
                 .audience("receiver")
                 .subject("sender")
                 .claim("exp", Instant.now().getEpochSecond() + 600);
