@@ -77,7 +77,7 @@
     -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:-UseCodeCacheFlushing -XX:+UseSerialGC -Xmn256m -XX:MetaspaceSize=512m</argLine>
     <!-- not the checkout, where the quick start leaves contracts and settings that the receiver would read -->
-    <tests.directory>${project.build.directory}/test-directory</tests.directory>
+    <tests.directory>${project.build.directory}</tests.directory>
     <!-- how many classes of tests run at a time; integration tests often wait, so three are faster than two even on two cores -->
     <unit.forks>2</unit.forks>
     <it.forks>3</it.forks>

@@ -7,8 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The files of this checkout. Maven runs the tests in an empty working directory, because the receiver would otherwise
- * read the {@code contracts} and the {@code application.yaml} that a developer has created in the checkout.
+ * The files of this checkout. Maven runs the tests in {@code target}, because the receiver would otherwise read the
+ * {@code contracts} and the {@code application.yaml} that a developer has created in the checkout.
  */
 public final class Project {
 
