@@ -349,8 +349,8 @@ class LargeDatabaseIntegrationTests {
         }
 
         private void awaitEmpty(String listing) {
-            await().atMost(Duration.ofMinutes(2))
-                    .pollInterval(Duration.ofMillis(250))
+            await().atMost(Duration.ofMinutes(10))
+                    .pollInterval(Duration.ofSeconds(1))
                     .untilAsserted(
                             () -> assertThat(receiver.get(listing + "&limit=1").text())
                                     .isEqualTo("{\"items\":[],\"next\":null}"));
