@@ -14,7 +14,7 @@ examples:
         time: "2026-01-01T01:00:00+01:00"
         subject: MADEUP0000000001
         live: "false"
-  - source: a sample with another event code, signed anew
+  - source: a sample with another event code, re-signed
     secret: "6D6164652D75702D6B65792D666F722D616479656E2D74657374732D30303031"
     now: 1767225600
     headers:

@@ -169,7 +169,7 @@ class ListenerRegistry implements ContractSource, Handler.Source {
                         "The listeners {} and {} accept different versions of the same type, so every such event is rejected by one of them, and gets 422."
                                 + " One consumer needs one id: give their methods the same id. Each listener holds rejections of events that the other has handled."
                                 + " Dismiss those before you merge the listeners, or the deployment replays them, and they are handled twice."
-                                + " Stop all old instances before the merged release starts. ",
+                                + " Stop all old instances before the merged release starts.",
                         other.name(),
                         listener.name());
             }
