@@ -1,7 +1,9 @@
 package dev.eventreceipts.support.database;
 
 import dev.eventreceipts.support.host.InvalidSetupException;
-import java.util.List;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.support.DataAccessUtils;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
@@ -12,6 +14,8 @@ final class MigrationLock {
 
     /** Flyway's key is this number, "Flyway" in ASCII, plus the hash code of its history table's quoted name. */
     private static final long FIRST_KEY = 0x466C79776179L;
+
+    private static final Duration MAX_IDLE_TIME = Duration.ofSeconds(20);
 
     /**
      * Finds the session that holds the lock. It counts as migrating if it holds or awaits a lock for DDL, or runs a
@@ -36,15 +40,19 @@ final class MigrationLock {
     }
 
     /**
-     * Whether a running migration holds the lock. Call it after Flyway has failed to acquire or to release its lock.
+     * Whether another instance's migration holds the lock, or held it when this method was called. A healthy migration
+     * looks idle between two statements, so an idle holder is watched until it continues or releases the lock.
      *
-     * @throws InvalidSetupException if a session holds the lock and does not migrate
+     * @throws InvalidSetupException if one session holds the lock for 20 seconds without migrating
      */
     static boolean isHeldByMigration(JdbcTemplate jdbc, String schema) {
-        List<Holder> holders =
-                jdbc.query(FIND_HOLDER, (row, number) -> new Holder(row.getInt(1), row.getBoolean(2)), key(schema));
-        for (Holder holder : holders) {
-            if (!holder.isMigrating()) {
+        Holder holder = findHolder(jdbc, schema);
+        if (holder == null) {
+            return false;
+        }
+        long deadline = System.nanoTime() + MAX_IDLE_TIME.toNanos();
+        while (!holder.isMigrating() && holder.equals(findHolder(jdbc, schema))) {
+            if (System.nanoTime() - deadline > 0) {
                 throw new InvalidSetupException(
                         "Flyway's lock is held by a database session that is not migrating. This happens if migrations"
                                 + " run through a pooler in transaction mode, such as PgBouncer.",
@@ -52,7 +60,13 @@ final class MigrationLock {
                                 + " to PostgreSQL. Then release the lock with: select pg_terminate_backend(%s)"
                                         .formatted(holder.pid()));
             }
+            jdbc.execute("select pg_sleep(0.2)");
         }
-        return !holders.isEmpty();
+        return true;
+    }
+
+    private static @Nullable Holder findHolder(JdbcTemplate jdbc, String schema) {
+        return DataAccessUtils.singleResult(
+                jdbc.query(FIND_HOLDER, (row, number) -> new Holder(row.getInt(1), row.getBoolean(2)), key(schema)));
     }
 }

@@ -45,7 +45,7 @@ final class SchemaMigrator {
 
     private static final String FOLDER = "dev/eventreceipts/support/database/";
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
-    private static final int LOCK_WAIT_SECONDS = 20;
+    private static final int LOCK_WAIT_SECONDS = 10;
     private static final Duration PAUSE_AFTER_LOCK_TIMEOUT = Duration.ofSeconds(3);
 
     private SchemaMigrator() {}

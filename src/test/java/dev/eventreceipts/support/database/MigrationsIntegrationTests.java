@@ -18,6 +18,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,14 +27,18 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.MethodBeforeAdvice;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.mock.env.MockEnvironment;
 
 /** A made-up next version migrates a PostgreSQL database that this version uses. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("core")
 class MigrationsIntegrationTests {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -52,6 +58,82 @@ class MigrationsIntegrationTests {
                 .allSatisfy(start -> assertThat(start).succeedsWithin(TIMEOUT));
 
         assertThat(validityOfNewIndex()).containsExactly(true);
+    }
+
+    /**
+     * The late instance finds no history table, but then finds that the schema is not empty, so Flyway fails. At that
+     * moment, the early instance holds the lock and is between two statements.
+     */
+    @Test
+    void instanceThatLosesTheRaceForTheHistoryTableWaitsForTheWinner() {
+        var lateChecksSchema = new Breakpoint("pg_catalog.pg_proc");
+        var lateChecksLock = new Breakpoint("pg_locks");
+        var earlyUnlocks = new Breakpoint("pg_advisory_unlock");
+        var late = startWith(lateChecksSchema, lateChecksLock);
+        lateChecksSchema.step(); // The first check only lists the migrations.
+        lateChecksSchema.awaitHits(2);
+        var early = startWith(earlyUnlocks);
+        earlyUnlocks.awaitHits(1);
+
+        lateChecksSchema.remove();
+        lateChecksLock.awaitHits(1);
+        lateChecksLock.step();
+        await().atMost(TIMEOUT).until(() -> late.isDone() || lateChecksLock.hits.get() > 1);
+        lateChecksLock.remove();
+        earlyUnlocks.remove();
+
+        assertThat(CompletableFuture.allOf(early, late)).succeedsWithin(TIMEOUT);
+        assertThat(relationsIn("public")).contains("event_receipts_receipt");
+    }
+
+    /** Stops a migration before each statement that contains a text. */
+    private static final class Breakpoint {
+
+        private final String text;
+        private final AtomicInteger hits = new AtomicInteger();
+        private final Semaphore permits = new Semaphore(0);
+
+        Breakpoint(String text) {
+            this.text = text;
+        }
+
+        void stopAt(Object sql) {
+            if (sql.toString().contains(text)) {
+                hits.incrementAndGet();
+                permits.acquireUninterruptibly();
+            }
+        }
+
+        void awaitHits(int count) {
+            await("a statement with " + text).atMost(TIMEOUT).until(() -> hits.get() >= count);
+        }
+
+        void step() {
+            permits.release();
+        }
+
+        void remove() {
+            permits.release(1_000_000);
+        }
+    }
+
+    private CompletableFuture<Void> startWith(Breakpoint... breakpoints) {
+        MethodBeforeAdvice stop = (method, arguments, connection) -> {
+            if (method.getName().equals("prepareStatement")) {
+                List.of(breakpoints).forEach(each -> each.stopAt(arguments[0]));
+            }
+        };
+        DataSource stopping = new DelegatingDataSource(database) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                var proxies = new ProxyFactory(super.getConnection());
+                proxies.addAdvice(stop);
+                return (Connection) proxies.getProxy();
+            }
+        };
+        return CompletableFuture.runAsync(
+                () -> SchemaMigrator.run(stopping, "postgresql", new MockEnvironment()),
+                work -> new Thread(work).start());
     }
 
     @Test
@@ -77,7 +159,7 @@ class MigrationsIntegrationTests {
 
     /** Flyway records the migration as failed after a cancellation, and records nothing if it loses its connection. */
     @ParameterizedTest
-    @Tag("variant")
+    @Tag("slow")
     @ValueSource(strings = {"pg_cancel_backend", "pg_terminate_backend"})
     void indexWhoseBuildWasInterruptedIsBuiltAgain(String interruption) throws SQLException {
         migrateToThisVersion();
