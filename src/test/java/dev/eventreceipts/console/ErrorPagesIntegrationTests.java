@@ -78,6 +78,21 @@ class ErrorPagesIntegrationTests {
         assertThat(connection.getContentType()).isEqualTo("application/problem+json");
     }
 
+    /** Spring Session saves when the response is first written, and again at the end. Only the first save fails. */
+    @ParameterizedTest
+    @ValueSource(strings = {"/console", "/console/events", "/console/nothing", "/", "/receipts"})
+    void sessionThatCannotBeSavedDuringTheResponseIsAnswered503(String path) throws IOException {
+        PostgresServer.execute(database, """
+                create sequence saves;
+                alter table event_receipts_session add constraint fails_once check (nextval('saves') > 1) not valid""");
+        try {
+            assertPage(path, 503, "The database is unavailable.");
+            assertThat(open("/console").asNormalizedText()).contains("Signed in as ada");
+        } finally {
+            PostgresServer.execute(database, "drop sequence saves cascade");
+        }
+    }
+
     @Test
     @Order(Integer.MAX_VALUE)
     void unavailableDatabaseIsAPage() throws IOException {

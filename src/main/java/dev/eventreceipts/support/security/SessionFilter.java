@@ -1,6 +1,7 @@
 package dev.eventreceipts.support.security;
 
 import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.database.DatabaseUnavailableException;
 import dev.eventreceipts.support.host.Host;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
@@ -65,7 +66,11 @@ public class SessionFilter implements Filter {
         repository = new JdbcIndexedSessionRepository(database.shared().jdbc(), new TransactionOperations() {
             @Override
             public <T extends @Nullable Object> T execute(TransactionCallback<T> work) {
-                return database.inWriteTransaction(() -> work.doInTransaction(new SimpleTransactionStatus()));
+                try {
+                    return database.inWriteTransaction(() -> work.doInTransaction(new SimpleTransactionStatus()));
+                } catch (DataAccessException | TransactionException | org.hibernate.TransactionException e) {
+                    throw new DatabaseUnavailableException(false, e);
+                }
             }
         });
         repository.setTableName("event_receipts_session");
@@ -96,7 +101,20 @@ public class SessionFilter implements Filter {
                 chain.doFilter(withSession, out);
             });
         } catch (DataAccessException | TransactionException | org.hibernate.TransactionException e) {
-            LOG.debug("A session cannot be read or written", e);
+            sendUnavailable(response, e);
+        } catch (ServletException e) {
+            // The session is saved just before the first bytes of a page are sent. Spring MVC wraps that failure.
+            if (!(e.getCause() instanceof DatabaseUnavailableException)) {
+                throw e;
+            }
+            sendUnavailable(response, e);
+        }
+    }
+
+    /** The session is saved once more after the response has been sent. If only that fails, the response stands. */
+    private static void sendUnavailable(ServletResponse response, Exception failure) throws IOException {
+        LOG.debug("A session cannot be read or written", failure);
+        if (!response.isCommitted()) {
             ((HttpServletResponse) response).sendError(HttpServletResponse.SC_SERVICE_UNAVAILABLE);
         }
     }
