@@ -19,6 +19,9 @@ public final class SigningKey {
      */
     private static final int ED25519_BYTES = 32;
 
+    /** Generated keys are only for tests. A key of 3,072 bits, the default of recent JDKs, takes seconds. */
+    private static final int RSA_BITS = 2048;
+
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final SignatureScheme scheme;
@@ -44,7 +47,11 @@ public final class SigningKey {
 
     private static SigningKey generatePair(SignatureScheme scheme) {
         try {
-            KeyPair pair = KeyPairGenerator.getInstance(scheme.publicKeyType()).generateKeyPair();
+            KeyPairGenerator generator = KeyPairGenerator.getInstance(scheme.publicKeyType());
+            if (generator.getAlgorithm().equals("RSA")) {
+                generator.initialize(RSA_BITS);
+            }
+            KeyPair pair = generator.generateKeyPair();
             byte[] x509 = pair.getPublic().getEncoded();
             int start = scheme.algorithm().equals("Ed25519") ? x509.length - ED25519_BYTES : 0;
             return new SigningKey(
