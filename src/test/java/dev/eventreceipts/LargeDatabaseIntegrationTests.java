@@ -4,16 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.operations.replay.DismissalService;
 import dev.eventreceipts.operations.retention.ManualRetention;
+import dev.eventreceipts.operations.search.RejectionFilter;
 import dev.eventreceipts.support.web.CappedCount;
+import dev.eventreceipts.support.web.Paging;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -28,14 +33,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** No request and no job scans a table that grows, and the answers are still right. */
-@Tag("slow")
 class LargeDatabaseIntegrationTests {
 
     /** A receiver on a database of its own, which its tests share. */
@@ -108,6 +115,7 @@ class LargeDatabaseIntegrationTests {
     /** See {@link LargeDatabase#fill}. Tests that use up what the others need come last. */
     @Nested
     @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+    @Tag("large")
     class LongHistory extends OnOneDatabase {
 
         private static final int EVENTS = 200_000;
@@ -349,16 +357,121 @@ class LargeDatabaseIntegrationTests {
         }
 
         private void awaitEmpty(String listing) {
-            await().atMost(Duration.ofMinutes(10))
-                    .pollInterval(Duration.ofSeconds(1))
+            await().atMost(Duration.ofMinutes(2))
+                    .pollInterval(Duration.ofMillis(250))
                     .untilAsserted(
                             () -> assertThat(receiver.get(listing + "&limit=1").text())
                                     .isEqualTo("{\"items\":[],\"next\":null}"));
         }
     }
 
+    /**
+     * After five executions of a statement, PostgreSQL may switch to a generic plan, which does not know the values of
+     * the parameters. This receiver's connections use that plan by default, so that the tests do not depend on its
+     * estimates.
+     */
+    @Nested
+    @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+    class GenericPlans extends OnOneDatabase {
+
+        private static final int EVENTS = 40_000;
+
+        @BeforeAll
+        void fill() throws IOException {
+            RunningReceiver.start(url).close(); // creates the tables
+            LargeDatabase.fill(jdbc, EVENTS, EVENTS / 2);
+            start(
+                    "--spring.datasource.hikari.connection-init-sql=set plan_cache_mode = force_generic_plan",
+                    "--event-receipts.targets.mail.url=http://mail.invalid",
+                    "--event-receipts.targets.mail.idempotent=true");
+            // These tasks count the backlog, so the rows that are read would depend on a test's duration.
+            List.of("Metrics", "IncidentWatcher").forEach(running::cancelTasksOf);
+        }
+
+        @Test
+        void decisionReadsEachMessageAFewTimes() {
+            var pending = jdbc.sql(
+                            "select count(*) from event_receipts_outbox where target = 'billing' and state = 'pending'")
+                    .query(Long.class);
+            long messages = pending.single();
+            beginCounting();
+
+            send("POST /outbox/dismiss?target=billing&outcome=retrying {\"reason\":\"old\"}");
+            awaitJob("old");
+
+            assertThat(rowsRead().ofMessages()).isBetween(messages, 15 * messages);
+            assertThat(pending.single()).isZero();
+        }
+
+        @Test
+        void searchDoesNotReadAllOpenRejections() {
+            beginCounting();
+
+            var page = running.bean(RejectionRepository.class)
+                    .search()
+                    .where(ofVersion3().openRejections())
+                    .between(null, Instant.now())
+                    .oldestFirst()
+                    .read(Paging.first(Paging.MAX_LIMIT));
+
+            assertThat(page.items()).hasSize(Paging.MAX_LIMIT);
+            assertThat(rowsRead().ofRejections()).isLessThan(5_000);
+        }
+
+        @Test
+        @Order(Integer.MAX_VALUE) // uses up the open rejections
+        void dismissalReadsEachRejectionAFewTimes() {
+            long rejections = EVENTS / 2 * 9 / 10;
+            beginCounting();
+
+            running.bean(DismissalService.class).dismissAll(ofVersion3(), "ada", "tests");
+            awaitJob("tests");
+
+            assertThat(rowsRead().ofRejections()).isBetween(rejections, 15 * rejections);
+        }
+
+        private void awaitJob(String reason) {
+            var state = jdbc.sql("select state from event_receipts_job where reason = ?")
+                    .param(reason)
+                    .query(String.class);
+            await().atMost(Duration.ofMinutes(2))
+                    .pollInterval(Duration.ofSeconds(1))
+                    .until(state::single, "FINISHED"::equals);
+        }
+
+        private RejectionFilter ofVersion3() {
+            return JsonMapper.shared()
+                    .convertValue(Map.of("producer", "shop", "schemaVersion", "3"), RejectionFilter.class);
+        }
+
+        @ParameterizedTest
+        @ValueSource(
+                strings = {
+                    "/outbox?target=billing&outcome=delivered",
+                    "/receipts?source=urn:checkout:orders",
+                    "/receipts?outcome=failed",
+                    "/rejections?subject=order-77",
+                    "/rejections?id=rejected-77",
+                    "/rejections?resolution=dismissed",
+                    "/audit?operator=ada",
+                    "/outbox?id=old-39000"
+                })
+        void pageOfAPeriodDoesNotReadTheWholePeriod(String listing) {
+            beginCounting();
+
+            Response page = send(listing + "&limit=200&from=2020-01-01T00:00:00Z&to=2100-01-01T00:00:00Z");
+
+            RowsRead read = rowsRead();
+            assertThat(page.body().path("items")).isNotEmpty();
+            assertThat(read.ofMessages() + read.ofHistory() + read.ofRejections() + read.byScanning())
+                    .as("%s", read)
+                    .isLessThan(10_000);
+        }
+    }
+
     /** Nothing limits the number of open rejections, so they must be counted from indexes alone. */
     @Nested
+    @Tag("large")
     class ManyRejections extends OnOneDatabase {
 
         private static final int REJECTIONS = 400_000;
@@ -400,6 +513,7 @@ class LargeDatabaseIntegrationTests {
 
     /** Each test begins with empty tables, and adds many messages, rejections or audit entries. */
     @Nested
+    @Tag("large")
     class Backlogs extends OnOneDatabase {
 
         @BeforeAll

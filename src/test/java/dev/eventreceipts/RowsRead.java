@@ -16,15 +16,18 @@ import org.springframework.jdbc.core.simple.JdbcClient;
  * @param byScanning rows that were read without an index, except rejections
  * @param ofHistory index entries of events and receipts
  * @param ofRejections rows that were loaded from the table of rejections, with or without an index
+ * @param ofMessages rows that were loaded from the outbox, with or without an index
  */
-record RowsRead(long byScanning, long ofHistory, long ofRejections) {
+record RowsRead(long byScanning, long ofHistory, long ofRejections, long ofMessages) {
 
     private static final String COUNTERS = """
             select (select sum(seq_tup_read) from pg_stat_user_tables
                     where relname ~ '_(event|receipt|outbox|audit_entry)$') as by_scanning,
                 (select sum(idx_tup_read) from pg_stat_user_indexes where relname ~ '_(event|receipt)$') as of_history,
                 (select seq_tup_read + idx_tup_fetch from pg_stat_user_tables
-                    where relname = 'event_receipts_rejection') as of_rejections""";
+                    where relname = 'event_receipts_rejection') as of_rejections,
+                (select seq_tup_read + idx_tup_fetch from pg_stat_user_tables
+                    where relname = 'event_receipts_outbox') as of_messages""";
 
     /**
      * Reads PostgreSQL's counters. A connection reports its counts when it ends, so the receiver's are replaced first.
@@ -46,7 +49,10 @@ record RowsRead(long byScanning, long ofHistory, long ofRejections) {
 
     RowsRead minus(RowsRead earlier) {
         return new RowsRead(
-                byScanning - earlier.byScanning, ofHistory - earlier.ofHistory, ofRejections - earlier.ofRejections);
+                byScanning - earlier.byScanning,
+                ofHistory - earlier.ofHistory,
+                ofRejections - earlier.ofRejections,
+                ofMessages - earlier.ofMessages);
     }
 
     private static void evictConnections(DataSource pool) {

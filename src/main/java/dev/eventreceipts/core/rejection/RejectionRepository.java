@@ -1,6 +1,5 @@
 package dev.eventreceipts.core.rejection;
 
-import dev.eventreceipts.support.web.Conditions;
 import dev.eventreceipts.support.web.Position;
 import dev.eventreceipts.support.web.Search;
 import java.util.Collection;
@@ -23,7 +22,7 @@ public interface RejectionRepository extends Repository<Rejection, UUID>, JpaSpe
 
     /** These rejections with their inputs, oldest first. */
     default Search<Rejection> searchWithInputs(Collection<UUID> ids) {
-        return search().where(Conditions.idIn(ids)).oldestFirst().withPayloads("input");
+        return search().among(ids).oldestFirst().withPayloads("input");
     }
 
     /** All rejections, by the time at which they were first seen. */

@@ -111,8 +111,7 @@ class CompatibilityCheck {
         Set<Long> tried = new HashSet<>();
         for (int start = 0; start < ids.size(); start += Search.ROWS_IN_MEMORY) {
             List<UUID> some = ids.subList(start, Math.min(ids.size(), start + Search.ROWS_IN_MEMORY));
-            Search<StoredReceipt> search =
-                    receipts.search().where(Conditions.idIn(some)).withPayloads("event.content");
+            Search<StoredReceipt> search = receipts.search().among(some).withPayloads("event.content");
             search.stream().filter(filter::matches).forEach(receipt -> {
                 RecordedEvent event = receipt.event();
                 if (event.dataRemoved()) {

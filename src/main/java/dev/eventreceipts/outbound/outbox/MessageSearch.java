@@ -57,7 +57,7 @@ public class MessageSearch {
         Search<OutboxMessage> search = messages.search().where(conditions).between(filter.from(), filter.to());
         List<UUID> ids = findIdsOfEvent(filter);
         if (ids != null) {
-            return search.where(Conditions.idIn(ids));
+            return search.among(ids);
         }
         return search.inSlicesOf(findRanges(filter, states));
     }

@@ -79,7 +79,7 @@ public class Database implements AutoCloseable {
                 : choosePostgresDialect(jdbc, schema, settings.allowFsyncOff() || isTest);
         dialect.ensureDurability(jdbc);
         var manager = (JpaTransactionManager) Objects.requireNonNull(transactions.getTransactionManager());
-        manager.setJpaDialect(new IdleTimeLimit(dialect));
+        manager.setJpaDialect(new TransactionSettings(dialect));
 
         this.deliveryPool = createDeliveryPool(dataSource, dialect);
         this.deliveries = new SqlWriter(dialect, deliveryPool, MAX_IDLE_TIME_OF_DELIVERY);

@@ -48,6 +48,13 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
     void limitIdleTime(JdbcTemplate jdbc, Duration limit);
 
     /**
+     * Makes the database plan each further statement of the current transaction for the values of its parameters.
+     * Searches need this. After five executions, PostgreSQL may otherwise switch to a generic plan, which assumes that
+     * a filter or a period matches few rows, and then reads a whole backlog for every few rows that it returns.
+     */
+    void useCustomPlans(JdbcTemplate jdbc);
+
+    /**
      * Prepares the current transaction for writing.
      *
      * @param lockTimeout how long its statements may wait for a locked row, if the database allows concurrent writers

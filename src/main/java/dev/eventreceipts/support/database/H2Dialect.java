@@ -90,6 +90,10 @@ final class H2Dialect implements Dialect {
     @Override
     public void limitIdleTime(JdbcTemplate jdbc, Duration limit) {}
 
+    /** Does nothing, because H2 has no such setting. */
+    @Override
+    public void useCustomPlans(JdbcTemplate jdbc) {}
+
     /** Waits until nobody else writes, and makes all others wait until this transaction ends. */
     @Override
     public void beginWriting(JdbcTemplate jdbc, Duration lockTimeout) {

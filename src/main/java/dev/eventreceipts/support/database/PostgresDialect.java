@@ -147,6 +147,11 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
                 + (isOnLinux ? "; set local tcp_user_timeout = " + millis : ""));
     }
 
+    @Override
+    public void useCustomPlans(JdbcTemplate jdbc) {
+        jdbc.execute("set local plan_cache_mode = force_custom_plan");
+    }
+
     /**
      * Sets the lock timeout, the planner's options and durability. The settings apply to this transaction only, because
      * pgbouncer shares the connection. Sequential scans are disabled because a plan that was made while a table was

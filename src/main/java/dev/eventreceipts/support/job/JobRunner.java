@@ -144,6 +144,7 @@ class JobRunner implements SmartInitializingSingleton, SchedulingConfigurer {
     /** Runs the next step of a job that the caller's transaction has locked. */
     void runStep(Job job) {
         Instant start = clock.instant();
+        database.dialect().useCustomPlans(database.shared().jdbc());
         Step step = findNextStep(job, Objects.requireNonNull(kinds.get(job.kind())));
         if (job.skipsNextItem()) {
             log.warn("Job {} ({}) skips {}, which keeps failing", job.id(), job.kind(), step.items());

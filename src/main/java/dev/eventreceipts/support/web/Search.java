@@ -4,6 +4,7 @@ import jakarta.persistence.criteria.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -110,6 +111,12 @@ public final class Search<T> {
         return this;
     }
 
+    /** Examines only the rows with these ids, which are read by their primary key. */
+    public Search<T> among(Collection<UUID> ids) {
+        Slice only = new Slice(List.copyOf(ids), null);
+        return inSlices((start, order) -> only);
+    }
+
     /**
      * Like {@link #inSlices}, for rows that lie in several ranges of an index, each of which is sorted by time. The
      * next rows of each range are read separately and merged in memory, because a single query would read all the
@@ -118,7 +125,7 @@ public final class Search<T> {
     public Search<T> inSlicesOf(List<Specification<T>> ranges) {
         return inSlices((start, order) -> {
             List<Position> candidates = ranges.stream()
-                    .flatMap(range -> load(range, start, Slice.CANDIDATES, List.of()).stream())
+                    .flatMap(range -> load(range.and(isAfter(start)), Slice.CANDIDATES, List.of()).stream())
                     .map(positionOf)
                     .toList();
             return Slice.fromCandidates(candidates, start, order);
@@ -179,11 +186,10 @@ public final class Search<T> {
      * @return the position of the last row that was added; null if the slice has no more matching rows
      */
     private @Nullable Position fill(List<T> page, int size, Slice slice, Position start) {
-        Specification<T> matching = filter.and(isIn(slice));
         Position last = start;
         while (!isFull(page, size)) {
             int wanted = Math.min(size - page.size(), ROWS_IN_MEMORY);
-            List<T> rows = load(matching, last, wanted + 1, associations);
+            List<T> rows = load(within(slice, filter.and(isAfter(last))), wanted + 1, associations);
             int added = 0;
             while (added < Math.min(wanted, rows.size()) && !reachesPayloadLimit(page)) {
                 page.add(rows.get(added++));
@@ -223,18 +229,35 @@ public final class Search<T> {
                 .toList();
     }
 
-    private List<T> load(Specification<T> condition, Position after, int limit, List<String> fetched) {
+    private List<T> load(Specification<T> condition, int limit, List<String> fetched) {
         Sort sort = timeAttribute == null ? Sort.by(direction, "id") : Sort.by(direction, timeAttribute, "id");
         return table.findBy(
-                condition.and(isBeyond(after, direction.isAscending())),
+                condition,
                 query -> query.sortBy(sort).limit(limit).project(fetched).all());
     }
 
-    private Specification<T> isIn(Slice slice) {
+    /** Matches the rows of a slice that meet a condition. */
+    private Specification<T> within(Slice slice, Specification<T> condition) {
         if (slice.ids() != null) {
-            return Conditions.idIn(slice.ids());
+            return Conditions.<T>idIn(slice.ids()).and(withoutIndex(condition));
         }
-        return slice.end() == null ? Specification.unrestricted() : isBeyond(slice.end(), direction.isDescending());
+        return slice.end() == null ? condition : condition.and(isBeyond(slice.end(), direction.isDescending()));
+    }
+
+    /**
+     * Wraps a condition in a {@code case}, which no index can serve. A backlog that is newer than the table's
+     * statistics looks empty to PostgreSQL. It would therefore read the backlog's range of an index instead of a list
+     * of ids.
+     */
+    private Specification<T> withoutIndex(Specification<T> condition) {
+        return (row, query, criteria) -> criteria.isTrue(criteria.<Boolean>selectCase()
+                .when(condition.toPredicate(row, query, criteria), criteria.literal(true))
+                .otherwise(criteria.literal(false)));
+    }
+
+    /** Matches the rows that follow a position in the order of this search. */
+    private Specification<T> isAfter(Position position) {
+        return isBeyond(position, direction.isAscending());
     }
 
     /**

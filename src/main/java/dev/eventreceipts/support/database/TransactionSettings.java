@@ -10,14 +10,15 @@ import org.springframework.transaction.TransactionDefinition;
 
 /**
  * Limits the idle time of all transactions of the receiver's own transaction manager, including those that a repository
- * begins. A {@code TransactionExecutionListener} would leave the transaction open if the statement fails.
+ * begins. The read-only transactions of repositories also {@linkplain Dialect#useCustomPlans use custom plans}. A
+ * {@code TransactionExecutionListener} would leave the transaction open if the statement fails.
  */
 @SuppressWarnings("serial")
-final class IdleTimeLimit extends HibernateJpaDialect {
+final class TransactionSettings extends HibernateJpaDialect {
 
     private final Dialect dialect;
 
-    IdleTimeLimit(Dialect dialect) {
+    TransactionSettings(Dialect dialect) {
         this.dialect = dialect;
     }
 
@@ -27,6 +28,9 @@ final class IdleTimeLimit extends HibernateJpaDialect {
         entityManager.unwrap(Session.class).doWork(connection -> {
             var jdbc = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
             dialect.limitIdleTime(jdbc, Database.MAX_IDLE_TIME);
+            if (definition.isReadOnly()) {
+                dialect.useCustomPlans(jdbc);
+            }
         });
         return transaction;
     }
