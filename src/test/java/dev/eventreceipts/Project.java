@@ -3,6 +3,7 @@ package dev.eventreceipts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -29,6 +30,7 @@ public final class Project {
         }
         assertThat(file(name))
                 .as("%s is out of date. Run this test again with -Dregenerate, and review the change", name)
+                .usingCharset(StandardCharsets.UTF_8)
                 .hasContent(content);
     }
 }
