@@ -34,11 +34,15 @@ import org.tukaani.xz.XZOutputStream;
  * A real PostgreSQL, started once per JVM. Each test takes a database of its own. Runs the programs in
  * {@code -Dpostgres.bin=…}, on the {@code PATH} or in Debian's usual directory, and without any the ones from Maven.
  * With {@code -Dpostgres.citus=true} it is the coordinator of a Citus cluster with two workers, and the tables of each
- * new database are in a schema on one of the workers.
+ * new database are in a schema on one of the workers. {@code -Dpostgres.data=…} names the directory below which it
+ * stores its databases.
  */
 public final class PostgresServer {
 
     private static final boolean CITUS = Boolean.getBoolean("postgres.citus");
+
+    /** A package of client programs may have the first two without the server. */
+    private static final List<String> PROGRAMS = List.of("initdb", "pg_ctl", "postgres");
 
     private static final AtomicInteger databases = new AtomicInteger();
 
@@ -50,6 +54,9 @@ public final class PostgresServer {
     /** A server that commits durably, which the builder's default does not. */
     public static EmbeddedPostgres.Builder builder() {
         EmbeddedPostgres.Builder builder = EmbeddedPostgres.builder()
+                // The default directory is the same for all users, and only the first one may write to it.
+                .setOverrideWorkingDirectory(new File(
+                        System.getProperty("java.io.tmpdir"), "embedded-pg-" + System.getProperty("user.name")))
                 .setServerConfig("synchronous_commit", "on")
                 .setServerConfig("fsync", "on")
                 .setServerConfig("max_connections", "100")
@@ -62,10 +69,24 @@ public final class PostgresServer {
     }
 
     private static Optional<Path> installed() {
-        String configured = System.getProperty("postgres.bin");
-        return (configured == null ? usualDirectories() : Stream.of(Path.of(configured)))
-                .filter(directory -> Files.isExecutable(directory.resolve("initdb")))
-                .findFirst();
+        return findPrograms(System.getProperty("postgres.bin"));
+    }
+
+    /** @param configured a directory, absolute or relative to the checkout; null to search the usual directories */
+    static Optional<Path> findPrograms(String configured) {
+        if (configured == null) {
+            return usualDirectories().filter(PostgresServer::hasServer).findFirst();
+        }
+        Path directory = Project.file(configured);
+        Assert.isTrue(
+                hasServer(directory),
+                "-Dpostgres.bin must name a directory with the programs %s, but %s does not have them all."
+                        .formatted(PROGRAMS, directory));
+        return Optional.of(directory);
+    }
+
+    private static boolean hasServer(Path directory) {
+        return PROGRAMS.stream().map(directory::resolve).allMatch(Files::isExecutable);
     }
 
     /** The newest version comes first in Debian's directory. */
@@ -179,7 +200,10 @@ public final class PostgresServer {
 
         private static EmbeddedPostgres start() {
             try {
-                return builder().start();
+                String parent = System.getProperty("postgres.data", System.getProperty("java.io.tmpdir"));
+                return builder()
+                        .setDataDirectory(Files.createTempDirectory(Path.of(parent), "postgres-"))
+                        .start();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
