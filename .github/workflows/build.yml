@@ -9,14 +9,18 @@ permissions:
   contents: read
 
 jobs:
-  verify:
-    name: Java ${{ matrix.java }}
+  test:
+    name: ${{ matrix.name }} on Java ${{ matrix.java }}
     runs-on: ubuntu-latest
     timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
-        java: [17, 25]
+        include:
+          - { name: core, java: 17, arguments: -Pcheck verify }
+          - { name: core, java: 25, arguments: verify }
+          - { name: extended, java: 17, arguments: -Pextended verify }
+          - { name: faults, java: 25, arguments: -Pfaults verify -Dit.groups=short }
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
@@ -24,13 +28,10 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
-      - run: ./mvnw -B -ntp verify
-      - name: Run the static checks
-        if: matrix.java == 17
-        run: ./mvnw -B -ntp -Pcheck compile
+      - run: ./mvnw -B -ntp ${{ matrix.arguments }}
       - name: Keep the logs of the tests
         if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: reports-java-${{ matrix.java }}
+          name: reports-${{ matrix.name }}-java-${{ matrix.java }}
           path: target/*-reports

@@ -32,7 +32,7 @@ import org.springframework.test.context.TestPropertySource;
 class BoundsIntegrationTests {
 
     @Nested
-    @Tag("variant")
+    @Tag("h2")
     @OnH2
     class OnH2Tests extends Bounds {}
 

@@ -53,26 +53,28 @@ public final class PackagedReceiver implements AutoCloseable {
         return start(extractedJar(), directory, environment);
     }
 
-    /** This project's jar, {@link #extract extracted} once. */
-    public static synchronized Path extractedJar() {
-        if (extracted == null) {
-            extracted = extract(jar(Project.file("target")));
+    /**
+     * This project's jar, {@link #extract extracted} once. It also has the listeners of the tests' package
+     * {@code standalone}, each of which is enabled only by its Spring profile.
+     */
+    private static synchronized Path extractedJar() {
+        try {
+            if (extracted == null) {
+                extracted = extractWithListeners();
+            }
+            return extracted;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        return extracted;
     }
 
-    /**
-     * This project's jar as a team would build it, with code of its own. It is {@link #extract extracted}.
-     *
-     * @param testClass the simple name of a class in the tests' package {@code standalone}
-     */
-    public static Path extractWith(String testClass) throws IOException {
+    private static Path extractWithListeners() throws IOException {
         Path jar = Files.copy(
                 jar(Project.file("target")),
                 Files.createTempDirectory(Project.file("target"), "team-").resolve("receiver.jar"));
         Path compiled = Project.file("target/test-classes", STANDALONE);
         try (FileSystem entries = FileSystems.newFileSystem(jar);
-                DirectoryStream<Path> classes = Files.newDirectoryStream(compiled, testClass + "*.class")) {
+                DirectoryStream<Path> classes = Files.newDirectoryStream(compiled, "*.class")) {
             Path added = Files.createDirectories(entries.getPath("BOOT-INF/classes", STANDALONE));
             for (Path file : classes) {
                 Files.copy(file, added.resolve(file.getFileName().toString()));
@@ -120,6 +122,11 @@ public final class PackagedReceiver implements AutoCloseable {
         PackagedReceiver receiver = launch(jar, directory, environment);
         receiver.awaitReadiness();
         return receiver;
+    }
+
+    /** Starts this project's jar and does not wait for it. */
+    public static PackagedReceiver launch(Path directory, Map<String, String> environment) {
+        return launch(extractedJar(), directory, environment);
     }
 
     /** Starts a jar and does not wait for it. Its database file, if any, is below the directory. */

@@ -13,7 +13,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,7 +55,6 @@ class FootprintIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void configuredConcurrencyThatExceedsThePoolIsReported(CapturedOutput log) {
         start("--spring.datasource.hikari.maximum-pool-size=10", "--ship.concurrency=4")
                 .close();

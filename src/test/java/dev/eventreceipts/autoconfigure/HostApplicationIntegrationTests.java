@@ -33,7 +33,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -283,7 +282,6 @@ class HostApplicationIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void startupWarnsOfASecondTransactionManager(CapturedOutput log) {
         assertThat(log).containsOnlyOnce("uses the same DataSource").contains("manager batchTransactions uses");
     }
@@ -353,7 +351,6 @@ class HostApplicationIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void handlersThatHangLoseTheirConnectionsToOtherHandlers() {
         List<String> events =
                 Stream.generate(() -> deliver("hasty", "hangs")).limit(4).toList();
@@ -372,7 +369,6 @@ class HostApplicationIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void replayDoesNotDeliverAgainAfterTheTargetHasChanged() throws IOException {
         String event = deliver("moving", "order");
         awaitHandlers(event, "second");

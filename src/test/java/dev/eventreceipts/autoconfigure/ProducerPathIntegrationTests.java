@@ -26,7 +26,6 @@ import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -188,7 +187,6 @@ class ProducerPathIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void pathOfTheApplicationsControllerFailsStartup() {
         var application = new SpringApplicationBuilder(Application.class)
                 .properties("spring.config.name=none", "server.port=0", "spring.main.lazy-initialization=true")

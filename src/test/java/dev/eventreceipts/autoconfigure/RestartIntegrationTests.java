@@ -7,7 +7,6 @@ import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.Receiver;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -23,7 +22,6 @@ class RestartIntegrationTests {
     private static final String SHOP = "dev.eventreceipts.autoconfigure.RestartedShop";
 
     @Test
-    @Tag("slow")
     void applicationInAClassLoaderOfItsOwnDeliversBeforeAndAfterARestart() throws Exception {
         String database = PostgresServer.newDatabase();
         for (int start = 0; start < 2; start++) {

@@ -30,7 +30,6 @@ import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -559,7 +558,6 @@ class ConsoleIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void operatorSignsInAndGetsThePageThatWasAskedFor() throws IOException {
         try (RunningReceiver secured = RunningReceiver.start(
                         OnH2.Database.newDatabase(), "--spring.config.additional-location=classpath:secured.yaml");
@@ -804,7 +802,6 @@ class ConsoleIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void webhookIsReplayedWithACorrectedProviderDefinition() throws IOException {
         String database = OnH2.Database.newDatabase();
         for (String header : List.of("X-Wrong", "X-Delivery")) {

@@ -29,7 +29,6 @@ import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -241,7 +240,6 @@ class OperatorIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void everyLinkOpensWhateverThingsAreCalled() throws IOException {
         for (String name : NAMES) {
             String source = "urn:checkout:../;+?#" + Receiver.encode(name);

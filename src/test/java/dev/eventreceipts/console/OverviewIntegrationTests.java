@@ -24,7 +24,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -179,7 +178,6 @@ class OverviewIntegrationTests {
 
     @Test
     @Order(7)
-    @Tag("slow")
     void viewerIsOfferedAllThatOnlyReadsAndNothingElse() throws IOException {
         shop.updateSubscription(StripeEvents.BASIL);
         Set<String> ofAdmin = crawl(ada, false);

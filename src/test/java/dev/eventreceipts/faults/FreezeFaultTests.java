@@ -37,11 +37,10 @@ class FreezeFaultTests {
 
     @Test
     void otherInstanceTakesOverFromOneThatIsFrozenInTheSequencer() throws Exception {
-        Path jar = PackagedReceiver.extractWith("OrderListeners");
         try (Database database = new Database(directory.resolve("postgres"));
                 WebServer server = new WebServer(WebServer.answer(204));
-                PackagedReceiver first = start(jar, "first", database, server);
-                PackagedReceiver second = start(jar, "second", database, server)) {
+                PackagedReceiver first = start("first", database, server);
+                PackagedReceiver second = start("second", database, server)) {
             JdbcClient jdbc = database.jdbc();
             PackagedReceiver frozen;
             try (Connection connection = PostgresServer.connect(database.url());
@@ -68,12 +67,12 @@ class FreezeFaultTests {
         }
     }
 
-    private PackagedReceiver start(Path jar, String name, Database database, WebServer server) {
+    private PackagedReceiver start(String name, Database database, WebServer server) {
         Map<String, String> environment = new HashMap<>(Database.environment(database.port()));
         environment.merge("SPRING_DATASOURCE_URL", "&ApplicationName=" + name, String::concat);
         environment.put("SPRING_PROFILES_ACTIVE", "order");
         environment.put("TEST_SERVER", server.url());
-        return PackagedReceiver.start(jar, directory, environment);
+        return PackagedReceiver.start(directory, environment);
     }
 
     private static void deliver(PackagedReceiver instance, int customer) {

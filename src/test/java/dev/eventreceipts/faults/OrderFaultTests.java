@@ -69,8 +69,6 @@ class OrderFaultTests {
 
     private static final String PAYLOAD = StripeEvents.subscription("updated", "sub_1", StripeEvents.BASIL);
 
-    private static Path jar;
-
     @TempDir
     Path directory;
 
@@ -91,9 +89,8 @@ class OrderFaultTests {
     private record Kill(AtomicInteger callsLeft, Runnable action) {}
 
     @BeforeAll
-    static void addListenersToJar() throws IOException {
+    static void checkPayload() {
         assertThat(PAYLOAD.length()).isGreaterThan(4_096);
-        jar = PackagedReceiver.extractWith("OrderListeners");
     }
 
     @BeforeEach
@@ -130,7 +127,7 @@ class OrderFaultTests {
     /** In each round, one instance after the other is killed. They start together, which saves time. */
     private int deliverAndKill(int count, Map<String, String> environment) throws InterruptedException {
         for (int i = 0; i < count; i++) {
-            instances.add(PackagedReceiver.start(jar, directory, environment));
+            instances.add(PackagedReceiver.start(directory, environment));
         }
         int kills = 0;
         while (kills < Scale.of(30)) {
@@ -144,7 +141,7 @@ class OrderFaultTests {
                 kills++;
             }
             for (int i = 0; i < count; i++) {
-                instances.set(i, PackagedReceiver.launch(jar, directory, environment));
+                instances.set(i, PackagedReceiver.launch(directory, environment));
             }
             instances.forEach(PackagedReceiver::awaitReadiness);
         }

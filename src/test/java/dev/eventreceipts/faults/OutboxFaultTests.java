@@ -25,7 +25,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,9 +41,6 @@ class OutboxFaultTests {
     private static final int EVENTS = 670;
 
     private static final List<String> TARGETS = List.of("idempotent", "once", "rows");
-
-    /** An instance that a team has built with a handler of its own. */
-    private static Path jarWithHandler;
 
     @TempDir
     Path directory;
@@ -213,7 +209,7 @@ class OutboxFaultTests {
     }
 
     private TwoInstances startInstances(Database database) throws IOException {
-        var instances = new TwoInstances(jarWithHandler, configure(TARGETS), Database.environment(database.port()));
+        var instances = new TwoInstances(configure(TARGETS), Database.environment(database.port()));
         database.jdbc().sql("create table handled (receipt uuid not null)").update();
         return instances;
     }
@@ -263,11 +259,6 @@ class OutboxFaultTests {
 
     private static int count(JdbcClient jdbc, String rows) {
         return jdbc.sql("select count(*) from " + rows).query(Integer.class).single();
-    }
-
-    @BeforeAll
-    static void addHandlerToJar() throws IOException {
-        jarWithHandler = PackagedReceiver.extractWith("RowHandler");
     }
 
     /** Writes the configuration and a contract for each target; returns their directory. */

@@ -3,7 +3,6 @@ package dev.eventreceipts.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.PackagedReceiver;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.WebServer;
@@ -70,10 +69,8 @@ class RolloutFaultTests {
                     receiptsAtTarget.add(exchange.getRequestHeaders().getFirst("Idempotency-Key"));
                     WebServer.answer(204).handle(exchange);
                 });
-                TwoInstances instances = new TwoInstances(
-                        PackagedReceiver.extractWith("RolloutListeners"),
-                        writeRelease(OLD, target),
-                        Database.environment(database.port()))) {
+                TwoInstances instances =
+                        new TwoInstances(writeRelease(OLD, target), Database.environment(database.port()))) {
             JdbcClient jdbc = database.jdbc();
             jdbc.sql("create table handled (receipt uuid not null)").update();
             Path oldRelease = directory.resolve(OLD);

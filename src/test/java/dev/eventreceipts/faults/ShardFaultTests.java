@@ -41,12 +41,10 @@ class ShardFaultTests {
     private final EmbeddedKafkaKraftBroker broker = new EmbeddedKafkaKraftBroker(1, 4, "steps");
     private final List<PackagedReceiver> instances = new ArrayList<>();
 
-    private Path jar;
     private int repeatedRecords;
 
     @BeforeEach
     void startBroker() throws Exception {
-        jar = PackagedReceiver.extractWith("ShardListener");
         broker.afterPropertiesSet();
     }
 
@@ -114,7 +112,7 @@ class ShardFaultTests {
         environment.put("SPRING_KAFKA_BOOTSTRAPSERVERS", broker.getBrokersAsString());
         environment.put("EVENTRECEIPTS_TOPICS_STEPS_GROUP", "bank");
         environment.put("EVENTRECEIPTS_TOPICS_STEPS_SHARD", shard);
-        PackagedReceiver instance = PackagedReceiver.launch(jar, directory, environment);
+        PackagedReceiver instance = PackagedReceiver.launch(directory, environment);
         instances.add(instance);
         return instance;
     }

@@ -10,18 +10,12 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 /** Two instances that share a database. */
 final class TwoInstances implements AutoCloseable {
 
-    private final Path jar;
     private final Path directory;
     private final Map<String, String> environment;
     private final PackagedReceiver[] processes = new PackagedReceiver[2];
     private final AtomicReferenceArray<Receiver> clients = new AtomicReferenceArray<>(2);
 
     TwoInstances(Path directory, Map<String, String> environment) {
-        this(PackagedReceiver.extractedJar(), directory, environment);
-    }
-
-    TwoInstances(Path jar, Path directory, Map<String, String> environment) {
-        this.jar = jar;
         this.directory = directory;
         this.environment = environment;
         start(0);
@@ -41,7 +35,7 @@ final class TwoInstances implements AutoCloseable {
     }
 
     private void start(int which, Path release) {
-        processes[which] = PackagedReceiver.start(jar, release, environment);
+        processes[which] = PackagedReceiver.start(release, environment);
         clients.set(which, processes[which].client());
     }
 

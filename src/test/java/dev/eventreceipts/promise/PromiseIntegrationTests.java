@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Does random things to a receiver, and checks the promise after each. {@code -Dpromise.seed} repeats a run, and
- * {@code -Dpromise.steps} makes it longer.
+ * {@code -Dpromise.steps} changes its length.
  */
 class PromiseIntegrationTests {
 
-    private static final int STEPS = Integer.getInteger("promise.steps", 40);
+    private static final int STEPS = Integer.getInteger("promise.steps", 100);
 
     @Nested
-    @Tag("variant")
+    @Tag("h2")
     class OnH2Tests {
 
         @Test
@@ -47,7 +47,6 @@ class PromiseIntegrationTests {
             }
         }
 
-        @Tag("slow")
         @Test
         void everyEventOfATenantHasItsEffectOnceAcrossReleases() {
             long seed = chooseSeed();

@@ -13,8 +13,8 @@ import org.springframework.stereotype.Component;
 import org.springframework.util.Assert;
 
 /**
- * A listener for each order. {@code OrderFaultTests} adds them to the receiver. Each call inserts a row and asks the
- * test's server, which so sees the calls of all instances, and decides which ones fail.
+ * A listener for each order. {@code OrderFaultTests} enables them. Each call inserts a row and asks the test's server,
+ * which so sees the calls of all instances, and decides which ones fail.
  */
 @Component
 @Profile("order")

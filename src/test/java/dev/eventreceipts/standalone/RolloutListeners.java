@@ -7,7 +7,7 @@ import org.springframework.context.annotation.Profile;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
-/** Two releases of a team's listeners. Each call inserts a row. {@code RolloutFaultTests} adds them to the receiver. */
+/** Two releases of a team's listeners. Each call inserts a row. {@code RolloutFaultTests} enables them. */
 abstract class RolloutListeners {
 
     record Order(String status) {}

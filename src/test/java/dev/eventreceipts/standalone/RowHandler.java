@@ -7,7 +7,7 @@ import org.springframework.context.annotation.Profile;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
-/** Inserts a row for each event. {@code OutboxFaultTests} adds this class to the receiver. */
+/** Inserts a row for each event. {@code OutboxFaultTests} enables this handler. */
 @Component("rows")
 @Profile("faults")
 class RowHandler implements EventHandler {

@@ -6,9 +6,7 @@ import org.springframework.context.annotation.Profile;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
-/**
- * {@code ShardFaultTests} adds this listener to the receiver. Its table has no unique index, so it shows each effect.
- */
+/** {@code ShardFaultTests} enables this listener. Its table has no unique index, so it shows each effect. */
 @Component
 @Profile("shard")
 class ShardListener {

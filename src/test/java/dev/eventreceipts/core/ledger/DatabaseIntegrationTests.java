@@ -32,6 +32,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.test.context.support.TestPropertySourceUtils;
 
 /** One receiver whose operator has configured the connections, and changes the database and the contracts. */
+@Tag("core")
 class DatabaseIntegrationTests {
 
     private static final String READINESS = "/actuator/health/readiness";
@@ -166,7 +167,7 @@ class DatabaseIntegrationTests {
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
-    @Tag("variant")
+    @Tag("slow")
     void migrationUserCreatesTheTablesInTheSchemaOfTheReceiver(CapturedOutput output) {
         String owner = PostgresServer.newDatabase();
         PostgresServer.execute(owner, """
@@ -238,7 +239,7 @@ class DatabaseIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
+    @Tag("slow")
     void startupFailsOnADatabaseThatCannotStoreEveryCharacter() {
         String latin = PostgresServer.newDatabase("encoding 'LATIN1' locale 'C' template template0");
 

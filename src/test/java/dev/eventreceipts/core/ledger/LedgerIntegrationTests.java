@@ -62,6 +62,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+@Tag("core")
 class LedgerIntegrationTests {
 
     @Nested

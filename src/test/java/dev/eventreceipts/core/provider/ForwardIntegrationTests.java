@@ -41,7 +41,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -321,7 +320,6 @@ class ForwardIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void replayDoesNotDoubleAnEventThatWasRecordedAsNewForAnotherConsumer() {
         send(running, "github", "github", SECRET, Map.of("X-GitHub-Event", "push", "X-GitHub-Delivery", id), "{}");
         String conflict = sendIssue(running, SECRET, "{\"action\":\"opened\",\"number\":1}")
@@ -429,7 +427,6 @@ class ForwardIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void startupFailsIfAnotherConsumerNeedsTheSingleEventsOfABatch() {
         var contracts = new ContractDirectory();
         contracts.write("chat", "{ id: chat, from: [line], types: [message], reads: [] }");
@@ -613,7 +610,6 @@ class ForwardIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void instanceWithoutForwardToStoresTheRequestDuringARollout() {
         String database = PostgresServer.newDatabase();
         var contracts = new ContractDirectory();
@@ -657,7 +653,6 @@ class ForwardIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void eventFromBeforeForwardToIsForwardedOnlyIfTheProviderSendsItAgain() {
         String database = OnH2.Database.newDatabase();
         var contracts = new ContractDirectory();
@@ -685,7 +680,6 @@ class ForwardIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void startupFailsIfTheAddressIsNoUrl() {
         assertThatException()
                 .isThrownBy(() -> start(

@@ -67,7 +67,6 @@ import org.htmlunit.html.HtmlForm;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -732,7 +731,6 @@ class WebhookIntegrationTests {
     }
 
     /** In the requests, ~ ends a line. Each is sent 30 times. */
-    @Tag("slow")
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             POST /webhooks/gitlab                    | X-Gitlab-Event: evil~Idempotency-Key: evil~Content-Length: 9999999~~
@@ -931,7 +929,6 @@ class WebhookIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void webhookMustBeSentAgainWhileTheDatabaseHangs() throws SQLException {
         try (Connection other = PostgresServer.connect(database)) {
             other.setAutoCommit(false);
@@ -1053,7 +1050,6 @@ class WebhookIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void keysAreLoadedWhenFirstNeededAndCachedWhileTheIssuerIsUnavailable() throws Exception {
         Function<String, String> push = token -> post(
                         "/webhooks/pubsub", "{\"message\":{\"messageId\":\"1\"}}", "Authorization", "Bearer " + token)

@@ -23,7 +23,6 @@ import org.htmlunit.html.DomNode;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -114,7 +113,6 @@ class SharedContractsIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void contractThatComesBeforeItsTargetStopsNothingAndItsEventsWait() throws IOException {
         String database = PostgresServer.newDatabase();
         String early = contract("early", 1) + "deliver-to: billing";
@@ -212,7 +210,6 @@ class SharedContractsIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void consumerThatNobodyDeclaresStaysForAWhileAndThenEnds() {
         one.declare("old", contract("old", 1));
 
@@ -290,7 +287,6 @@ class SharedContractsIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void restartedOldInstanceUndoesNothingAndARollbackWaitsForTheNewOnes() {
         String database = PostgresServer.newDatabase();
         new Node(database, contract("orders", 1)).close();
@@ -305,7 +301,6 @@ class SharedContractsIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void instanceWithoutHeartbeatsCountsAsStoppedAndNeverUsesItsCache() {
         String database = PostgresServer.newDatabase();
         new Node(database, contract("orders", 1)).close();
@@ -325,7 +320,6 @@ class SharedContractsIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void instanceThatIsBackFirstAfterAnOutageRollsNothingBack() {
         String database = PostgresServer.newDatabase();
         try (Node old = new Node(database, contract("orders", 1));
@@ -342,7 +336,6 @@ class SharedContractsIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void withTheEmbeddedDatabaseARestartTakesEffectAtOnceEvenAfterAKill() {
         String database = OnH2.Database.newDatabase();
         try (Node killed = new Node(database, contract("before", 1), "--event-receipts.instance-timeout=1h")) {

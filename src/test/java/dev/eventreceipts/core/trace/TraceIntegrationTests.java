@@ -33,7 +33,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -212,7 +211,6 @@ class TraceIntegrationTests {
     }
 
     @Nested
-    @Tag("variant")
     class WithoutExport extends Cases {
 
         @Override

@@ -39,7 +39,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 class TrafficIntegrationTests {
 
     @Nested
-    @Tag("variant")
+    @Tag("h2")
     @OnH2
     class OnH2Tests extends Counting {}
 
@@ -142,7 +142,6 @@ class TrafficIntegrationTests {
         }
 
         @Test
-        @Tag("variant")
         void checkOfAPartOfAMonthTriesOnlyThatPart() {
             deliver(5_300, n -> source, n -> "\"a\":1");
             List<OffsetDateTime> times = jdbc.queryForList(
@@ -251,7 +250,6 @@ class TrafficIntegrationTests {
         /** Uses up the rows of this month, so it comes last. */
         @Test
         @Order(Integer.MAX_VALUE)
-        @Tag("slow")
         void inventedSourcesAreCountedTogetherAndStillFound() {
             int events = KindsOfMonth.MAX_KINDS + 10;
             deliver(events, n -> source + ":" + n, n -> "\"a\":1");

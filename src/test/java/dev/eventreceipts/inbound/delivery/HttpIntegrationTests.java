@@ -25,6 +25,7 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 
 /** What HTTP alone decides: headers, sizes, protocol versions, proxies. */
 @OnH2
+@Tag("core")
 class HttpIntegrationTests {
 
     @LocalServerPort
@@ -143,7 +144,7 @@ class HttpIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
+    @Tag("slow")
     void http2WithoutTlsWorks() throws IOException, InterruptedException {
         try (RunningReceiver http2 =
                 RunningReceiver.start(OnH2.Database.newDatabase(), "--server.http2.enabled=true")) {

@@ -63,6 +63,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 import tools.jackson.databind.JsonNode;
 
 /** Events that come from a Kafka topic, and go on to another. The CloudEvents SDK writes and reads the records. */
+@Tag("core")
 class TopicIntegrationTests {
 
     private static final String SOURCE = "urn:checkout:shop:1";
@@ -136,7 +137,7 @@ class TopicIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
+    @Tag("slow")
     void firstOfTwoRecordsWithOneIdIsRecordedInALargePoll() {
         String prefix = Receiver.newId();
         List<ConsumerRecord<byte[], byte[]>> poll = new ArrayList<>();
@@ -193,7 +194,7 @@ class TopicIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
+    @Tag("slow")
     void eventKeepsItsOwnPartitionKeyAndItsRecordKeepsItsKey() {
         String id = Receiver.newId();
         records.send(
@@ -221,7 +222,7 @@ class TopicIntegrationTests {
 
     /** A replay reads the stored input or the recorded event, and must know as much as the first delivery. */
     @ParameterizedTest
-    @Tag("variant")
+    @Tag("slow")
     @ValueSource(strings = {"", "ff00"})
     void storedEventsAndRejectionsRememberTheKey(String hex) {
         byte[] key = HexFormat.of().parseHex(hex);
@@ -252,7 +253,7 @@ class TopicIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
+    @Tag("slow")
     void erasureFindsAValueInTheKeyAndRemovesTheKey() {
         String id = Receiver.newId();
         byte[] key = ("\0\0 " + id + "@example.test").getBytes(StandardCharsets.UTF_8);
@@ -314,7 +315,7 @@ class TopicIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
+    @Tag("slow")
     void plainJsonRecordWithoutADefinitionGetsAdvice() {
         records.send(new ProducerRecord<>("orders", "{\"kind\":\"counted\"}".getBytes(StandardCharsets.UTF_8)));
 
@@ -373,7 +374,7 @@ class TopicIntegrationTests {
 
     /** Written as Kafka's console producer reads it. */
     @Test
-    @Tag("variant")
+    @Tag("slow")
     void sampleIsRecorded() throws IOException {
         String[] sample = Files.readString(Project.file("http-samples/kafka/order.txt"))
                 .strip()
@@ -390,7 +391,7 @@ class TopicIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
+    @Tag("slow")
     void rejectedRecordsAreStoredAndCanBeReplayed() {
         String unknownVersion = Receiver.newId();
         String foreign = Receiver.newId();
@@ -417,7 +418,7 @@ class TopicIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
+    @Tag("slow")
     void avroDataAreReadWithTheSchemaThatTheyName() {
         String id = Receiver.newId();
         Map<String, String> headers = new HashMap<>(Receiver.headers(id));
@@ -458,7 +459,7 @@ class TopicIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
+    @Tag("slow")
     void topicGetsARenamedFieldAlsoAtItsOldPlace() {
         String id = Receiver.newId();
         String data = "{\"schemaVersion\":2,\"orderNumber\":\"A-7\",\"status\":\"paid\"}";
@@ -521,7 +522,7 @@ class TopicIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
+    @Tag("slow")
     void strictKeepsTheOrderOfAPartitionAndGivesRecordsTheKey() {
         List<String> ids = Stream.generate(Receiver::newId).limit(150).toList();
         OffsetDateTime time = OffsetDateTime.parse("2026-01-01T00:00:00Z");
@@ -542,7 +543,7 @@ class TopicIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
+    @Tag("slow")
     void topicIsReadWithTheNewGroupProtocol() {
         String id = Receiver.newId();
         send(event(id, Receiver.SOURCE, 1));
@@ -558,7 +559,7 @@ class TopicIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
+    @Tag("slow")
     void pausedApplicationReadsNoRecordsUntilItIsRestarted() {
         String id = Receiver.newId();
         var application =

@@ -53,7 +53,7 @@ class RedeliveryIntegrationTests {
     private static final String BOBS_HASH = "$2a$04$4nXst8Xj/EoaWHN8h2Rdxuzyz53lCNWfSk7AxdhWg01V/RBf3oTpq";
 
     @Nested
-    @Tag("variant")
+    @Tag("h2")
     class WithH2 extends Cases {
         @Override
         String newDatabase() {
@@ -69,7 +69,6 @@ class RedeliveryIntegrationTests {
         }
 
         @Test
-        @Tag("slow")
         void onlyOneInstanceTakesAStepAndAnotherContinuesTheCheck() {
             List<String> missed = miss(2);
             try (RunningReceiver other = start()) {
@@ -240,7 +239,6 @@ class RedeliveryIntegrationTests {
         }
 
         @Test
-        @Tag("variant")
         void givesUpAfterFiveTriesAndReportsTheEventAsMissing(CapturedOutput log) {
             String lost = miss(1).get(0);
             github.deliverTo(null);

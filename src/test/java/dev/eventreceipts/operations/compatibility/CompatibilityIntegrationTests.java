@@ -25,7 +25,7 @@ import org.springframework.web.util.HtmlUtils;
 class CompatibilityIntegrationTests {
 
     @Nested
-    @Tag("variant")
+    @Tag("h2")
     @OnH2
     class OnH2Tests extends Checks {}
 

@@ -35,7 +35,6 @@ import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,7 +49,6 @@ import tools.jackson.databind.json.JsonMapper;
  * operator follows the chat's links and uses only the console's forms, and in the morning each event has had its effect
  * exactly once. The test changes the database only to let time pass.
  */
-@Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)
 class NightIntegrationTests {
 

@@ -34,7 +34,6 @@ import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -180,7 +179,6 @@ class NotificationIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void silentProducerIsOneIncidentOnBothInstancesAndAfterARestartUntilADuplicateComes(CapturedOutput log)
             throws IOException {
         String title = "ci has sent nothing for more than 2h";
@@ -210,7 +208,6 @@ class NotificationIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void producerThatNeverSentAnythingIsSilentUntilEvenARejectedEventComes() {
         String title = "till has sent nothing for more than 1d";
         second.client().as("Bearer wrong").binary(Receiver.newId(), "{}");
@@ -231,7 +228,6 @@ class NotificationIntegrationTests {
 
     /** Only the periodic check sends notifications. */
     @Test
-    @Tag("variant")
     void viewerWhoKeepsReadingIncidentsDoesNotPostponeThePeriodicCheck() {
         AtomicInteger checks = new AtomicInteger();
         List<IncidentDetector> detectors = new ArrayList<>(second.beans(IncidentDetector.class));
@@ -286,7 +282,6 @@ class NotificationIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void noSenderCanForgeANotification() {
         Map<String, String> headers = Receiver.headers(Receiver.newId());
         headers.putAll(Map.of("ce-type", Notifier.OPENED, "ce-source", "urn:checkout:shop:1"));
@@ -300,7 +295,6 @@ class NotificationIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void floodOfIncidentsCausesAtMostTenWarningsAndOneCriticalNotification() {
         for (int i = 0; i < 10; i++) {
             send("flood." + i);
@@ -323,7 +317,6 @@ class NotificationIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void laterFailureIsANewIncidentAndFlappingIsLimited() {
         for (int i = 0; i < 12; i++) {
             Response rejected = send("flaps.again");
@@ -340,7 +333,6 @@ class NotificationIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void failingChatIsOneIncidentAndItsAddressStaysSecret(CapturedOutput log) throws IOException {
         String title = "Events of incidents are failing";
         isChatBroken = true;
@@ -371,7 +363,6 @@ class NotificationIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void targetThatIsStillRetriedCausesANotificationAfterTheGracePeriod() {
         send("mail");
 
@@ -383,7 +374,6 @@ class NotificationIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void notificationWithoutSubscriberIsNeitherStoredNorRejected() throws IOException {
         Path file = contracts.resolve("incidents.yaml");
         String recipe = Files.readString(file);
@@ -400,7 +390,6 @@ class NotificationIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void rotatedSecretIsOneIncidentEverywhereUntilAPersonDismissesIt(CapturedOutput log) throws IOException {
         String title = "A wrong secret has blocked events from ci";
         String event = "{\"id\":\"rotated\",\"type\":\"builds.ok\",\"branch\":\"main\"}";
@@ -471,7 +460,6 @@ class NotificationIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void outageIsReportedBesideAFailedMessageWhichIsNoOutage() {
         String outage = "Events do not reach billing";
         billingStatus = 422;
@@ -524,7 +512,6 @@ class NotificationIntegrationTests {
 
     /** The lease stands for a frozen instance, and the waiting message without a head for a release that is stuck. */
     @ParameterizedTest
-    @Tag("variant")
     @ValueSource(strings = {"state = 'waiting', head_of = null", "state = 'pending'", "state = 'sending'"})
     void overdueMessageIsAnIncidentInAnyState(String state) throws SQLException {
         String title = "Events for queue are overdue";
@@ -558,7 +545,6 @@ class NotificationIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void newSchemaVersionIsOneIncidentForAllTypesOfAConsumer() throws IOException {
         String title = "api does not accept schema version 1 from ci";
         List.of("api.a", "api.b", "api.c").forEach(NotificationIntegrationTests::send);
@@ -570,7 +556,6 @@ class NotificationIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void rejectedCopyIsAnIncidentOnlyIfNoAcceptedCopyFollows(CapturedOutput log) {
         String title = "copies does not accept schema version v1 from pay";
         List.of(first, second).forEach(each -> each.cancelTasksOf("RejectionResolver"));

@@ -17,7 +17,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ApplicationContextInitializer;
@@ -39,7 +38,6 @@ class SeverityRuleIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void onlyFailuresInARowAreCriticalOnH2(@TempDir Path contracts, @TempDir Path data) throws IOException {
         checkRule("jdbc:h2:file:" + data.resolve("h2") + ";WRITE_DELAY=0", contracts);
     }
@@ -91,7 +89,6 @@ class SeverityRuleIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void handlerThatAlwaysThrowsPagesOnceDespiteARestart(@TempDir Path contracts) throws IOException {
         Files.writeString(contracts.resolve("orders.yaml"), "{ id: orders, types: [order], deliver-to: broken }");
         Files.writeString(contracts.resolve("pages.yaml"), """

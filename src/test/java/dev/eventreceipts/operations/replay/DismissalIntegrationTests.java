@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class DismissalIntegrationTests {
 
     @Nested
-    @Tag("variant")
+    @Tag("h2")
     @OnH2
     class OnH2Tests extends DismissedRejections {}
 

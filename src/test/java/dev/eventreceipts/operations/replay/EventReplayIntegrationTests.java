@@ -23,10 +23,11 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import tools.jackson.databind.JsonNode;
 
 /** Replays of stored events for a new consumer, and for one whose contract has changed. */
+@Tag("core")
 class EventReplayIntegrationTests {
 
     @Nested
-    @Tag("variant")
+    @Tag("h2")
     @OnH2
     class OnH2Tests extends EventReplays {}
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RejectionResolverIntegrationTests {
 
     @Nested
-    @Tag("variant")
+    @Tag("h2")
     @OnH2
     class OnH2Tests extends Resolutions {}
 

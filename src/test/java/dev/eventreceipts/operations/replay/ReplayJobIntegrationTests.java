@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Replays that run as background jobs: their selection, order, progress and failures. */
+@Tag("core")
 class ReplayJobIntegrationTests {
 
     /** The events name no version. The target gets one event at a time. */
@@ -83,7 +84,7 @@ class ReplayJobIntegrationTests {
     }
 
     @Nested
-    @Tag("variant")
+    @Tag("h2")
     @OnH2
     class OnH2Tests extends BackgroundReplays {}
 
@@ -141,7 +142,7 @@ class ReplayJobIntegrationTests {
         }
 
         @Test
-        @Tag("variant")
+        @Tag("slow")
         void inputThatAlwaysFailsIsSkipped() {
             String failing = reject(5).get(2);
             acceptVersions(3);
@@ -156,7 +157,7 @@ class ReplayJobIntegrationTests {
         }
 
         @Test
-        @Tag("variant")
+        @Tag("slow")
         void replayFailsIfItsPageCannotBeRead() {
             reject(1);
             jdbc.execute("alter table event_receipts_rejection rename column headers to hidden");
@@ -240,7 +241,7 @@ class ReplayJobIntegrationTests {
         }
 
         @Test
-        @Tag("variant")
+        @Tag("slow")
         void replayThatWaitsForALockedRowSharesTheTimeWithAnother() throws SQLException {
             String locked = reject(1).get(0);
             String waits = "{\"rejections\":%s}".formatted(ofThisTest());

@@ -35,10 +35,10 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** A release removes a consumer or narrows its contract by mistake. No event of that time may get lost. */
-@Tag("slow")
 class RollbackIntegrationTests {
 
     @Nested
+    @Tag("h2")
     class H2 extends Cases {
         @Override
         String newDatabase() {

@@ -47,7 +47,6 @@ class ErasureIntegrationTests {
     private static final String DUPLICATE = "200 duplicate-or-replay-suppressed";
 
     @Test
-    @Tag("variant")
     void erasedInputOfOneProducerDoesNotSuppressTheEventOfAnother() {
         String id = Receiver.newId();
         String batch = """
@@ -71,7 +70,7 @@ class ErasureIntegrationTests {
     }
 
     @Nested
-    @Tag("variant")
+    @Tag("h2")
     class OnH2Tests extends ErasureBehaviour {
 
         OnH2Tests() {
@@ -288,7 +287,6 @@ class ErasureIntegrationTests {
         }
 
         @Test
-        @Tag("slow")
         void erasureContinuesAfterARestartAndNeverStoresItsText() {
             String name = newName();
             String unknown = newName();
@@ -345,7 +343,6 @@ class ErasureIntegrationTests {
         }
 
         @Test
-        @Tag("variant")
         void previewThatRunsOutOfTimeStillCountsAllUndeliveredMessagesAndOpenRejections() throws IOException {
             String name = newName();
             send(Receiver.newId(), "paid", "old", stripe(name));

@@ -54,7 +54,7 @@ import org.springframework.test.util.ReflectionTestUtils;
 class RetentionIntegrationTests {
 
     @Nested
-    @Tag("variant")
+    @Tag("h2")
     @OnH2
     class OnH2Tests extends RetentionBehaviour {}
 

@@ -12,6 +12,7 @@ import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.replay.DismissalService;
 import dev.eventreceipts.operations.retention.ManualRetention;
 import dev.eventreceipts.operations.retention.RetentionLimits;
+import dev.eventreceipts.support.database.Database;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,16 +21,22 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.http.HttpHeaders;
+import org.springframework.jdbc.core.JdbcTemplate;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -37,7 +44,7 @@ import tools.jackson.databind.json.JsonMapper;
 class UnhandledTypesIntegrationTests {
 
     @Nested
-    @Tag("slow")
+    @Tag("h2")
     class H2 extends Cases {
         @Override
         String newDatabase() {
@@ -53,7 +60,9 @@ class UnhandledTypesIntegrationTests {
         }
     }
 
-    /** Each test has a database of its own, because the tests compare totals. */
+    /** The tests share a receiver. It remembers which types have had a subscriber, so they use different types. */
+    @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
     @ExtendWith(OutputCaptureExtension.class)
     abstract static class Cases {
 
@@ -66,7 +75,7 @@ class UnhandledTypesIntegrationTests {
 
         abstract String newDatabase();
 
-        @BeforeEach
+        @BeforeAll
         void start(@TempDir Path directory) throws IOException {
             contracts = directory;
             Files.writeString(contracts.resolve("builds.yaml"), """
@@ -86,12 +95,22 @@ class UnhandledTypesIntegrationTests {
             ada = running.client().as("Basic " + HttpHeaders.encodeBasicAuth("ada", "ada-password", null));
         }
 
+        /** The tests compare totals. */
         @AfterEach
+        void deleteRejections() {
+            running.bean(Database.class)
+                    .runInWriteTransaction(
+                            () -> running.bean(JdbcTemplate.class).update("delete from event_receipts_rejection"));
+            running.runTasksOf("IncidentWatcher");
+        }
+
+        @AfterAll
         void stop() {
             running.close();
         }
 
         @Test
+        @Order(1) // reads the log
         void unhandledTypesAreOneLineAndNoIncident(CapturedOutput log) throws IOException {
             sendUnhandled(55);
 
@@ -137,6 +156,7 @@ class UnhandledTypesIntegrationTests {
         }
 
         @Test
+        @Order(Integer.MAX_VALUE) // subscribes to a type that other tests send
         void subscribingToAnUnhandledTypeOpensNoIncident() throws IOException {
             sendUnhandled(2);
 

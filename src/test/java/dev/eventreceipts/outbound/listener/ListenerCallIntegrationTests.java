@@ -18,7 +18,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -134,7 +133,6 @@ class ListenerCallIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void severalInterceptorsFailStartup() {
         assertThatThrownBy(() -> new Deployment(PostgresServer.newDatabase(), TwoInterceptors.class))
                 .rootCause()
@@ -142,7 +140,6 @@ class ListenerCallIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void thirdFailureIsAnErrorWithTheException(CapturedOutput log) throws GeneralSecurityException {
         send(shared, "call.plain", "broken-thrice");
 
@@ -162,7 +159,6 @@ class ListenerCallIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void deploymentRetriesFailingMessagesAtOnceExceptThoseThatMayHaveCrashedTheirInstance()
             throws GeneralSecurityException {
         String database = PostgresServer.newDatabase();
@@ -181,7 +177,6 @@ class ListenerCallIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void messageThatAnOldInstanceHasFailedDuringTheRolloutIsRetriedWhenThatInstanceStops()
             throws GeneralSecurityException {
         String database = PostgresServer.newDatabase();

@@ -6,10 +6,8 @@ import dev.eventreceipts.OnH2;
 import dev.eventreceipts.WebhookListener;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
 class NotificationListenerIntegrationTests {
 
     private static final CompletableFuture<Incident> notified = new CompletableFuture<>();

@@ -30,7 +30,6 @@ import org.htmlunit.html.DomNode;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -182,7 +181,6 @@ class PayloadChangeIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void firstEventOfAnIncidentIsOneWarningWithWhatToWrite(CapturedOutput log) throws GeneralSecurityException {
         String version = "2025-09-30.clover";
         shared.send(subscription(UPDATED, "sub_first", version));
@@ -252,7 +250,6 @@ class PayloadChangeIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void warningForAContractFileIsYamlAndItsEventsWaitForAPerson(CapturedOutput log, @TempDir Path directory)
             throws IOException, GeneralSecurityException {
         Path contracts = Files.createDirectory(directory.resolve("contracts"));
@@ -332,7 +329,6 @@ class PayloadChangeIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void eventsOfAnAddedTypeRunOnlyIfAPersonReplaysThem() throws GeneralSecurityException {
         String database = PostgresServer.newDatabase();
         try (Deployment old = new Deployment(database, Before.class)) {
@@ -360,7 +356,6 @@ class PayloadChangeIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void deploymentReplaysWhatItsListenersAcceptNow(CapturedOutput log) throws GeneralSecurityException {
         String database = PostgresServer.newDatabase();
         try (Deployment old = new Deployment(database, Before.class)) {
@@ -401,7 +396,6 @@ class PayloadChangeIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void inARolloutEachStoredEventIsReplayedOnce() throws GeneralSecurityException {
         String database = PostgresServer.newDatabase();
         try (Deployment old = new Deployment(database, Before.class)) {
@@ -426,7 +420,6 @@ class PayloadChangeIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void instanceWithoutTheListenerValidatesItsFieldsAndLeavesTheRestToItsCode() throws GeneralSecurityException {
         String database = PostgresServer.newDatabase();
         String resumed = "customer.subscription.resumed";
@@ -446,7 +439,6 @@ class PayloadChangeIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void oldInstanceThatRestartsEndsNoChangeAndReplaysNothing() throws GeneralSecurityException {
         String database = PostgresServer.newDatabase();
         try (Deployment old = new Deployment(database, Before.class)) {
@@ -466,7 +458,6 @@ class PayloadChangeIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void messageThatNoLongerFittedIsDeliveredOnceItFits() throws GeneralSecurityException {
         String database = PostgresServer.newDatabase();
         try (Deployment old = new Deployment(database, Before.class)) {
@@ -485,7 +476,6 @@ class PayloadChangeIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void eventThatAlwaysFailsDoesNotStartOneReplayAfterAnother(CapturedOutput log)
             throws IOException, GeneralSecurityException {
         String database = PostgresServer.newDatabase();

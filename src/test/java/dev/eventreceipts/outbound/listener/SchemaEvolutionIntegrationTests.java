@@ -23,7 +23,6 @@ import org.awaitility.core.ThrowingRunnable;
 import org.htmlunit.WebClient;
 import org.htmlunit.html.DomNode;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 import tools.jackson.databind.JsonNode;
@@ -134,7 +133,6 @@ class SchemaEvolutionIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void eachEventHasOneEffectThroughRenamedFieldNewVersionAndRemovedVersion() throws IOException {
         startWithVersion1();
         renameField();

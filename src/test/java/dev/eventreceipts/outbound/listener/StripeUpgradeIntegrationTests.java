@@ -21,7 +21,6 @@ import java.util.stream.IntStream;
 import org.htmlunit.WebClient;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -131,7 +130,6 @@ class StripeUpgradeIntegrationTests {
 
     /** Each of two simultaneous transactions can miss what the other writes. */
     @Test
-    @Tag("variant")
     void copyThatWasRejectedWhileTheOtherWasCommittedIsResolved() throws GeneralSecurityException {
         send(shared, COMPLETED, "race", NEXT);
         shared.database().update("""
@@ -146,7 +144,6 @@ class StripeUpgradeIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void simultaneousCopiesReachEachListenerOnceInAVersionThatItAccepts() throws InterruptedException {
         ExecutorService senders = Executors.newFixedThreadPool(8);
         senders.invokeAll(IntStream.range(0, 40)
@@ -203,7 +200,6 @@ class StripeUpgradeIntegrationTests {
     }
 
     @Test
-    @Tag("slow")
     void deploymentWithTheSdkReplaysEachEventOnceAndRejectsTheNextRelease(CapturedOutput log)
             throws GeneralSecurityException, IOException {
         String database = PostgresServer.newDatabase();

@@ -19,10 +19,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How operators find messages, and retry, resend, confirm or dismiss them. */
+@Tag("core")
 class DecisionIntegrationTests {
 
     @Nested
-    @Tag("variant")
+    @Tag("h2")
     @OnH2
     class OnH2Tests extends Cases {}
 
@@ -33,7 +34,7 @@ class DecisionIntegrationTests {
     abstract static class Cases extends AbstractOutboxIntegrationTests {
 
         @Test
-        @Tag("variant")
+        @Tag("slow")
         void thousandsAreSentAgainWithOneRequest() {
             jdbc.batchUpdate(
                     "insert into event_receipts_outbox (receipt, consumer, target, state) values (?, 'crowd@1', 'crowd', 'failed')",

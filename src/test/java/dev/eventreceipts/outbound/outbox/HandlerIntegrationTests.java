@@ -25,10 +25,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 
 /** How handlers get their events: exactly once, even if they fail, hang or are lost with their instance. */
+@Tag("core")
 class HandlerIntegrationTests {
 
     @Nested
-    @Tag("variant")
+    @Tag("h2")
     @OnH2
     class OnH2Tests extends Cases {}
 
@@ -86,7 +87,7 @@ class HandlerIntegrationTests {
         }
 
         @ParameterizedTest
-        @Tag("variant")
+        @Tag("slow")
         @ValueSource(booleans = {false, true})
         void messagesLeasedInAdvanceGoBackIfTheHandlerHangsOrTheInstanceStops(
                 boolean stops, @ReceiverBean Outbox outbox) {

@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Order by key, as a URL sees it. The tests answer each request by hand, and each has a key of its own. */
+@Tag("core")
 class OrderIntegrationTests {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -66,7 +67,7 @@ class OrderIntegrationTests {
     }
 
     @Nested
-    @Tag("variant")
+    @Tag("h2")
     class OnH2Tests extends Cases {
 
         @Override
@@ -85,7 +86,7 @@ class OrderIntegrationTests {
 
         /** The statements are first prepared, and their plans cached, while nothing waits. */
         @ParameterizedTest
-        @Tag("variant")
+        @Tag("slow")
         @ValueSource(ints = {0, 20_000})
         @Tag("plan")
         void backlogBehindOneKeyIsNotRead(int confirmedBefore) {
@@ -360,7 +361,7 @@ class OrderIntegrationTests {
         }
 
         @Test
-        @Tag("variant")
+        @Tag("slow")
         void afterAnUnknownOutcomeTheKeyWaitsForTheTimeout() throws InterruptedException {
             deliver("one-at-a-time", "unknown", 2);
             Request unknown = expect("unknown");
@@ -631,7 +632,7 @@ class OrderIntegrationTests {
         }
 
         @Test
-        @Tag("variant")
+        @Tag("slow")
         void replayOfRecordedEventsKeepsTheOrderOfABatch() throws InterruptedException {
             contracts.write("archive", "{ id: archive, types: [added] }");
             ContractDirectory.reload(running.bean(ContractRegistry.class));
@@ -644,7 +645,7 @@ class OrderIntegrationTests {
         }
 
         @Test
-        @Tag("variant")
+        @Tag("slow")
         void replayOfFilteredEventsKeepsTheOrderOfABatch() throws InterruptedException {
             declare("picky", STRICT + "\nwhen: ['/revision=7']");
             postBatch(i -> event("picky", "e" + i, 0, 1));
@@ -668,7 +669,7 @@ class OrderIntegrationTests {
 
         /** The events are so large that the job needs several steps. */
         @Test
-        @Tag("variant")
+        @Tag("slow")
         void replayedEventsKeepTheirOrderWhetherTheyWereRecordedOrRejected() throws InterruptedException {
             contracts.write("witness", "{ id: witness, types: [seen] }");
             String good =

@@ -32,7 +32,7 @@ import org.springframework.beans.factory.annotation.Value;
 class OutboxConsoleIntegrationTests {
 
     @Nested
-    @Tag("variant")
+    @Tag("h2")
     @OnH2
     class OnH2Tests extends Cases {}
 

@@ -27,7 +27,7 @@ import tools.jackson.databind.JsonNode;
 class RepairIntegrationTests {
 
     @Nested
-    @Tag("variant")
+    @Tag("h2")
     @OnH2
     class OnH2Tests extends Cases {}
 

@@ -21,10 +21,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 
 /** Where messages go after the target of their consumer was added, changed or removed. */
+@Tag("core")
 class RoutingIntegrationTests {
 
     @Nested
-    @Tag("variant")
+    @Tag("h2")
     @OnH2
     class OnH2Tests extends Cases {}
 
@@ -36,7 +37,7 @@ class RoutingIntegrationTests {
 
         @ParameterizedTest
         @CsvSource({"renamed, pending, 3600", "renamed, sending, -1", "mail, pending, -1"})
-        @Tag("variant")
+        @Tag("slow")
         void messageGoesToTheCurrentTargetOfItsConsumer(String formerTarget, String state, int dueInSeconds) {
             String message = deliverUntil("failed", "billing", "422-200");
 
@@ -122,7 +123,7 @@ class RoutingIntegrationTests {
         }
 
         @ParameterizedTest
-        @Tag("variant")
+        @Tag("slow")
         @ValueSource(strings = {"confirmed", "uncertain", "dismissed"})
         void replayRepeatsNothingThatARenamedTargetMayHaveProcessed(String state) {
             Instant start = Instant.now();

@@ -33,10 +33,11 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** What reaches a URL, and how its answer decides the state of the message. */
+@Tag("core")
 class SendingIntegrationTests {
 
     @Nested
-    @Tag("variant")
+    @Tag("h2")
     @OnH2
     class OnH2Tests extends Cases {}
 
@@ -73,7 +74,7 @@ class SendingIntegrationTests {
 
         /** Another consumer's messages may wait for an instance with other code, or have lost their contract. */
         @Test
-        @Tag("variant")
+        @Tag("slow")
         @Tag("plan")
         void leaseDoesNotReadTheBacklogOfAnotherConsumer(
                 @ReceiverBean TransactionTemplate transactions, @ReceiverBean MessageUpdater updates) {
@@ -105,7 +106,7 @@ class SendingIntegrationTests {
 
         /** A transaction cannot remove its own dead index entries, just as if a backup were running. */
         @Test
-        @Tag("variant")
+        @Tag("slow")
         @Tag("plan")
         void workerSkipsTheDeadIndexEntriesOfEarlierMessages(
                 @ReceiverBean TransactionTemplate transactions,

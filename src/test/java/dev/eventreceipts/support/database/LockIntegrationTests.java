@@ -22,7 +22,6 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,7 +123,6 @@ class LockIntegrationTests {
     }
 
     /** The instance falls silent while the server sends it a result. The large one does not fit into the buffers. */
-    @Tag("slow")
     @ParameterizedTest
     @ValueSource(ints = {1, 100_000})
     void lockOfASilentInstanceIsReleased(int kilobytes) {
@@ -148,7 +146,6 @@ class LockIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void workerBacksOffWhileAnotherInstanceHoldsTheSequencer() throws SQLException {
         awaitBooking(deliver());
         observer.execute("""
@@ -169,7 +166,6 @@ class LockIntegrationTests {
     }
 
     /** The job waits for a table that its first step writes, and then for its own row. */
-    @Tag("slow")
     @Test
     void waitingForALockIsLoggedButIsNoFailedStep(CapturedOutput log) throws SQLException {
         UUID job;

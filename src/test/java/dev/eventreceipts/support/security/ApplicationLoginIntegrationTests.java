@@ -18,7 +18,6 @@ import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -195,7 +194,6 @@ class ApplicationLoginIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void withoutAuthoritiesTheLogSaysSoAndTheSessionsStayApart(CapturedOutput log) throws IOException {
         try (var other = start()) {
             String base = "http://localhost:" + port(other);
@@ -217,7 +215,6 @@ class ApplicationLoginIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void authoritiesNeedAnApplicationWithSpringSecurity() {
         assertThatThrownBy(() ->
                         RunningReceiver.start(OnH2.Database.newDatabase(), "--event-receipts.authorities.admin=ADMIN"))

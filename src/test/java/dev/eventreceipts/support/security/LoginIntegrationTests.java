@@ -24,7 +24,6 @@ import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -220,7 +219,6 @@ class LoginIntegrationTests {
 
     /** These are the settings of the Helm chart. On Linux, 127.0.0.2 stands for the address of the pod. */
     @Test
-    @Tag("variant")
     void managementPortServesProbesAndMetricsAndNothingElse() throws IOException {
         int port = PackagedReceiver.freePort();
         try (RunningReceiver running = RunningReceiver.start(
@@ -307,7 +305,6 @@ class LoginIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void sessionEndsWhenItsOperatorsSettingsChange() throws IOException {
         browser.logIn(console, "ada");
         String ada = browser.cookie(SESSION);
@@ -328,7 +325,6 @@ class LoginIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void sessionEndsWhenItsOperatorsPasswordChanges() throws IOException {
         browser.logIn(console, "ada");
         String ada = browser.cookie(SESSION);
@@ -340,7 +336,6 @@ class LoginIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void clientSecretIsReadFromAConfigTreeAtStartup(@TempDir Path secrets) throws IOException {
         Files.writeString(secrets.resolve("event-receipts.oidc.client-secret"), "secret-in-a-file\n");
         try (OpenIdProvider own = new OpenIdProvider();
@@ -353,7 +348,6 @@ class LoginIntegrationTests {
     }
 
     @Test
-    @Tag("variant")
     void unreachableProviderBlocksNeitherStartupNorDeliveriesNorPasswords(CapturedOutput log) throws IOException {
         String nowhere = "http://127.0.0.1:" + PackagedReceiver.freePort();
         try (RunningReceiver running = RunningReceiver.start(url, OpenIdProvider.settingsFor(nowhere, SECURED))) {

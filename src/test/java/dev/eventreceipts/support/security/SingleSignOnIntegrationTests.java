@@ -32,7 +32,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -156,7 +155,6 @@ class SingleSignOnIntegrationTests {
     }
 
     @ParameterizedTest
-    @Tag("variant")
     @ValueSource(strings = {"ES256", "ES384", "ES512", "PS256", "RS256", "RS512"})
     void idTokenMayBeSignedWithAnyPublishedKey(String name) throws Exception {
         signWith(name);
@@ -187,7 +185,6 @@ class SingleSignOnIntegrationTests {
     }
 
     @ParameterizedTest
-    @Tag("variant")
     @CsvSource({"401, application/json, {}", "200, application/jwt, a.b.c", "200, application/json, {}"})
     void idTokenSufficesIfTheUserInfoCannotBeRead(int status, String type, String body) throws Exception {
         signWith("RS256");
