@@ -119,7 +119,7 @@ final class Model {
         if (event.equals(recorded)) {
             return 200;
         }
-        if (!filters(consumer, event) && !accepts(consumer, event)) {
+        if (!accepts(consumer, event)) {
             return 422;
         }
         if (recorded == null) {
@@ -212,8 +212,7 @@ final class Model {
         }
         oweUnlessEnded(debt);
         leaveOthersOut(any);
-        boolean isRecordable =
-                variants.stream().allMatch(event -> accepts(consumer, event) || filters(consumer, event));
+        boolean isRecordable = variants.stream().allMatch(event -> accepts(consumer, event));
         return isRecordable && !dismissed.contains(debt) ? Optional.of(debt) : Optional.empty();
     }
 
@@ -303,8 +302,8 @@ final class Model {
             if (!receipts.containsKey(debt)) {
                 assertThat(sent).as("a replay changes no event").contains(event);
                 assertThat(consumersOf(event.type, event.id)).contains(debt.consumer);
-                assertThat(accepts(debt.consumer, event) || filters(debt.consumer, event))
-                        .as("%s accepts or filters %s", debt.consumer, event)
+                assertThat(accepts(debt.consumer, event))
+                        .as("%s accepts the version of %s", debt.consumer, event)
                         .isTrue();
                 record(debt, event);
             } else if (!actuallyFiltered.contains(debt) && filtered.remove(debt)) {

@@ -187,8 +187,8 @@ public record AcceptedVersion(
     /**
      * The data of an event of this version as JSON.
      *
-     * @return a missing node if the data is absent or {@linkplain #hasOtherMediaType has another media type}; null if
-     *     it is Avro data that does not match the schema
+     * @return a missing node if the data is absent or has another media type; null if it is Avro data that does not
+     *     match the schema
      */
     @Nullable
     JsonNode read(ValidEvent event) {
@@ -199,15 +199,6 @@ public record AcceptedVersion(
             return avro.read(event.data(), 0);
         }
         return avroId.equals(AvroData.schemaId(event.data())) ? avro.read(event.data(), AvroData.PREFIX_LENGTH) : null;
-    }
-
-    /**
-     * Whether the event has data, but in a media type from which no values can be read.
-     *
-     * @param data the result of {@link #read}
-     */
-    static boolean hasOtherMediaType(ValidEvent event, JsonNode data) {
-        return data.isMissingNode() && event.data() != null;
     }
 
     /** The adapter for a field; empty if this version does not adapt the field. */

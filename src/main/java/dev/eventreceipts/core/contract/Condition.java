@@ -7,6 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.PatternMatchUtils;
+import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -37,14 +38,19 @@ public record Condition(String place, boolean isNegated, String pattern) {
         return place.startsWith("/");
     }
 
+    /** Why this condition cannot be tested, as in {@link DataForm#findUnmetNeed}; null if it can. */
+    @Nullable
+    String findUnmetNeed(ValidEvent event, JsonNode data) {
+        return readsData() ? DataForm.findUnmetNeed(event, data, JsonPointer.compile(place)) : null;
+    }
+
     /** @param data the event's data as JSON */
     boolean holds(ValidEvent event, JsonNode data) {
         return PatternMatchUtils.simpleMatch(pattern, findValue(event, data)) != isNegated;
     }
 
     /** The value as a string; null if it is absent, null, an object or a list. */
-    @Nullable
-    String findValue(ValidEvent event, JsonNode data) {
+    private @Nullable String findValue(ValidEvent event, JsonNode data) {
         if (readsData()) {
             JsonNode value = data.at(place);
             return value.isString() || value.isNumber() || value.isBoolean() ? value.asString() : null;

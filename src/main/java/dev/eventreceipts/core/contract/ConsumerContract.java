@@ -323,9 +323,9 @@ public record ConsumerContract(
      * Decides whether this consumer accepts or rejects an event of a type that it subscribes to. This method has no
      * side effects.
      *
-     * <p>An event that fails a {@code when} condition, or whose version is not accepted, is not validated any further.
-     * Otherwise every violation is listed: {@code dataschema}, then the fields in the order of the contract, then those
-     * of the JSON Schema.
+     * <p>The version is checked before the {@code when} conditions, because a value may mean something else in an
+     * unknown version. An event that fails either check is not validated any further. Otherwise every violation is
+     * listed: {@code dataschema}, then the fields in the order of the contract, then those of the JSON Schema.
      */
     public Verdict verdict(ValidEvent event) {
         if (parts.isEmpty()) {
@@ -335,14 +335,7 @@ public record ConsumerContract(
         if (ofType.size() == 1 || findVersion(event) != null) {
             return partFor(event).verdict(event);
         }
-        // No method accepts this version. Support for it could later be based on any of the methods, so the event is
-        // skipped only if it fails a "when" condition of every method. Otherwise it is rejected.
-        List<Verdict> filtered = ofType.stream()
-                .flatMap(part -> part.filterUnknownVersion(event, part.when).stream())
-                .toList();
-        return !filtered.isEmpty() && filtered.size() == ofType.size()
-                ? filtered.get(0)
-                : rejectVersion(event, versionsOf(ofType));
+        return rejectVersion(event, versionsOf(ofType));
     }
 
     /** Like {@link #verdict(ValidEvent)}, but applies the given conditions instead of the contract's {@code when}. */
@@ -350,19 +343,18 @@ public record ConsumerContract(
         AcceptedVersion accepted = findVersion(event);
         Violation incompatibility = findIncompatibility(event);
         if (incompatibility != null && incompatibility.reason() == Reason.SCHEMA_VERSION_NOT_ACCEPTED) {
-            return filterUnknownVersion(event, conditions).orElseGet(() -> rejected(incompatibility));
+            return rejected(incompatibility);
         }
         if (accepted == null) {
-            return filterUnknownVersion(event, conditions).orElseGet(() -> rejectVersion(event, acceptedVersions()));
+            return rejectVersion(event, acceptedVersions());
         }
         if (event.schemaVersion() == null && accepted.contradicts(event.dataschema())) {
             // The event counts as version 1, but its dataschema shows that it has another, unknown version.
-            return filterUnknownVersion(event, conditions).orElseGet(() -> rejected(dataschemaMismatch(accepted)));
+            return rejected(dataschemaMismatch(accepted));
         }
         if (lacksAvroSchema(accepted, event)) {
             String detail = "%s has no Avro schema for version %s.".formatted(id, accepted.label());
-            return filterUnknownVersion(event, conditions)
-                    .orElseGet(() -> rejected(Reason.SCHEMA_VERSION_NOT_ACCEPTED, detail));
+            return rejected(Reason.SCHEMA_VERSION_NOT_ACCEPTED, detail);
         }
         JsonNode data = accepted.read(event);
         if (data == null) {
@@ -370,17 +362,22 @@ public record ConsumerContract(
             return rejected(Reason.DATA_VIOLATES_SCHEMA, detail);
         }
         long version = accepted.isPattern() ? numberOf(event, accepted.version()) : accepted.version();
+        Violation unreadable = null;
         for (Condition condition : conditions) {
-            if (condition.readsData() && AcceptedVersion.hasOtherMediaType(event, data)) {
-                String detail =
-                        "%s has the condition %s, which needs JSON data with a media type such as application/json."
-                                .formatted(id, condition);
-                return rejected(new Violation(
-                        Reason.MISSING_DATA_FIELD, condition.place().substring(1), detail));
+            String need = condition.findUnmetNeed(event, data);
+            if (need == null && !condition.holds(event, data)) {
+                return accepted.contradicts(event.dataschema())
+                        ? rejected(dataschemaMismatch(accepted))
+                        : filtered(version, condition);
             }
-            if (!condition.holds(event, data)) {
-                return filtered(version, condition);
+            if (need != null && unreadable == null) {
+                String detail = "%s has the condition %s, which %s.".formatted(id, condition, need);
+                unreadable = new Violation(
+                        Reason.MISSING_DATA_FIELD, condition.place().substring(1), detail);
             }
+        }
+        if (unreadable != null) {
+            return rejected(unreadable);
         }
         if (incompatibility != null) {
             return rejected(incompatibility);
@@ -391,19 +388,6 @@ public record ConsumerContract(
     /** Whether the contract needs values from Avro data, but has no schema to decode this version. */
     private boolean lacksAvroSchema(AcceptedVersion accepted, ValidEvent event) {
         return AvroData.isAvro(event.datacontenttype()) && accepted.avro() == null && readsData();
-    }
-
-    /**
-     * Applies the {@code when} conditions to an event whose version is not accepted. If the event fails one, returns a
-     * verdict that skips the event instead of rejecting it. A condition whose value is absent is ignored, because the
-     * value may have moved in that version.
-     */
-    private Optional<Verdict> filterUnknownVersion(ValidEvent event, List<Condition> conditions) {
-        return conditions.stream()
-                .filter(condition -> condition.findValue(event, event.json()) != null)
-                .filter(condition -> !condition.holds(event, event.json()))
-                .findFirst()
-                .map(unmet -> filtered(numberOf(event, AcceptedVersion.NO_NUMBER), unmet));
     }
 
     private Verdict rejectVersion(ValidEvent event, List<AcceptedVersion> versions) {

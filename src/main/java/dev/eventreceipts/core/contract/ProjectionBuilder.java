@@ -45,11 +45,7 @@ final class ProjectionBuilder {
             violations.add(contract.dataschemaMismatch(accepted));
         }
 
-        if (AcceptedVersion.hasOtherMediaType(event, data)) {
-            contract.reads().forEach(this::rejectAsNotJson);
-        } else {
-            contract.reads().forEach(this::read);
-        }
+        contract.reads().forEach(field -> read(field, event));
         if (accepted.schema() != null) {
             violations.addAll(accepted.schema().violations(data, consumer, accepted.label()));
         }
@@ -94,11 +90,14 @@ final class ProjectionBuilder {
         return new Binding.Result(null, projection, List.of());
     }
 
-    private void read(Field field) {
+    private void read(Field field, ValidEvent event) {
         Adapter adapter = accepted.adapter(field.name()).orElse(null);
         JsonPointer pointer = field.placeIn(data, adapter);
         JsonNode given = data.at(pointer);
-        if (given.isMissingNode()) {
+        String need = DataForm.findUnmetNeed(event, data, pointer);
+        if (need != null) {
+            reject(Reason.MISSING_DATA_FIELD, field, pointer, need);
+        } else if (given.isMissingNode()) {
             readDefault(field, pointer);
         } else if (adapter != null && !adapter.values().isEmpty()) {
             readMappedValue(field, pointer, given, adapter);
@@ -137,19 +136,10 @@ final class ProjectionBuilder {
 
     private void rejectValue(Field field, JsonPointer pointer, JsonNode given, String expectation) {
         String hint = isStorable(given) ? "" : ", without NUL and lone surrogates";
+        if (pointer.matches() && !field.type().includes(given)) {
+            hint = ", but " + DataForm.describe(given);
+        }
         reject(Reason.INVALID_DATA_FIELD, field, pointer, "must be " + expectation + hint);
-    }
-
-    /**
-     * Reports a field as missing because the data is not JSON. The field's default is not used, because the producer
-     * may have sent the value with the wrong media type.
-     */
-    private void rejectAsNotJson(Field field) {
-        reject(
-                Reason.MISSING_DATA_FIELD,
-                field,
-                field.pointer(),
-                "needs JSON data with a media type such as application/json");
     }
 
     private void readDefault(Field field, JsonPointer pointer) {

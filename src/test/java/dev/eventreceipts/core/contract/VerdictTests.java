@@ -60,7 +60,7 @@ class VerdictTests {
             4294967297   | {}                            | schema-version-not-accepted | orders@1 accepts only schema versions 1, 2 (2026-05-01), 3. To accept 4294967297, add that version to its contract file, or a method for that version to its listener.
             1e999999999  | {}                            | schema-version-not-accepted | orders@1 accepts only schema versions 1, 2 (2026-05-01), 3. To accept 1E+999999999, add that version to its contract file, or a method for that version to its listener.
             "2"          | {}                            | schema-version-not-accepted | orders@1 accepts only schema versions 1, 2 (2026-05-01), 3. This event's version is the string "2", not a number. To accept it, write name: "2" in a contract file, or the pattern "2*" in a listener's versions.
-            2            | []                            | missing-data-status         | orders@1 reads /status, which is absent and has no default.
+            2            | []                            | missing-data-status         | orders@1 reads /status, which needs an object, but the data is an array.
             2            | {"Status":"paid","coupon":""} | missing-data-status         | orders@1 reads /status, which is absent and has no default.
             2            | {"status":"paid"}             | missing-data-coupon         | orders@1 reads /coupon, which is absent and has no default.
             2            | {"status":"paid","coupon":null} | invalid-data-coupon       | orders@1 reads /coupon, which must be a string.
@@ -166,12 +166,15 @@ class VerdictTests {
                 .containsExactly("a accepts only schema version 2. An event that names no version is version 1.");
     }
 
-    @Test
-    void absentValueDoesNotFilterAnEventWithAnUnknownDataschema() {
+    @ParameterizedTest
+    @CsvSource(
+            value = {"1", "-"},
+            nullValues = "-")
+    void conditionDoesNotFilterAnEventWithAnUnknownDataschema(@Nullable String version) {
         ConsumerContract contract = ContractYamlTests.read(
                 "{ id: a, types: [paid], when: [/status=paid], accepts: [{ version: 1, dataschema: 'urn:orders:1' }] }");
 
-        assertThat(violations(contract, event(null, "urn:orders:3", "{\"state\":\"paid\"}")))
+        assertThat(violations(contract, event(version, "urn:orders:3", "{\"status\":\"PAID\"}")))
                 .extracting(Violation::code)
                 .containsExactly("dataschema-mismatch");
     }
@@ -227,7 +230,8 @@ class VerdictTests {
             /live=true             | 1 | {"live":false}         | filtered
             /live=true             | 1 | {}                     | filtered
             /live=true             | 1 | {"live":true}          | rejected
-            /live=true             | 2 | {"live":false}         | filtered
+            /live=true             | 2 | {"live":false}         | rejected
+            subject=*              | 2 | {"a":"x"}              | rejected
             /live=true             | 2 | {"a":"x"}              | rejected
             /test != true          | 1 | {"a":"x"}              | delivered
             /test!=true            | 1 | {"test":true}          | filtered
@@ -247,6 +251,37 @@ class VerdictTests {
             assertThat(accepted.deliverTo()).isEqualTo(accepted.filteredBy() == null ? "b" : null);
         } else {
             assertThat(expected).isEqualTo("rejected");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            when: [/status=paid]                             | "{}"  | needs an object, but the data is a string. The producer may have serialized its JSON twice.
+            when: [/test!=true]                              | [{}]  | needs an object, but the data is an array.
+            when: [/status=paid]                             | 7     | needs an object, but the data is a number.
+            when: [/0/status=paid]                           | true  | needs an array, but the data is a boolean.
+            reads: [{ field: a, type: string, default: x }]  | "{}"  | serialized its JSON twice.
+            reads: [{ field: a, type: object, pointer: '' }] | "{}"  | serialized its JSON twice.
+            when: [/a/status=paid]                           | {"a":"{}"} | serialized its JSON twice.
+            when: [/a/status=paid]                           | {"a":"id"} | filtered
+            when: [/status=paid]                             | null  | filtered
+            when: [/status=paid]                             | ``    | filtered
+            when: [/0/status=paid]                           | []    | filtered
+            when: [/status=paid, subject=a]                  | "{}"  | filtered
+            when: [/0=a]                                     | ["a"] | accepted
+            when: [type=paid]                                | "{}"  | accepted
+            reads: [{ field: a, type: string, pointer: '' }] | "{}"  | accepted
+            reads: [{ field: a, type: string, default: x }]  | null  | accepted
+            """)
+    void contractThatLooksForMembersRejectsDataThatCannotHaveAny(String rule, String data, String expected) {
+        Verdict verdict = ContractYamlTests.read("{ id: a, types: [paid], %s }".formatted(rule))
+                .verdict(event(null, null, data));
+
+        if (verdict instanceof Verdict.Accepted accepted) {
+            assertThat(accepted.isFiltered() ? "filtered" : "accepted").isEqualTo(expected);
+        } else {
+            assertThat(((Verdict.Rejected) verdict).violations().get(0).detail())
+                    .endsWith(expected);
         }
     }
 

@@ -376,7 +376,7 @@ class OrdinaryTypesTests {
                 row(new Reads<Payment>() {}, "{'kind':'secret'}", "invalid-data-data"),
                 row(new Reads<Flat>() {}, "{'id':'secret'}", "missing-data-unitPrice"),
                 row(new Reads<Created>() {}, "{}", "missing-data-number"),
-                row(new Reads<Bean>() {}, "['secret']", "invalid-data-data"),
+                row(new Reads<Bean>() {}, "['secret']", "needs an object, but the data is an array"),
                 row(new Reads<Subclass>() {}, "{'count':null}", "invalid-data-count"),
                 row(new Reads<Open>() {}, "{'id':'a','secret':1e999999999}", "invalid-data-data"),
                 row(

@@ -84,7 +84,7 @@ class SeveralMethodsTests {
             removed | {'sku':'a','x':1}                                          | a {"sku":"a","x":1}
             counted | {'test':true}                                              | filtered
             counted | {'schemaVersion':2,'trial':true}                           | filtered
-            counted | {'schemaVersion':3,'test':true,'trial':true}               | filtered
+            counted | {'schemaVersion':3,'test':true,'trial':true}               | stock accepts only schema versions 1, 2.
             counted | {'schemaVersion':3,'test':true}                            | stock accepts only schema versions 1, 2.
             removed | {'schemaVersion':2,'sku':'a'}                              | stock accepts only schema version 1.
             counted | {'schemaVersion':2,'sku':'a','count':1}                    | stock reads /quantity, which is absent
