@@ -1,5 +1,6 @@
 package dev.eventreceipts.inbound.kafka;
 
+import dev.eventreceipts.core.cloudevent.CloudEventReader;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.Header;
 import dev.eventreceipts.core.cloudevent.RecordPosition;
@@ -7,6 +8,7 @@ import dev.eventreceipts.core.cloudevent.TraceContext;
 import dev.eventreceipts.core.producer.ProducerProperties.Topic;
 import dev.eventreceipts.core.provider.IncomingWebhook;
 import dev.eventreceipts.core.provider.ProviderDefinition;
+import dev.eventreceipts.core.provider.WebhookSplitter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +73,7 @@ final class RecordListener {
         });
         byte[] body = orEmpty(record.value());
         List<Delivery> events = definition == null
-                ? List.of(new Delivery(topic.producer(), toEventHeaders(record), body))
+                ? List.of(new Delivery(topic.producer(), withLikelyAttributes(toEventHeaders(record), headers), body))
                 : definition
                         .splitter()
                         .toDeliveries(
@@ -86,19 +89,43 @@ final class RecordListener {
 
     /**
      * Converts Kafka headers such as {@code ce_id} to HTTP headers such as {@code ce-id}, and percent-encodes their
-     * values (CloudEvents Kafka binding 1.0.2 section 3).
+     * values (CloudEvents Kafka binding 1.0.2 section 3). A record without such headers may have the HTTP names, which
+     * Spring Cloud Stream writes if the record has no key.
      */
     private static List<Header> toEventHeaders(ConsumerRecord<byte[], byte[]> record) {
+        boolean hasKafkaNames = Stream.of(record.headers().toArray())
+                .anyMatch(header -> header.key().startsWith("ce_"));
         List<Header> headers = new ArrayList<>();
         for (var header : record.headers()) {
             byte[] value = orEmpty(header.value());
-            if (header.key().startsWith("ce_")) {
+            if (header.key().startsWith(hasKafkaNames ? "ce_" : "ce-")) {
                 headers.add(Header.encode("ce-" + header.key().substring(3), value));
             } else if (header.key().equalsIgnoreCase("content-type")) {
                 headers.add(new Header("Content-Type", new String(value, StandardCharsets.UTF_8)));
             }
         }
         return headers;
+    }
+
+    /**
+     * Adds the headers that may hold an id or a type, if the record is not a CloudEvent. Records with equal values then
+     * remain separate rejections, which can be replayed once their producer has a definition.
+     */
+    private static List<Header> withLikelyAttributes(List<Header> eventHeaders, Map<String, String> all) {
+        boolean isCloudEvent =
+                eventHeaders.stream().anyMatch(header -> header.name().equals("ce-specversion"))
+                        || CloudEventReader.isEventFormat(all.getOrDefault("content-type", ""));
+        if (isCloudEvent) {
+            return eventHeaders;
+        }
+        List<Header> stored = new ArrayList<>(eventHeaders);
+        all.forEach((name, value) -> {
+            if (!Delivery.isEventHeader(name)
+                    && WebhookSplitter.LIKELY_ATTRIBUTE.matcher(name).matches()) {
+                stored.add(new Header(name, value));
+            }
+        });
+        return stored;
     }
 
     private static byte[] orEmpty(byte @Nullable [] bytes) {

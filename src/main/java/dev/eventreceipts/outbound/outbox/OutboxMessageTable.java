@@ -2,6 +2,7 @@ package dev.eventreceipts.outbound.outbox;
 
 import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.core.cloudevent.Ids;
+import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.Ordering;
 import dev.eventreceipts.core.ledger.MessageTable;
 import dev.eventreceipts.support.database.Database;
@@ -67,8 +68,18 @@ class OutboxMessageTable implements MessageTable {
         };
     }
 
+    /**
+     * Identifies the messages that are ordered together. The source is part of the id, unless the consumer wants the
+     * order of a Kafka partition, in which one key can have several sources. The other modes keep the source, because
+     * {@code LATEST} would otherwise skip unrelated events.
+     */
     private static UUID orderingKeyOf(NewMessage message, Ordering.Key key) {
-        return Ids.orderingKeyId(message.consumer(), message.event().source(), key.value(), measureOf(key.order()));
+        Ordering order = key.order();
+        boolean followsPartition = message.event().recordKey() != null
+                && order.mode() == EventOrder.STRICT
+                && order.key().equals(ValidEvent.PARTITION_KEY);
+        String source = followsPartition ? "" : message.event().source();
+        return Ids.orderingKeyId(message.consumer(), source, key.value(), measureOf(order));
     }
 
     /**

@@ -8,6 +8,7 @@ import dev.eventreceipts.Project;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.core.cloudevent.CloudEventReader;
 import dev.eventreceipts.core.cloudevent.CloudEventWriter;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.ledger.Ledger;
@@ -271,6 +272,88 @@ class TopicIntegrationTests {
         await().until(() -> running.bean(JdbcTemplate.class)
                 .queryForList("select 1 from event_receipts_event where event_id = ? and record_key is not null", id)
                 .isEmpty());
+    }
+
+    @Test
+    void recordsOfOneKeyShareAQueueWhateverTheirSourceButRequestsDoNot() {
+        List<String> ids = Stream.generate(Receiver::newId).limit(4).toList();
+        for (int i = 0; i < ids.size(); i++) {
+            CloudEvent event = CloudEventBuilder.from(event(ids.get(i), SOURCE + i, 1))
+                    .withType("move")
+                    .build();
+            if (i < 2) {
+                send(event);
+            } else {
+                producer.post(
+                        "/events", Map.of("Content-Type", JsonFormat.CONTENT_TYPE), new JsonFormat().serialize(event));
+            }
+        }
+
+        List<UUID> queues = ids.stream().map(TopicIntegrationTests::findQueue).toList();
+        assertThat(queues.get(0)).isEqualTo(queues.get(1));
+        assertThat(queues.subList(1, 4)).doesNotHaveDuplicates();
+
+        // Without its message, the event counts as recorded before the consumer had a target, so a replay adds one.
+        running.bean(JdbcTemplate.class)
+                .update("delete from event_receipts_outbox where ordering_key = ?", queues.get(0));
+        operator.post(
+                "/replays", Map.of("Content-Type", "application/json"), "{\"events\":{\"consumer\":\"moves@1\"}}");
+        assertThat(findQueue(ids.get(1))).isEqualTo(queues.get(0));
+    }
+
+    private static UUID findQueue(String id) {
+        UUID receipt = idOf(awaitOne("/receipts", id));
+        String select = "select ordering_key from event_receipts_outbox where receipt = ?";
+        return await().atMost(Duration.ofSeconds(30))
+                .until(
+                        () -> running.bean(JdbcTemplate.class).queryForList(select, UUID.class, receipt),
+                        found -> !found.isEmpty())
+                .get(0);
+    }
+
+    @Test
+    void httpHeaderNamesAreReadOnlyIfTheRecordHasNoKafkaNames() {
+        assertThat(toDelivery("ce-specversion", "1.0", "ce-id", "a").headers("ce-id"))
+                .containsExactly("a");
+        assertThat(toDelivery("ce_id", "b", "ce-id", "a").headers("ce-id")).containsExactly("b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Count-Id", "id", "event_id", "eventId"})
+    void plainRecordsThatDifferInAnIdHeaderAreSeparateRejections(String header) {
+        running.bean(DeliveryService.class)
+                .storeAll(List.of(toDelivery(header, "1", "session-id", "x"), toDelivery(header, "2")), Ledger.TIMEOUT);
+
+        assertThat(running.bean(JdbcTemplate.class)
+                        .queryForList("select headers from event_receipts_rejection", String.class))
+                .filteredOn(stored -> stored.contains('"' + header + '"'))
+                .hasSize(2)
+                .noneMatch(stored -> stored.contains("session-id"));
+    }
+
+    @Test
+    void storedPlainRecordCanBeReadOnceItsProducerHasADefinition() {
+        Delivery stored = toDelivery("Count-Id", "count-7");
+
+        var read =
+                running.bean(CloudEventReader.class).read(new Delivery("warehouse", stored.headers(), stored.body()));
+
+        assertThat(read.events()).singleElement().satisfies(item -> {
+            assertThat(item.event().id()).isEqualTo("count-7");
+            assertThat(item.event().json().path("kind").asString()).isEqualTo("counted");
+        });
+    }
+
+    /** Converts a record of plain JSON that has these names and values as headers. */
+    private static Delivery toDelivery(String... headers) {
+        var record = new ConsumerRecord<byte[], byte[]>(
+                "orders", 0, 0, null, "{\"kind\":\"counted\"}".getBytes(StandardCharsets.UTF_8));
+        for (int i = 0; i < headers.length; i += 2) {
+            record.headers().add(headers[i], headers[i + 1].getBytes(StandardCharsets.UTF_8));
+        }
+        List<Delivery> deliveries = new ArrayList<>();
+        new RecordListener(ordersTopic(), null, deliveries::addAll).receive(List.of(record));
+        return deliveries.get(0);
     }
 
     private static UUID idOf(JsonNode item) {
