@@ -96,14 +96,16 @@ public @interface WebhookListener {
     /**
      * Conditions that an event must meet, such as {@code /livemode=true} or {@code subject!=test-*}. Each condition
      * compares the value at a JSON Pointer in the body, or an attribute, with a string. If any condition is not met,
-     * the event is recorded as filtered and the method is not called.
+     * the event is recorded as filtered and the method is not called. An event whose version the listener does not
+     * accept is rejected before any condition is tested.
      *
      * @return the conditions; empty to filter nothing
      */
     String[] when() default {};
 
     /**
-     * The ordering key. Events with the same source and key are handled one at a time.
+     * The ordering key. Events with the same source and key are handled one at a time. For Kafka records with the key
+     * {@code partitionkey} and {@link EventOrder#STRICT}, the source does not count.
      *
      * @return the name of a record component, {@code subject}, or the name of an extension; empty for no ordering
      */
@@ -164,8 +166,9 @@ public @interface WebhookListener {
 
     /**
      * Exceptions that fail an event permanently, as a {@link NonRetryableEventException} does. Subclasses count too,
-     * and so does an exception that is the cause of another one. A timeout of the transaction, a deadlock and a
-     * database outage are always retried.
+     * and so does an exception that is the cause of another one. So list only your own classes:
+     * {@code IllegalArgumentException} would also match the cause of a DNS failure. A timeout of the transaction, a
+     * deadlock and a database outage are always retried.
      *
      * @return the classes of the exceptions; empty to retry after all others
      */

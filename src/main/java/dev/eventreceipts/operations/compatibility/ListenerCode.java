@@ -120,7 +120,7 @@ final class ListenerCode {
      * Writes an ASCII string literal. Control characters get octal escapes, because the compiler would read the Unicode
      * escape of a line break as the end of the line.
      */
-    private static String literal(String text) {
+    static String literal(String text) {
         StringBuilder literal = new StringBuilder("\"");
         for (int i = 0; i < text.length(); i++) {
             char character = text.charAt(i);

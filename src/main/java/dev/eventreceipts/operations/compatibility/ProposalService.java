@@ -97,6 +97,7 @@ public class ProposalService {
         ConsumerContract part = contract.partFor(event);
         return contracts
                 .findDeclaration(contract.id())
+                .filter(declared -> !hasNoFields(event))
                 .map(declared -> {
                     List<String> lines = declared.isListener()
                             ? changesInJava(contract, event, missingFields).stream()
@@ -129,7 +130,7 @@ public class ProposalService {
             return consumer == null ? describeNewConsumer(event, producer) : "";
         }
         ConsumerContract contract = declaration.contract().partFor(event);
-        if (contract.findIncompatibility(event) != null) {
+        if (contract.findIncompatibility(event) != null || hasNoFields(event)) {
             return ""; // The violation names the fix.
         }
         List<MissingField> missingFields = draft.findMissingFields(contract, List.of(event));
@@ -146,6 +147,11 @@ public class ProposalService {
                 .formatted(
                         needsMethod ? "Beside" : "In", declaration.originOf(contract), String.join(" and ", changes));
         return contract.readsBody() ? fix + " " + Declaration.BODY_WARNING : fix;
+    }
+
+    /** Whether the data is a single value, such as JSON that was serialized twice. No alias or default helps then. */
+    private static boolean hasNoFields(ValidEvent event) {
+        return event.json().isValueNode() && !event.json().isNull();
     }
 
     /** The {@code accepts} line of a new contract for this event; empty for version 1, which is the default. */
@@ -203,6 +209,7 @@ public class ProposalService {
                             .formatted(other.get().id())));
         }
         ConsumerContract contract = listener.partFor(event);
+        boolean isNewVersion = contract.findVersion(event) == null;
         Map<String, JsonPointer> moved = new LinkedHashMap<>();
         List<JavaChange> changes = new ArrayList<>();
         for (MissingField missing : missingFields) {
@@ -211,17 +218,15 @@ public class ProposalService {
                     .or(() -> findOnlyNewSibling(contract, missing))
                     .ifPresent(pointer -> {
                         moved.put(field.name(), pointer);
-                        String annotation = canHaveAlias(contract, field, pointer)
-                                ? ListenerCode.alias(field, pointer)
-                                : ListenerCode.at(field, pointer);
-                        changes.add(JavaChange.ofAnnotation(annotation, field.name()));
+                        changes.add(proposeForLocation(contract, field, pointer, isNewVersion));
                     });
         }
         ConsumerContract proposed = ContractDraft.with(contract, event, moved);
         for (Violation violation : findViolations(proposed, event)) {
-            proposeForValue(violation, findValue(proposed, violation, event)).ifPresent(changes::add);
+            proposeForValue(violation, findValue(proposed, violation, event), isNewVersion)
+                    .ifPresent(changes::add);
         }
-        if (contract.findVersion(event) != null) {
+        if (!isNewVersion) {
             return changes;
         }
         JsonNode version = event.versionOrFirst();
@@ -235,6 +240,24 @@ public class ProposalService {
         changes.add(
                 0, proposeMethod(declareMethod(listener, event), fitsRecord ? ListenerCode.versions(proposed) : null));
         return changes;
+    }
+
+    /**
+     * Proposes how to read a field that seems to be at another location. In a new version, another name may have
+     * another meaning, as with {@code minutes} instead of {@code seconds}, so the new record takes the field as it
+     * came. Only the components for ordering must keep their names in all records.
+     */
+    private JavaChange proposeForLocation(
+            ConsumerContract contract, Field field, JsonPointer pointer, boolean isNewVersion) {
+        boolean isRenamed = !pointer.last().equals(field.pointer().last());
+        if (isNewVersion && isRenamed && !ordersBy(contract, field.name())) {
+            return JavaChange.ofAdvice("a component for %s instead of %s"
+                    .formatted(ListenerCode.literal(pointer.toString()), field.name()));
+        }
+        String annotation = canHaveAlias(contract, field, pointer)
+                ? ListenerCode.alias(field, pointer)
+                : ListenerCode.at(field, pointer);
+        return JavaChange.ofAnnotation(annotation, field.name());
     }
 
     /**
@@ -320,7 +343,7 @@ public class ProposalService {
      * Proposes how a record component could accept a null, missing or wrongly typed value. Returns empty for a violated
      * constraint or constructor check, because the developers wrote that check to reject such a value.
      */
-    private static Optional<JavaChange> proposeForValue(Violation violation, JsonNode value) {
+    private static Optional<JavaChange> proposeForValue(Violation violation, JsonNode value, boolean isNewVersion) {
         String field = violation.name();
         boolean isAboutField =
                 violation.reason() == Reason.MISSING_DATA_FIELD || violation.reason() == Reason.INVALID_DATA_FIELD;
@@ -329,6 +352,9 @@ public class ProposalService {
         }
         if (value.isNull()) {
             return Optional.of(JavaChange.ofAnnotation(NULLABLE, field));
+        }
+        if (value.isMissingNode() && isNewVersion) {
+            return Optional.of(JavaChange.ofAdvice("components for the fields of this version, which has no " + field));
         }
         if (value.isMissingNode()) {
             // Allowing an absent value would lose the data of a field whose new name was not recognized.

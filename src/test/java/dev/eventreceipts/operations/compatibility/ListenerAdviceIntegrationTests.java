@@ -100,7 +100,9 @@ class ListenerAdviceIntegrationTests {
             months | closed  | {'schemaVersion':-1}                          | ``
             months | closed  | {'schemaVersion':'2025-04-30.basil'}          | Beside Stock.close, write a new method and record with @WebhookListener(id = "months", type = "closed", versions = "2025-04-30.basil"). Or, if the fields mean the same in this version, write versions = {"2025-03-31.basil", "*.basil"} on the existing method.
             places | moved   | {'schemaVersion':2,'place':{'id':'a'}}        | Beside Stock.move, write a new method and record with @WebhookListener(id = "places", type = "moved", versions = "2"). Or, if the fields mean the same in this version, write versions = {"1", "2"} on the existing method.
-            stock  | counted | {'schemaVersion':3,'sku':'a','units':1}       | Beside Stock.second, write a new method and record with @WebhookListener(id = "stock", type = "counted", versions = "3", when = "/test!=true", key = "sku", order = EventOrder.LATEST) and @JsonAlias("units") on quantity.
+            stock  | counted | {'schemaVersion':3,'sku':'a','units':1}       | Beside Stock.second, write a new method and record with @WebhookListener(id = "stock", type = "counted", versions = "3", when = "/test!=true", key = "sku", order = EventOrder.LATEST) and a component for "/units" instead of quantity.
+            places | moved   | {'schemaVersion':2}                           | Beside Stock.move, write a new method and record with @WebhookListener(id = "places", type = "moved", versions = "2") and components for the fields of this version, which has no place.
+            places | moved   | '{}'                                          | ``
             """)
     void adviceNamesTheMethodAndWhatToWrite(String consumer, String type, String data, String expected) {
         JsonNode json = JsonValues.parse(data.replace('\'', '"'));
