@@ -59,8 +59,11 @@ final class PendingLoginRepository implements AuthorizationRequestRepository<OAu
     @Override
     public @Nullable OAuth2AuthorizationRequest removeAuthorizationRequest(
             HttpServletRequest request, HttpServletResponse response) {
-        setCookie(request, response, "", Duration.ZERO);
-        return loadAuthorizationRequest(request);
+        OAuth2AuthorizationRequest login = loadAuthorizationRequest(request);
+        if (login != null) { // Otherwise the cookie belongs to a later login, in another tab.
+            setCookie(request, response, "", Duration.ZERO);
+        }
+        return login;
     }
 
     private static void setCookie(

@@ -52,6 +52,9 @@ class SingleSignOnIntegrationTests {
     private static volatile JWK publishedKey;
     private static volatile Answer userInfo;
 
+    /** Whether the provider shows a page with a link, instead of redirecting at once. */
+    private static volatile boolean waitsForUser;
+
     private final Browser browser = new Browser();
 
     private record Answer(int status, String type, String body) {
@@ -76,6 +79,7 @@ class SingleSignOnIntegrationTests {
     @BeforeEach
     void resetProvider() throws JOSEException {
         signWith("ES256");
+        waitsForUser = false;
         userInfo = Answer.json(Map.of("sub", "1"));
         long now = Instant.now().getEpochSecond();
         claims.putAll(OpenIdProvider.claims("grace", "on-call"));
@@ -117,9 +121,10 @@ class SingleSignOnIntegrationTests {
                         "end_session_endpoint", url.replace("127.0.0.1", "localhost") + "/logout"));
             case "/authorize" -> {
                 claims.putIfAbsent("nonce", parameter(exchange, "nonce"));
-                yield redirect(
-                        exchange,
-                        parameter(exchange, "redirect_uri") + "?code=1&state=" + parameter(exchange, "state"));
+                String callback = parameter(exchange, "redirect_uri") + "?code=1&state=" + parameter(exchange, "state");
+                yield waitsForUser
+                        ? new Answer(200, "text/html", "<a href='%s'>Continue</a>".formatted(callback))
+                        : redirect(exchange, callback);
             }
             case "/token" -> Answer.json(Map.of("access_token", "opaque", "token_type", "Bearer", "id_token", sign()));
             case "/keys" ->
@@ -211,5 +216,16 @@ class SingleSignOnIntegrationTests {
     @Test
     void signingOutLeadsThroughTheProvidersPageOnAnotherOrigin() throws IOException {
         assertThat(click(signOn(), "Sign out").asNormalizedText()).contains("You are signed out");
+    }
+
+    @Test
+    void laterOfTwoTabsSignsInAfterTheEarlierOneHasFailed() throws IOException {
+        waitsForUser = true;
+        String earlier = signOn().getAnchorByText("Continue").getHrefAttribute();
+        claims.remove("nonce");
+        String later = signOn().getAnchorByText("Continue").getHrefAttribute();
+
+        assertThat(browser.open(earlier).asNormalizedText()).contains(FAILED);
+        assertThat(browser.open(later).asNormalizedText()).contains(SIGNED_IN);
     }
 }
