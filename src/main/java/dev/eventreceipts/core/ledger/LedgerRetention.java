@@ -39,6 +39,8 @@ public class LedgerRetention {
         this.jdbc = JdbcClient.create(writer.jdbc());
         this.receipts = receipts;
         this.messages = messages;
+        writer.insertIfEmpty(
+                "event_receipts_retention", "recorded_at, receipt", SqlValues.timestamp(Instant.EPOCH), new UUID(0, 0));
     }
 
     /**

@@ -104,13 +104,13 @@ public class ProducerActivity implements AutoCloseable {
      * Notes a delivery that was not stored. {@code from} and {@code until} are the start and the end of its request.
      */
     public void noteMissing(String producer, GapCause cause, Instant from, Instant until) {
-        dropped.merge(producer, new Dropped(new Requests(1, from, until), Set.of(cause)), Dropped::plus);
+        dropped.merge(producer, new Dropped(new Requests(1, from, until), Set.of(cause.name())), Dropped::plus);
     }
 
     /** Stores that Kafka has removed this many records before they were read. Returns after the commit. */
     public void storeRemovedRecords(String topic, long count) {
         Instant now = clock.instant();
-        var removed = new Dropped(new Requests(count, now, now), Set.of(GapCause.REMOVED_BY_KAFKA));
+        var removed = new Dropped(new Requests(count, now, now), Set.of(GapCause.REMOVED_BY_KAFKA.name()));
         database.runInWriteTransaction(() -> store(lock(TOPIC_PREFIX + topic).withDropped(removed)));
     }
 

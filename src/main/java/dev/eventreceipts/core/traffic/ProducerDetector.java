@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.format.annotation.DurationFormat;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.stereotype.Component;
@@ -104,9 +105,11 @@ class ProducerDetector implements IncidentDetector {
      */
     private static Finding describeGap(String producer, Dropped gap) {
         Requests requests = gap.requests();
-        String causes =
-                gap.causes().stream().sorted().map(GapCause::explanation).collect(Collectors.joining(" "));
-        String period = gap.causes().contains(GapCause.REMOVED_BY_KAFKA)
+        String causes = Stream.of(GapCause.values())
+                .filter(gap::has)
+                .map(GapCause::explanation)
+                .collect(Collectors.joining(" "));
+        String period = gap.has(GapCause.REMOVED_BY_KAFKA)
                 ? ""
                 : "Deliveries from %s to %s were not stored, and may not be retried. "
                         .formatted(

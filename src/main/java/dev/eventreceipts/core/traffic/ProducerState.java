@@ -54,8 +54,12 @@ record ProducerState(
         static final Mismatch NONE = new Mismatch(Requests.NONE, Instant.EPOCH, false);
     }
 
-    /** Deliveries that were not stored, with each cause that has occurred. */
-    record Dropped(Requests requests, Set<GapCause> causes) {
+    /**
+     * Deliveries that were not stored.
+     *
+     * @param causes the name of each {@link GapCause} that has occurred, including those of a later release
+     */
+    record Dropped(Requests requests, Set<String> causes) {
 
         static final Dropped NONE = new Dropped(Requests.NONE, Set.of());
 
@@ -65,15 +69,17 @@ record ProducerState(
                     Stream.concat(causes.stream(), other.causes.stream()).collect(Collectors.toSet()));
         }
 
+        boolean has(GapCause cause) {
+            return causes.contains(cause.name());
+        }
+
         String causesAsText() {
-            return causes.stream().map(GapCause::name).collect(Collectors.joining(","));
+            return String.join(",", causes);
         }
 
         private static Dropped read(ResultSet row) throws SQLException {
             Set<String> names = StringUtils.commaDelimitedListToSet(row.getString("gap_causes"));
-            return new Dropped(
-                    Requests.read(row, "gap"),
-                    names.stream().map(GapCause::valueOf).collect(Collectors.toSet()));
+            return new Dropped(Requests.read(row, "gap"), names);
         }
     }
 

@@ -159,7 +159,8 @@ public class Traffic {
                         select part, measure, name, sum(total) as total
                         from (select cast(id - :start as integer) / cast(:minutes as integer) as part, measure, name, total
                             from event_receipts_traffic_minute where id >= :start and name = coalesce(:name, name)) as minutes
-                        where part < :parts group by part, measure, name""")
+                        where part < :parts and measure in (:known) group by part, measure, name""")
+                .param("known", Stream.of(Measure.values()).map(Measure::name).toList())
                 .param("name", name, Types.VARCHAR)
                 .param("start", start.getEpochSecond() / 60)
                 .param("minutes", minutes)

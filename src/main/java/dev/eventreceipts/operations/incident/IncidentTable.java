@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.RowMapper;
@@ -29,13 +31,17 @@ class IncidentTable {
     private static final Duration RETENTION = Duration.ofDays(30);
     private static final int BATCH_SIZE = 1_000;
 
-    /** The aliases are the names of {@link Incident}'s components. */
+    /**
+     * Selects the kinds that this release knows, and leaves the others to a later one. The aliases are the names of
+     * {@link Incident}'s components.
+     */
     private static final String SELECT = """
             select id, kind, subject, cause, title, detail, event_count as count, max_count as maxCount,
                 started_at as startedAt, closed_at as closedAt, escalated_at as escalatedAt, notified,
                 unsent_event as unsentEvent
-            from event_receipts_incident
-            """;
+            from event_receipts_incident where kind in (%s)
+            """.formatted(
+                    Stream.of(IncidentKind.values()).map("'%s'"::formatted).collect(Collectors.joining(", ")));
 
     private static final String INSERT = """
             insert into event_receipts_incident (id, kind, subject, cause, title, detail, event_count, max_count,
@@ -58,19 +64,20 @@ class IncidentTable {
         this.database = database;
         this.jdbc = JdbcClient.create(database.shared().jdbc());
         this.clock = clock;
+        database.shared().insertIfEmpty("event_receipts_watcher", "id, version", 1, 0);
     }
 
     Optional<Incident> find(UUID id) {
-        return jdbc.sql(SELECT + "where id = :id").param("id", id).query(mapper).optional();
+        return jdbc.sql(SELECT + "and id = :id").param("id", id).query(mapper).optional();
     }
 
     List<Incident> findOpen() {
-        return jdbc.sql(SELECT + "where closed_at is null").query(mapper).list();
+        return jdbc.sql(SELECT + "and closed_at is null").query(mapper).list();
     }
 
     /** Finds the incidents that have closed since the given time, the latest first. */
     List<Incident> findClosedSince(Instant time, int limit) {
-        return jdbc.sql(SELECT + "where closed_at > :time order by closed_at desc limit :limit")
+        return jdbc.sql(SELECT + "and closed_at > :time order by closed_at desc limit :limit")
                 .param("time", SqlValues.timestamp(time))
                 .param("limit", limit)
                 .query(mapper)
@@ -142,7 +149,7 @@ class IncidentTable {
                 () -> database.shared().deleteOldest("event_receipts_incident", "closed_at", cutoff, BATCH_SIZE));
     }
 
-    /** Maps columns to the record's components by name, with custom conversions for the kind and for timestamps. */
+    /** Maps columns to the record's components by name, with custom conversions for enums and for timestamps. */
     private static final class IncidentMapper extends DataClassRowMapper<Incident> {
 
         IncidentMapper() {
@@ -153,6 +160,10 @@ class IncidentTable {
         protected @Nullable Object getColumnValue(ResultSet row, int index, Class<?> type) throws SQLException {
             if (type == IncidentKind.class) {
                 return IncidentKind.fromCode(row.getString(index));
+            }
+            if (type == Incident.Notified.class) {
+                return SqlValues.findConstant(Incident.Notified.class, row.getString(index))
+                        .orElse(Incident.Notified.OPENED);
             }
             // PostgreSQL's driver cannot read an Instant, and Spring's fallback costs an exception for each value.
             return super.getColumnValue(row, index, type == Instant.class ? OffsetDateTime.class : type);

@@ -1,6 +1,7 @@
 package dev.eventreceipts.outbound.outbox;
 
 import dev.eventreceipts.EventOrder;
+import dev.eventreceipts.support.database.SqlValues;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +30,11 @@ record KeyPosition(EventOrder mode, boolean isCounted, long version, Instant arr
         OVERTAKEN,
         /** The message is not sent, because a newer one is confirmed and the consumer wants only the latest. */
         SUPERSEDED
+    }
+
+    /** Reads a stored mode. A mode of a later release counts as strict, which neither skips nor overtakes a message. */
+    static EventOrder parseMode(String name) {
+        return SqlValues.findConstant(EventOrder.class, name).orElse(EventOrder.STRICT);
     }
 
     /**

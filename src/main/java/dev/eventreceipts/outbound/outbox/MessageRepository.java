@@ -60,7 +60,7 @@ public interface MessageRepository extends Repository<OutboxMessage, UUID>, JpaS
     @Query("""
             select m from OutboxMessage m join fetch m.receipt r join fetch r.event e
             where m.target = ?1 and m.failedAt is not null and m.headOf is not null
-                and m.orderMode = dev.eventreceipts.EventOrder.STRICT
+                and m.orderMode = 'STRICT'
             order by m.failedAt desc limit 10""")
     List<OutboxMessage> findBlocking(String target);
 

@@ -12,8 +12,6 @@ import dev.eventreceipts.support.web.Sized;
 import jakarta.persistence.Column;
 import jakarta.persistence.Convert;
 import jakarta.persistence.Entity;
-import jakarta.persistence.EnumType;
-import jakarta.persistence.Enumerated;
 import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
@@ -81,8 +79,7 @@ public class OutboxMessage implements Sized {
 
     /** Whether the target processed the message in the last attempt, as far as that is known. */
     @Column(name = "outcome")
-    @Enumerated(EnumType.STRING)
-    private Attempt.@Nullable Outcome attemptOutcome;
+    private @Nullable String attemptOutcome;
 
     private @Nullable String history;
 
@@ -94,8 +91,7 @@ public class OutboxMessage implements Sized {
 
     // The next three fields are null unless the consumer orders its events by a key; see Sequencer.
 
-    @Enumerated(EnumType.STRING)
-    private @Nullable EventOrder orderMode;
+    private @Nullable String orderMode;
 
     private @Nullable UUID headOf;
     private @Nullable Boolean overtaken;
@@ -145,7 +141,8 @@ public class OutboxMessage implements Sized {
     /** Whether a retry may repeat the event's effect: it is uncertain, or may have been so when it was dismissed. */
     public boolean mayHaveArrived() {
         return state == MessageState.UNCERTAIN
-                || (state == MessageState.DISMISSED && attemptOutcome == Attempt.Outcome.UNKNOWN);
+                || (state == MessageState.DISMISSED
+                        && Attempt.Outcome.UNKNOWN.name().equals(attemptOutcome));
     }
 
     /** The newest attempt; empty if there is none, if it has succeeded, or if retention has removed it. */
@@ -245,7 +242,7 @@ public class OutboxMessage implements Sized {
 
     @Nullable
     EventOrder orderMode() {
-        return orderMode;
+        return orderMode == null ? null : KeyPosition.parseMode(orderMode);
     }
 
     /** The value that the consumer orders by. It is read from the event: the table stores only a hash of it. */

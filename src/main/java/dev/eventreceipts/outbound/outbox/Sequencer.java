@@ -1,6 +1,5 @@
 package dev.eventreceipts.outbound.outbox;
 
-import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.outbound.outbox.KeyPosition.Turn;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.SqlValues;
@@ -282,7 +281,7 @@ class Sequencer {
 
     private static KeyPosition toPosition(ResultSet row) throws SQLException {
         return new KeyPosition(
-                EventOrder.valueOf(row.getString("order_mode")),
+                KeyPosition.parseMode(row.getString("order_mode")),
                 row.getBoolean("is_counted"),
                 row.getLong("version"),
                 SqlValues.readInstant(row, "arrived_at"),

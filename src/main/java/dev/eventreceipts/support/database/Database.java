@@ -77,6 +77,8 @@ public class Database implements AutoCloseable {
         this.dialect = product.equals("H2")
                 ? new H2Dialect(settings.allowInMemory() || isTest)
                 : choosePostgresDialect(jdbc, schema, settings.allowFsyncOff() || isTest);
+        this.shared = new SqlWriter(dialect, dataSource, MAX_IDLE_TIME);
+        shared.insertIfEmpty("event_receipts_turn", "id", 1);
         dialect.ensureDurability(jdbc);
         var manager = (JpaTransactionManager) Objects.requireNonNull(transactions.getTransactionManager());
         manager.setJpaDialect(new TransactionSettings(dialect));
@@ -84,7 +86,6 @@ public class Database implements AutoCloseable {
         this.deliveryPool = createDeliveryPool(dataSource, dialect);
         this.deliveries = new SqlWriter(dialect, deliveryPool, MAX_IDLE_TIME_OF_DELIVERY);
         deliveries.jdbc().setQueryTimeout(DELIVERY_STATEMENT_TIMEOUT_SECONDS);
-        this.shared = new SqlWriter(dialect, dataSource, MAX_IDLE_TIME);
     }
 
     /**

@@ -9,7 +9,9 @@ import java.time.ZoneOffset;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.support.SqlArrayValue;
 
@@ -34,6 +36,13 @@ public final class SqlValues {
     /** Reads a {@code timestamp with time zone} that is not null. */
     public static Instant readInstant(ResultSet row, String column) throws SQLException {
         return row.getObject(column, OffsetDateTime.class).toInstant();
+    }
+
+    /** The constant with a stored name; empty if only a later release knows the name. */
+    public static <E extends Enum<E>> Optional<E> findConstant(Class<E> type, String name) {
+        return Stream.of(type.getEnumConstants())
+                .filter(each -> each.name().equals(name))
+                .findFirst();
     }
 
     /** An array for conditions such as {@code id = any(?)}. */

@@ -2,6 +2,7 @@ package dev.eventreceipts.support.database;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -114,6 +115,18 @@ public final class SqlWriter {
     /** Runs an {@code insert … values} for each row, and skips those whose keys exist. */
     public void insertMissing(String insert, List<@Nullable Object[]> rows) {
         dialect.insertMissing(jdbc, insert, rows);
+    }
+
+    /**
+     * Gives a table its only row, unless it has one. Its owner calls this at each startup, because tests and staging
+     * systems empty all tables. If several instances find the table empty, the primary key admits one row.
+     */
+    public void insertIfEmpty(String table, String columns, Object... values) {
+        if (jdbc.queryForList("select 1 from " + table).isEmpty()) {
+            String insert = "insert into %s (%s) values (%s)"
+                    .formatted(table, columns, String.join(", ", Collections.nCopies(values.length, "?")));
+            runAtomically(() -> insertMissing(insert, List.<@Nullable Object[]>of(values)));
+        }
     }
 
     /**

@@ -1,10 +1,9 @@
 package dev.eventreceipts.support.job;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.web.Paging;
 import jakarta.persistence.Entity;
-import jakarta.persistence.EnumType;
-import jakarta.persistence.Enumerated;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
 import java.time.Duration;
@@ -19,6 +18,8 @@ import java.util.function.UnaryOperator;
 import org.hibernate.annotations.JdbcTypeCode;
 import org.hibernate.type.SqlTypes;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -70,8 +71,7 @@ public class Job {
 
     private String kind;
 
-    @Enumerated(EnumType.STRING)
-    private State state;
+    private String state;
 
     @JdbcTypeCode(SqlTypes.JSON)
     private String selection;
@@ -102,7 +102,7 @@ public class Job {
     Job(JobRequest<?> request, long total, int rate, Instant now) {
         this.id = UUID.randomUUID();
         this.kind = request.kind().name();
-        this.state = State.RUNNING;
+        this.state = State.RUNNING.name();
         this.selection = JsonMapper.shared().writeValueAsString(request.selection());
         this.total = total;
         this.rate = rate;
@@ -121,13 +121,30 @@ public class Job {
         return kind;
     }
 
+    /** The state. One that only a later release knows counts as paused. */
     public State state() {
-        return state;
+        return SqlValues.findConstant(State.class, state).orElse(State.PAUSED);
     }
 
     /** Returns the job's parameters, which say which items to process and what to do with them. */
     public <S> S selection(JobKind<S> kind) {
         return JsonMapper.shared().readValue(selection, kind.selectionType());
+    }
+
+    /**
+     * Whether this release knows all of the job's parameters. If it ignored a filter of a later release, it would
+     * dismiss or erase more than the operator has asked for.
+     */
+    public boolean hasOnlyKnownParameters(JobKind<?> kind) {
+        try {
+            JsonMapper.shared()
+                    .readerFor(kind.selectionType())
+                    .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                    .readValue(selection);
+            return true;
+        } catch (JacksonException e) {
+            return false;
+        }
     }
 
     String selectionAsJson() {
@@ -191,7 +208,7 @@ public class Job {
 
     /** Pauses, resumes or ends a job that has not ended. */
     public void changeState(State to, Instant now) {
-        state = to;
+        state = to.name();
         endedAt = to == State.RUNNING || to == State.PAUSED ? null : now;
     }
 
@@ -229,7 +246,7 @@ public class Job {
     }
 
     boolean isDue(Instant now) {
-        return state == State.RUNNING && !nextStepAt.isAfter(now);
+        return state() == State.RUNNING && !nextStepAt.isAfter(now);
     }
 
     /** Prevents {@link JobRunner} from running a step in the background before this time. */

@@ -25,5 +25,5 @@ interface JobRepository extends Repository<Job, UUID> {
 
     List<Job> findByKindOrderByCreatedAtDesc(String kind, Limit limit);
 
-    List<Job> findByStateAndKindIn(Job.State state, Collection<String> kinds);
+    List<Job> findByStateAndKindIn(String state, Collection<String> kinds);
 }

@@ -16,16 +16,23 @@ public class JobRetention implements FreeTexts {
 
     private final SqlWriter writer;
     private final JobRepository repository;
+    private final JobRunner runner;
 
-    JobRetention(Database database, JobRepository repository) {
+    JobRetention(Database database, JobRepository repository, JobRunner runner) {
+        this.runner = runner;
         this.repository = repository;
         this.writer = database.shared();
     }
 
+    /**
+     * Whether a job is running. A job of a later release counts only while it advances, because a rollback may have
+     * left it behind.
+     */
     public boolean isAnyRunning() {
-        return !writer.jdbc()
-                .queryForList("select 1 from event_receipts_job where state = 'RUNNING' limit 1")
-                .isEmpty();
+        String advancing =
+                "select 1 from event_receipts_job where state = 'RUNNING' and next_step_at > current_timestamp - interval '1' hour limit 1";
+        return !writer.jdbc().queryForList(advancing).isEmpty()
+                || !runner.findRunning().isEmpty();
     }
 
     /** Removes the oldest jobs that ended before a time in the caller's transaction, and returns how many. */

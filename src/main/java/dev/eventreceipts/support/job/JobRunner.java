@@ -89,8 +89,7 @@ class JobRunner implements SmartInitializingSingleton, SchedulingConfigurer {
 
     /**
      * Runs one step of each job that is due, oldest first, so that no job starves. The runner then pauses for as long
-     * as these steps took, which leaves half of the time to deliveries. A job whose {@link JobKind} exists only in a
-     * newer version is left to the instances of that version.
+     * as these steps took, which leaves half of the time to deliveries.
      */
     private void runRound() {
         Instant start = Instant.now();
@@ -99,13 +98,20 @@ class JobRunner implements SmartInitializingSingleton, SchedulingConfigurer {
         if (now - busyUntil > 0 && now - nextIdlePollAt < 0) {
             return;
         }
-        List<Job> running = repository.findByStateAndKindIn(Job.State.RUNNING, kinds.keySet());
+        List<Job> running = findRunning();
         nextIdlePollAt = running.isEmpty() ? now + IDLE_POLL_INTERVAL.toNanos() : now;
         conflicts.keySet().retainAll(running.stream().map(Job::id).toList());
         running.stream().sorted(Comparator.comparing(Job::createdAt)).forEach(job -> runStepIf(job.id(), this::isDue));
         if (!running.isEmpty()) {
             pause = Duration.between(start, Instant.now()).plus(MIN_PAUSE);
         }
+    }
+
+    /** The running jobs that this release understands. The others are left to the instances of a later release. */
+    List<Job> findRunning() {
+        return repository.findByStateAndKindIn(Job.State.RUNNING.name(), kinds.keySet()).stream()
+                .filter(job -> job.hasOnlyKnownParameters(Objects.requireNonNull(kinds.get(job.kind()))))
+                .toList();
     }
 
     /** Runs a step, even if it is not due yet. */
