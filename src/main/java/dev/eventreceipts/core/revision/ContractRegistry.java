@@ -77,6 +77,11 @@ public class ContractRegistry {
         return shared.cached().periods;
     }
 
+    /** The periods in which a subscription of the consumer was interrupted, in no particular order. */
+    public List<SubscriptionGap> findGaps(String consumer) {
+        return SubscriptionGap.findAll(RevisionPeriod.listAll(history(consumer)));
+    }
+
     /**
      * Finds the consumers that this consumer may have replaced under a new id: those that stopped getting some of its
      * events at about the time when it began to get them. This never queries the database.

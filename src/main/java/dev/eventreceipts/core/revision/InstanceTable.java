@@ -4,6 +4,7 @@ import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.database.SqlWriter;
+import dev.eventreceipts.support.host.Host;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Instant;
@@ -52,12 +53,14 @@ public class InstanceTable {
     /**
      * What an instance reports about itself.
      *
+     * @param application its {@code spring.application.name}; empty if it has none
      * @param processId distinguishes instances on the same host
      * @param version of Event Receipts
      * @param declarations the {@link Declaration#hash} of each consumer that it declares
      * @param targets the names of its targets, handlers and listeners
      */
     public record Metadata(
+            String application,
             String host,
             Long processId,
             String version,
@@ -77,6 +80,7 @@ public class InstanceTable {
     private final UUID ownId = UUID.randomUUID();
     private final String host = findHostName();
     private final String version;
+    private final String application;
     private final TargetNames targets;
     private final ProducerRegistry producers;
     private final long timeoutSeconds;
@@ -89,8 +93,10 @@ public class InstanceTable {
             TargetNames targets,
             ProducerRegistry producers,
             Environment environment,
+            Host hostApplication,
             Database database) {
         this.version = environment.getProperty("spring.application.version", "");
+        this.application = hostApplication.context().getEnvironment().getProperty("spring.application.name", "");
         this.targets = targets;
         this.producers = producers;
         this.timeoutSeconds = properties.instanceTimeout().toSeconds();
@@ -109,6 +115,10 @@ public class InstanceTable {
     /** The id of this instance. */
     public UUID ownId() {
         return ownId;
+    }
+
+    String ownApplication() {
+        return application;
     }
 
     /** Sets the topics that this instance reports with its next heartbeats. */
@@ -141,6 +151,7 @@ public class InstanceTable {
      */
     void sendHeartbeat(Map<String, String> declarations, boolean usesCache, boolean wantsChange) {
         var own = new Metadata(
+                application,
                 host,
                 ProcessHandle.current().pid(),
                 version,

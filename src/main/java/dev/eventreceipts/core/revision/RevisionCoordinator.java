@@ -257,6 +257,7 @@ class RevisionCoordinator implements SmartLifecycle {
     /** Sends a heartbeat, and updates the stored contracts to match what the running instances declare. */
     private List<Instance> synchronize() {
         List<Instance> running = heartbeat(false);
+        running.forEach(each -> listenerIds.warnAboutSharedIds(instances.ownApplication(), each.metadata()));
         if (!findDueChanges(cache.histories, running).isEmpty()) {
             writeDueChanges();
         }

@@ -76,7 +76,7 @@ class RevisionWriter {
         if (change instanceof Activate activation) {
             activate(history, activation, isFirstStartup);
             if (changesSubscription(history, activation)) {
-                publisher.publishEvent(new SubscriptionChanged(history.consumer()));
+                publisher.publishEvent(new SubscriptionChanged(history.consumer(), hasEndedGap(history.consumer())));
             }
         } else if (change instanceof ScheduleEnd end) {
             revisions.setUndeclared(history.active().orElseThrow(), true);
@@ -92,6 +92,13 @@ class RevisionWriter {
             revisions.add(history, "", Map.of(), Source.NONE, reason);
             audit(history, "end-consumer", reason, "ended");
         }
+    }
+
+    private boolean hasEndedGap(String consumer) {
+        List<RevisionPeriod> periods = RevisionPeriod.listAll(
+                Objects.requireNonNull(revisions.readAll().get(consumer)));
+        return SubscriptionGap.findAll(periods).stream()
+                .anyMatch(gap -> gap.after().number() == periods.size());
     }
 
     private void activate(History history, Activate next, boolean isFirstStartup) {

@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
@@ -133,6 +134,10 @@ class ReplayJobKind implements JobKind<Selection> {
     }
 
     ReplayPreview preview(EventFilter filter, Duration timeLimit) {
+        return preview(filter, timeLimit, item -> true);
+    }
+
+    ReplayPreview preview(EventFilter filter, Duration timeLimit, Predicate<Item> isCounted) {
         Contracts snapshot = contracts.confirmed();
         ConsumerContract consumer = snapshot.find(filter.consumer())
                 .orElseThrow(() -> new ProblemException(
@@ -145,6 +150,9 @@ class ReplayJobKind implements JobKind<Selection> {
         do {
             MergedPage page = events.read(filter, consumer, new Paging(Paging.MAX_LIMIT, cursor));
             for (Item item : eventReplayer.findUnprocessed(page, consumer, snapshot)) {
+                if (!isCounted.test(item)) {
+                    continue;
+                }
                 if (counted.isEmpty()) {
                     oldest = item.event().arrivedAt();
                 }

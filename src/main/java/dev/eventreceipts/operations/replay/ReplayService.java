@@ -67,7 +67,7 @@ public class ReplayService {
      */
     @EventListener
     void logHowToReplay(SubscriptionChanged change) {
-        if (events.isEmpty()) {
+        if (change.endsGap() || events.isEmpty()) { // MissedEventService reports a gap with its period.
             return;
         }
         String warning = steps.findWarning(change.consumer());
@@ -137,12 +137,17 @@ public class ReplayService {
     }
 
     public Optional<ReplayJob> find(UUID id) {
-        return jobs.find(steps, id).map(this::toReplay);
+        return jobs.find(steps, id)
+                .filter(job -> job.hasOnlyKnownParameters(steps))
+                .map(this::toReplay);
     }
 
     /** The latest fifty replays, newest first. */
     public List<ReplayJob> findLatest() {
-        return jobs.findLatest(steps, LATEST).stream().map(this::toReplay).toList();
+        return jobs.findLatest(steps, LATEST).stream()
+                .filter(job -> job.hasOnlyKnownParameters(steps))
+                .map(this::toReplay)
+                .toList();
     }
 
     private ReplayJob toReplay(Job job) {

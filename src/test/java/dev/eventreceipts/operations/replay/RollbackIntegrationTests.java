@@ -24,13 +24,19 @@ import org.htmlunit.WebClient;
 import org.htmlunit.html.HtmlButton;
 import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.http.HttpHeaders;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -210,6 +216,56 @@ class RollbackIntegrationTests {
                                 .contains("Replay finished: 1 of 1 events accepted"));
             }
             assertThat(countMessages("notes")).isOne();
+        }
+
+        @ParameterizedTest
+        @CsvSource(delimiter = '|', textBlock = """
+                removed  | note.removed             |
+                narrowed | note.narrowed, note.kept | types: [note.kept]
+                prefixed | note.pre*                | types: [note.present]
+                foreign  | note.foreign             | types: [note.foreign], from: [shop]
+                """)
+        @ExtendWith(OutputCaptureExtension.class)
+        void consumerThatReturnsIsOfferedExactlyTheEventsThatItHasMissed(
+                String consumer, String types, @Nullable String rolledBack, CapturedOutput log) throws IOException {
+            String type = "note." + consumer;
+            String contract = "types: [%s], deliver-to: nowhere".formatted(types);
+            send(type, "before its time");
+            declare(consumer, contract);
+            send(type, "received");
+            if (rolledBack == null) {
+                remove(consumer);
+            } else {
+                declare(consumer, rolledBack);
+            }
+            send(type, "missed");
+            send(type, "missed");
+
+            declare(consumer, contract);
+
+            await().atMost(PATIENCE)
+                    .untilAsserted(
+                            () -> assertThat(log).containsPattern("WARN .*The consumer " + consumer + " has missed"));
+            try (WebClient browser = new WebClient()) {
+                HtmlPage preview = open(browser, consumer)
+                        .getAnchorByText("Replay this period")
+                        .click();
+                preview.<HtmlButton>querySelector("#count button").click();
+                await().atMost(PATIENCE)
+                        .until(() -> !open(browser, consumer).asNormalizedText().contains("Replay this period"));
+            }
+            assertThat(countMessages(consumer)).isEqualTo(1 + 2);
+        }
+
+        @Test
+        void gapWithoutEventsOfTheInterruptedTypeIsNotReported() throws IOException {
+            declare("quiet", "types: [note.quiet]");
+            remove("quiet");
+            send("note.loud", "of a type that it never had");
+
+            declare("quiet", "types: [note.quiet, note.loud]");
+
+            assertThat(running.bean(MissedEventService.class).find("quiet")).isEmpty();
         }
 
         private HtmlPage count(WebClient browser, String consumer) throws IOException {

@@ -154,6 +154,24 @@ class ListenerIdIntegrationTests {
         }
     }
 
+    @Test
+    void twoApplicationsWithOneListenerIdAreWarnedButWebAndWorkerInstancesWork(CapturedOutput log)
+            throws GeneralSecurityException {
+        String database = PostgresServer.newDatabase();
+        try (Deployment worker = new Deployment(database, OldId.class, "spring.application.name=billing");
+                Deployment web = new Deployment(database, Object.class, "spring.application.name=billing-web")) {
+            worker.database().execute("create table effect (text varchar)");
+            send(web, "1");
+            eventually(() ->
+                    !worker.database().queryForList("select 1 from effect").isEmpty());
+            assertThat(log).doesNotContain("both have a listener");
+
+            new Deployment(database, OldId.class, "spring.application.name=shipping").close();
+
+            assertThat(log).containsOnlyOnce("\"shipping\" and \"billing\" both have a listener old");
+        }
+    }
+
     private static String methodOf(Class<?> listener) {
         return listener.getName() + ".bookAfterCutover";
     }
