@@ -113,7 +113,7 @@ public class MissedEventService {
 
     @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS)
     void warnAboutReturnedConsumers() {
-        for (String consumer : returned) {
+        for (String consumer : List.copyOf(returned)) {
             find(consumer).forEach(MissedEventService::warn);
             returned.remove(consumer);
         }
