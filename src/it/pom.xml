@@ -25,6 +25,7 @@
     <module>crowded</module>
     <module>crowded-with-receiver</module>
     <module>bare</module>
+    <module>data-jdbc</module>
     <module>no-database</module>
     <module>old-boot</module>
   </modules>

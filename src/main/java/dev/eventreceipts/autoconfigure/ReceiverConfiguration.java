@@ -1,14 +1,17 @@
 package dev.eventreceipts.autoconfigure;
 
+import dev.eventreceipts.support.database.JsonColumnMapper;
 import dev.eventreceipts.support.host.Schedulers;
+import jakarta.persistence.EntityManagerFactory;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.hibernate.boot.model.naming.PhysicalNamingStrategySnakeCaseImpl;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.jpa.autoconfigure.EntityManagerFactoryBuilderCustomizer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ComponentScan;
@@ -16,13 +19,19 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.FilterType;
 import org.springframework.context.annotation.Primary;
 import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.data.jpa.repository.config.EnableJpaRepositories;
+import org.springframework.data.repository.config.BootstrapMode;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /** The receiver's own application context. A file in {@code META-INF/spring} lists its auto-configurations. */
 @Configuration(proxyBeanMethods = false)
 @ImportAutoConfiguration
-@AutoConfigurationPackage(basePackages = "dev.eventreceipts")
+// Not LAZY: with Spring Framework 7.1, two threads that first use two repositories can deadlock.
+@EnableJpaRepositories(basePackages = "dev.eventreceipts", bootstrapMode = BootstrapMode.DEFERRED)
 @ComponentScan(
         basePackages = "dev.eventreceipts",
         excludeFilters =
@@ -61,11 +70,29 @@ class ReceiverConfiguration {
     }
 
     /**
-     * Chooses the executor on which JPA starts in the background, because Spring Boot would not choose among several.
+     * Starts Hibernate in parallel with the rest of startup. Spring Boot's auto-configuration is not used, because its
+     * presence on the class path would also start JPA in an application that does not want it.
      */
     @Bean
-    EntityManagerFactoryBuilderCustomizer jpaBootstrapExecutor(ThreadPoolTaskScheduler taskScheduler) {
-        return builder -> builder.setBootstrapExecutor(taskScheduler);
+    LocalContainerEntityManagerFactoryBean entityManagerFactory(
+            DataSource dataSource, ThreadPoolTaskScheduler taskScheduler) {
+        var factory = new LocalContainerEntityManagerFactoryBean();
+        factory.setDataSource(dataSource);
+        factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+        factory.setPackagesToScan("dev.eventreceipts");
+        factory.setBootstrapExecutor(taskScheduler);
+        factory.setJpaPropertyMap(Map.of(
+                "hibernate.hbm2ddl.auto", "none",
+                "hibernate.jdbc.time_zone", "UTC",
+                "hibernate.physical_naming_strategy", PhysicalNamingStrategySnakeCaseImpl.class.getName(),
+                "hibernate.type.json_format_mapper", JsonColumnMapper.class.getName(),
+                "jakarta.persistence.validation.mode", "none"));
+        return factory;
+    }
+
+    @Bean
+    JpaTransactionManager transactionManager(EntityManagerFactory entityManagerFactory) {
+        return new JpaTransactionManager(entityManagerFactory);
     }
 
     @Bean

@@ -9,20 +9,6 @@ spring:
     find-and-add-modules: false
     deserialization:
       fail-on-unknown-properties: true # otherwise a misspelt filter would be ignored, and everything replayed
-  data:
-    jpa:
-      repositories:
-        # Not "lazy": with Spring Framework 7.1, two threads that first use two repositories can deadlock.
-        bootstrap-mode: deferred
-  jpa:
-    bootstrap: async # in parallel with the rest of startup
-    open-in-view: false
-    hibernate:
-      ddl-auto: none # Flyway owns the schema
-    properties:
-      hibernate.jdbc.time_zone: UTC
-      jakarta.persistence.validation.mode: none
-      hibernate.type.json_format_mapper: dev.eventreceipts.support.database.JsonColumnMapper
   thymeleaf:
     prefix: classpath:/dev/eventreceipts/console/templates/
     servlet:
