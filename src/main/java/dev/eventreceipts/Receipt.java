@@ -69,4 +69,11 @@ public interface Receipt {
      * @return always false, except in the receipt that is passed to a listener or a handler
      */
     boolean overtaken();
+
+    /**
+     * Returns the number of the current attempt to handle the event. An operator's retry restarts the count.
+     *
+     * @return a number from 1 in the receipt that is passed to a listener or a handler; otherwise 0
+     */
+    int attempt();
 }

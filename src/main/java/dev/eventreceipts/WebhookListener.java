@@ -53,6 +53,11 @@ import java.lang.annotation.Target;
  * {@link NonRetryableEventException} or is listed in {@link #noRetryFor}. Each event has a transaction of its own,
  * unless the method takes {@linkplain #batchSize lists}.
  *
+ * <p>A method that calls a slow system can opt out with {@code @Transactional(propagation = NOT_SUPPORTED)}. It then
+ * runs without a transaction, and the event is marked as delivered afterwards, so <b>it is handled at least once</b>.
+ * That annotation must be on each method of the listener, not on the class, and excludes {@link #batchSize}. If the
+ * other system is busy, throw {@link RetryLaterException}.
+ *
  * <p>All string attributes may contain <code>${…}</code> placeholders and <code>#{…}</code> expressions. Bean
  * Validation's constraints on the parameter's class are part of the contract. Startup fails if the method has an
  * annotation that breaks exactly-once, such as {@code @Async} or {@code @Retryable}.
@@ -128,7 +133,8 @@ public @interface WebhookListener {
     String by() default "";
 
     /**
-     * The time limit for one transaction. After it, the transaction is rolled back, and the event is retried.
+     * The time limit for one transaction. After it, the transaction is rolled back, and the event is retried. A call
+     * without a transaction is interrupted but may still finish, so its {@link #key} waits for one more timeout.
      *
      * @return a duration from 100 ms to one day in Spring Boot's format, such as {@code 30s} or {@code 2m}
      */
@@ -136,10 +142,12 @@ public @interface WebhookListener {
 
     /**
      * How many transactions of this listener each instance runs at the same time. Each holds a database connection, and
-     * all listeners together use less than half of the application's pool.
+     * all listeners together use less than half of the application's pool. With several listeners, each leaves one of
+     * those connections to the others, so a pool of ten allows three. Only a listener with {@code NOT_SUPPORTED} and an
+     * explicit value may exceed that share.
      *
-     * @return a number from 1 to 1000; empty for 4, or for 1 with a {@link #batchSize}, because concurrent batches can
-     *     deadlock
+     * @return a number from 1 to 1000; empty for up to 4, or for 1 with a {@link #batchSize}, because concurrent
+     *     batches can deadlock
      */
     String concurrency() default "";
 
@@ -156,8 +164,8 @@ public @interface WebhookListener {
      * to fill. A batch has at most one event for each {@link #key}. If the call fails, its events are repeated in lists
      * of one, so that a bad event fails alone.
      *
-     * <p>Startup fails if a listener with a batch size has several methods, or if the size exceeds 1 and the
-     * application has an {@link EventInterceptor}.
+     * <p>If the listener has several methods, each gets the list of its own events, in the same transaction. Startup
+     * fails if the size exceeds 1 and the application has an {@link EventInterceptor}.
      *
      * @return a number from 1 to 200; empty for one call per event, in which a {@code List} parameter is the event's
      *     data
@@ -173,4 +181,13 @@ public @interface WebhookListener {
      * @return the classes of the exceptions; empty to retry after all others
      */
     Class<? extends Throwable>[] noRetryFor() default {};
+
+    /**
+     * Makes an event failed if the method throws or times out in this {@linkplain Receipt#attempt attempt} or a later
+     * one. An attempt that was lost in a crash, or that ends in a {@link RetryLaterException}, is counted, but never
+     * makes the event failed.
+     *
+     * @return a number from 1 to 1000000; empty for no limit
+     */
+    String maxAttempts() default "";
 }

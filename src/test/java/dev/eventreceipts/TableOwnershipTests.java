@@ -28,7 +28,7 @@ class TableOwnershipTests {
             Map.entry("job", List.of("job")),
             Map.entry("kafka", List.of("topic")),
             Map.entry("ledger", List.of("event", "receipt", "retention", "tombstone")),
-            Map.entry("outbox", List.of("outbox", "sequencer")),
+            Map.entry("outbox", List.of("outbox", "pause", "sequencer")),
             Map.entry("redelivery", List.of("missed_delivery", "redelivery")),
             Map.entry("rejection", List.of("dismissed_type", "rejection")),
             Map.entry("revision", List.of("instance", "revision")),

@@ -9,6 +9,7 @@ import dev.eventreceipts.outbound.outbox.MessageFilter;
 import dev.eventreceipts.outbound.outbox.MessageRepository;
 import dev.eventreceipts.outbound.outbox.MessageState;
 import dev.eventreceipts.outbound.outbox.Outbox;
+import dev.eventreceipts.outbound.outbox.PauseService;
 import dev.eventreceipts.support.audit.AuditLog;
 import dev.eventreceipts.support.job.Job;
 import dev.eventreceipts.support.security.CurrentOperator;
@@ -35,12 +36,15 @@ class DecisionPages {
     private final MessageRepository messages;
     private final DecisionService decisions;
     private final AuditLog audit;
+    private final PauseService pauses;
 
-    DecisionPages(Outbox outbox, MessageRepository messages, DecisionService decisions, AuditLog audit) {
+    DecisionPages(
+            Outbox outbox, MessageRepository messages, DecisionService decisions, AuditLog audit, PauseService pauses) {
         this.outbox = outbox;
         this.messages = messages;
         this.decisions = decisions;
         this.audit = audit;
+        this.pauses = pauses;
     }
 
     /**
@@ -121,6 +125,17 @@ class DecisionPages {
             case CONFIRM -> areMany && cause == null;
             case RETRY -> areMany && mayDuplicate;
         };
+    }
+
+    @PostMapping("/console/consumer")
+    String pauseOrResume(@RequestParam String id, @RequestParam boolean paused, RedirectAttributes next) {
+        if (paused) {
+            pauses.pause(id, CurrentOperator.actingAs(null), null);
+        } else {
+            pauses.resume(id, CurrentOperator.actingAs(null), null);
+        }
+        next.addAttribute("id", id);
+        return "redirect:/console/consumer";
     }
 
     @GetMapping("/console/activity")

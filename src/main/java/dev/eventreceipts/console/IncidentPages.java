@@ -115,7 +115,7 @@ class IncidentPages {
                 .map(reports::findBacklog)
                 .toList();
         OutcomeCounts sendable = backlogs.stream()
-                .filter(backlog -> backlog.missingTarget() == null)
+                .filter(backlog -> backlog.missingTarget() == null && !backlog.paused())
                 .map(Backlog::counts)
                 .reduce(OutcomeCounts.NONE, OutcomeCounts::plus);
         model.addAttribute("backlogs", backlogs).addAttribute("sendable", sendable);

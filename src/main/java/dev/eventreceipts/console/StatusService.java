@@ -250,7 +250,7 @@ class StatusService {
         if (incident.isAboutTarget()) {
             return incident.subject().equals(contract.deliverTo());
         }
-        return (incident.kind() == IncidentKind.EVENTS_REJECTED || incident.kind() == IncidentKind.EVENTS_FAILING)
+        return (incident.kind() == IncidentKind.EVENTS_REJECTED || incident.isAboutMessages())
                 && incident.subject().equals(contract.id());
     }
 

@@ -20,13 +20,25 @@ public final class TestReceipts {
 
     /**
      * Creates a receipt with a random id, a random event id, the source {@code urn:test} and the current time. Its
-     * schema version and result version are 1.
+     * schema version, result version and attempt are 1.
      *
      * @param consumer the id of the listener or contract
      * @param projection the fields that the consumer reads; values may be maps and lists
      * @return a receipt that is not stored in any database
      */
     public static Receipt of(String consumer, Map<String, ?> projection) {
+        return of(consumer, projection, 1);
+    }
+
+    /**
+     * Like {@link #of(String, Map)}, but for a later attempt.
+     *
+     * @param consumer the id of the listener or contract
+     * @param projection the fields that the consumer reads
+     * @param attempt the value of {@link Receipt#attempt}, from 1
+     * @return a receipt that is not stored in any database
+     */
+    public static Receipt of(String consumer, Map<String, ?> projection, int attempt) {
         return new ImmutableReceipt(
                 UUID.randomUUID(),
                 consumer,
@@ -38,6 +50,7 @@ public final class TestReceipts {
                 1,
                 JsonMapper.shared().valueToTree(projection),
                 Instant.now(),
-                false);
+                false,
+                attempt);
     }
 }

@@ -182,7 +182,7 @@ final class ListenerScenario implements AutoCloseable {
     private final Set<Event> erased = new HashSet<>();
     private final Set<Effect> expected = new HashSet<>();
 
-    private final List<Runnable> operations = List.of(this::forge, this::forge, this::replay, this::erase);
+    private final List<Runnable> operations = List.of(this::forge, this::forge, this::replay, this::erase, this::pause);
     private final List<RunningReceiver> instances = new ArrayList<>();
     private final String database;
     private final JdbcTemplate jdbc;
@@ -291,6 +291,27 @@ final class ListenerScenario implements AutoCloseable {
             stored.add(event);
             listeners.keySet().forEach(listener -> expect(listener, event));
         }
+    }
+
+    /** A paused listener has no effect while the others go on, and misses nothing. */
+    private void pause() {
+        finishMessages();
+        String listener = pick(List.copyOf(listeners.keySet()));
+        String effects = "select count(*) from effect where listener = ?";
+        Long before = jdbc.queryForObject(effects, Long.class, listener);
+        assertThat(operator()
+                        .post("/consumers/" + listener + "/pause", JSON, "")
+                        .status())
+                .isEqualTo(200);
+
+        deliver(6);
+        String ofOthers =
+                "select 1 from event_receipts_outbox where consumer <> ? and state not in ('confirmed', 'failed')";
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> jdbc.queryForList(ofOthers, listener).isEmpty());
+
+        assertThat(jdbc.queryForObject(effects, Long.class, listener)).isEqualTo(before);
+        operator().post("/consumers/" + listener + "/resume", JSON, "");
     }
 
     /** A tenant signs an event for the other tenant's address. */

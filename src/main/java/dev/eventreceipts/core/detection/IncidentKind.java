@@ -19,8 +19,8 @@ public enum IncidentKind {
     TOPIC_UNREADABLE(true),
 
     /**
-     * An outbox message is overdue by a minute, and no other incident explains it. The incident's subject is the
-     * message's target.
+     * An outbox message is overdue by a minute, and no other incident explains it, or a busy target has postponed it
+     * for that long. The incident's subject is the message's target.
      */
     CONSUMER_STALLED(false),
 
@@ -29,6 +29,9 @@ public enum IncidentKind {
 
     /** A producer has sent nothing for longer than its {@code expect-every}. */
     PRODUCER_SILENT(true),
+
+    /** An operator has paused a consumer, which is the incident's subject. */
+    CONSUMER_PAUSED(false),
 
     /**
      * An event has the outcome {@code failed} or {@code uncertain}, or several attempts to send it have failed. The

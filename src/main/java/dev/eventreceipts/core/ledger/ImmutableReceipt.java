@@ -18,5 +18,6 @@ public record ImmutableReceipt(
         int resultVersion,
         JsonNode projection,
         Instant recordedAt,
-        boolean overtaken)
+        boolean overtaken,
+        int attempt)
         implements Receipt {}

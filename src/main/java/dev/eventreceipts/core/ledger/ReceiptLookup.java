@@ -65,6 +65,7 @@ public class ReceiptLookup {
                 view.resultVersion(),
                 JsonValues.parse(view.projection()),
                 view.recordedAt(),
-                false);
+                false,
+                0);
     }
 }

@@ -1,16 +1,23 @@
 package dev.eventreceipts.operations.compatibility;
 
 import dev.eventreceipts.EventOrder;
+import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.contract.AcceptedVersion;
 import dev.eventreceipts.core.contract.Condition;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Field;
 import dev.eventreceipts.core.contract.Ordering;
 import dev.eventreceipts.core.provider.PayloadStyle;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
 import tools.jackson.core.JsonPointer;
 
 /** Renders parts of a contract as Java annotations. */
@@ -43,23 +50,57 @@ final class ListenerCode {
     /**
      * Renders the annotation for an additional method of an existing listener. It repeats the producers, conditions and
      * order of an existing method.
+     *
+     * @param sibling such a method, for its limits and its transaction; null if this instance does not have the
+     *     listener
      */
-    static String declareMethod(ConsumerContract existing, List<String> types, String version) {
+    static String declareMethod(
+            ConsumerContract existing, List<String> types, String version, @Nullable Method sibling) {
         Ordering order = existing.order();
+        var annotations = sibling == null
+                ? MergedAnnotations.of(List.of())
+                : MergedAnnotations.from(sibling, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY);
+        String transaction = annotations
+                        .get(Transactional.class)
+                        .getValue("propagation")
+                        .filter(Propagation.NOT_SUPPORTED::equals)
+                        .isPresent()
+                ? "@Transactional(propagation = Propagation.NOT_SUPPORTED) "
+                : "";
+        MergedAnnotation<WebhookListener> written = annotations.get(WebhookListener.class);
+        return transaction
+                + annotation(
+                        attribute("id", existing.id()),
+                        attribute("from", existing.from()),
+                        attribute("type", types),
+                        attribute("versions", version),
+                        attribute(
+                                "when",
+                                existing.when().stream()
+                                        .map(Condition::toString)
+                                        .toList()),
+                        order == null ? "" : attribute("key", order.key()),
+                        order == null || order.mode() == EventOrder.ONE_AT_A_TIME
+                                ? ""
+                                : "order = EventOrder." + order.mode().name(),
+                        order == null ? "" : attribute("by", order.by()),
+                        written.isPresent() ? limitsOf(written) : "");
+    }
 
-        return annotation(
-                attribute("id", existing.id()),
-                attribute("from", existing.from()),
-                attribute("type", types),
-                attribute("versions", version),
-                attribute(
-                        "when",
-                        existing.when().stream().map(Condition::toString).toList()),
-                order == null ? "" : attribute("key", order.key()),
-                order == null || order.mode() == EventOrder.ONE_AT_A_TIME
-                        ? ""
-                        : "order = EventOrder." + order.mode().name(),
-                order == null ? "" : attribute("by", order.by()));
+    /** Renders the limits that all methods of a listener must share, with their placeholders. */
+    private static String limitsOf(MergedAnnotation<WebhookListener> values) {
+        List<String> limits = new ArrayList<>();
+        for (String name : List.of("timeout", "concurrency", "batchSize", "maxAttempts")) {
+            if (values.hasNonDefaultValue(name)) {
+                limits.add(name + " = " + literal(values.getString(name)));
+            }
+        }
+        if (values.hasNonDefaultValue("noRetryFor")) {
+            limits.add(Stream.of(values.getClassArray("noRetryFor"))
+                    .map(type -> type.getSimpleName() + ".class")
+                    .collect(Collectors.joining(", ", "noRetryFor = {", "}")));
+        }
+        return String.join(", ", limits);
     }
 
     /** Renders a {@code @WebhookListener} annotation with these attributes, leaving out the empty ones. */

@@ -13,7 +13,9 @@ import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.Declaration;
 import dev.eventreceipts.core.revision.DeployedListener;
 import dev.eventreceipts.operations.compatibility.ContractDraft.MissingField;
+import dev.eventreceipts.outbound.sender.Handler;
 import dev.eventreceipts.support.host.Host;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,12 +45,19 @@ public class ProposalService {
     private final ContractDraft draft;
     private final ProducerRegistry producers;
     private final Host host;
+    private final List<Handler.Source> handlers;
 
-    ProposalService(ContractRegistry contracts, ContractDraft draft, ProducerRegistry producers, Host host) {
+    ProposalService(
+            ContractRegistry contracts,
+            ContractDraft draft,
+            ProducerRegistry producers,
+            Host host,
+            List<Handler.Source> handlers) {
         this.contracts = contracts;
         this.draft = draft;
         this.producers = producers;
         this.host = host;
+        this.handlers = handlers;
     }
 
     /**
@@ -296,14 +305,20 @@ public class ProposalService {
      * and a pattern such as {@code *.basil}. If it would then overlap another method, it gets only the event's exact
      * type and version.
      */
-    private static String declareMethod(ConsumerContract listener, ValidEvent event) {
+    private String declareMethod(ConsumerContract listener, ValidEvent event) {
+        Method sibling = handlers.stream()
+                .flatMap(source -> source.handlers().stream())
+                .filter(handler -> handler.name().equals(listener.id()))
+                .findFirst()
+                .map(handler -> handler.methods().get(0).method())
+                .orElse(null);
         ConsumerContract existing = listener.partFor(event);
         String version = ContractDraft.proposeVersion(event).asString();
         ConsumerContract added = existing.withAccepts(AcceptedVersion.fromNames(List.of(version)));
         return listener.partsOrSelf().stream().anyMatch(added::overlaps)
                 ? ListenerCode.declareMethod(
-                        existing, List.of(event.type()), event.versionOrFirst().asString())
-                : ListenerCode.declareMethod(existing, existing.types(), version);
+                        existing, List.of(event.type()), event.versionOrFirst().asString(), sibling)
+                : ListenerCode.declareMethod(existing, existing.types(), version, sibling);
     }
 
     /**

@@ -121,7 +121,7 @@ public record Incident(
     /** Whether the incident is about events that are recorded, but have not reached their target. */
     @JsonIgnore
     public boolean isAboutMessages() {
-        return isAboutTarget() || kind == IncidentKind.EVENTS_FAILING;
+        return isAboutTarget() || kind == IncidentKind.EVENTS_FAILING || kind == IncidentKind.CONSUMER_PAUSED;
     }
 
     Key key() {

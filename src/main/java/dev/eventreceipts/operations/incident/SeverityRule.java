@@ -10,6 +10,7 @@ import dev.eventreceipts.core.traffic.ProducerActivity;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.core.traffic.Traffic.LastReceipt;
 import dev.eventreceipts.outbound.outbox.ConsumerResultQueries;
+import dev.eventreceipts.outbound.outbox.PauseService;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -52,6 +53,12 @@ class SeverityRule {
     private static final Duration STANDSTILL = Duration.ofMinutes(1);
 
     /**
+     * Replaces {@link #STANDSTILL} for a busy target, in addition to the wait that it has asked for. A rate limit lets
+     * events through in bursts.
+     */
+    private static final Duration STANDSTILL_WHILE_BUSY = Duration.ofMinutes(5);
+
+    /**
      * The most rejection causes that are examined per consumer or producer, those of the newest incidents first. The
      * limit is needed because senders can create any number of causes.
      */
@@ -69,6 +76,7 @@ class SeverityRule {
     private final RejectionQueries rejections;
     private final Traffic traffic;
     private final ProducerActivity activity;
+    private final PauseService pauses;
 
     private record Failure(UUID event, Instant at, Incident incident) {}
 
@@ -78,13 +86,15 @@ class SeverityRule {
             RejectionGroupService groups,
             RejectionQueries rejections,
             Traffic traffic,
-            ProducerActivity activity) {
+            ProducerActivity activity,
+            PauseService pauses) {
         this.contracts = contracts;
         this.messages = messages;
         this.groups = groups;
         this.rejections = rejections;
         this.traffic = traffic;
         this.activity = activity;
+        this.pauses = pauses;
     }
 
     /** Returns the incidents with the severity that they should have now. */
@@ -102,6 +112,7 @@ class SeverityRule {
         private final Instant now;
         private final Map<RejectionCause, Incident> byCause = new LinkedHashMap<>();
         private final List<LastReceipt> lastReceipts;
+        private final Set<String> paused = pauses.findPausedOrJustResumed();
 
         Check(List<Incident> open, Instant now) {
             this.open = open;
@@ -155,6 +166,11 @@ class SeverityRule {
             if (causes.isEmpty() && ofMessages.isEmpty()) {
                 return List.of();
             }
+            if (paused.contains(consumer.id())
+                    || messages.findLongestWait(target, paused).isPresent()) {
+                // Its messages wait on purpose, so an accepted event counts as a success.
+                return findRejections(causes, findLastAccepted(consumer));
+            }
             Instant lastSuccess = findLastSuccess(consumer);
             List<Failure> failures = findRejections(causes, lastSuccess);
             ofMessages.ifPresent(incident -> messages.findFailuresAfter(
@@ -179,11 +195,17 @@ class SeverityRule {
         }
 
         private boolean isStandstill(Incident incident) {
-            return incident.kind() == IncidentKind.CONSUMER_STALLED
-                    && contracts.current().all().stream()
-                            .filter(consumer -> incident.subject().equals(consumer.deliverTo()))
-                            .allMatch(consumer ->
-                                    findLastSuccess(consumer).plus(STANDSTILL).isBefore(now));
+            if (incident.kind() != IncidentKind.CONSUMER_STALLED) {
+                return false;
+            }
+            Optional<Duration> wait = messages.findLongestWait(incident.subject(), paused);
+            Instant limit = now.minus(wait.map(STANDSTILL_WHILE_BUSY::plus).orElse(STANDSTILL));
+            if (wait.isPresent() && incident.startedAt().isAfter(limit)) {
+                return false;
+            }
+            return contracts.current().all().stream()
+                    .filter(consumer -> incident.subject().equals(consumer.deliverTo()))
+                    .allMatch(consumer -> findLastSuccess(consumer).isBefore(limit));
         }
 
         /**
@@ -212,8 +234,12 @@ class SeverityRule {
          */
         private Instant findLastSuccess(ConsumerContract consumer) {
             return consumer.deliverTo() == null
-                    ? findLastReceipt(last -> last.consumer().equals(consumer.id()) && !last.filtered())
+                    ? findLastAccepted(consumer)
                     : messages.findLastSuccess(consumer.id()).orElse(Instant.EPOCH);
+        }
+
+        private Instant findLastAccepted(ConsumerContract consumer) {
+            return findLastReceipt(last -> last.consumer().equals(consumer.id()) && !last.filtered());
         }
 
         private Instant findLastReceipt(Predicate<LastReceipt> condition) {

@@ -11,6 +11,7 @@ import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.revision.Declaration;
 import dev.eventreceipts.outbound.sender.Handler;
 import dev.eventreceipts.support.host.InvalidSetupException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -69,11 +70,6 @@ final class Listener implements Handler {
                                     .formatted(describeEvents(one), describeEvents(other)),
                     "Give them different types or versions; a different when is not enough. Use another id only for other work on the same events, never for another version.");
         }
-        if (first.takesLists() || second.takesLists()) {
-            throw new InvalidSetupException(
-                    both + "but a listener with a batchSize can have only one method.",
-                    "Remove batchSize and the lists, or let one method accept all types and versions.");
-        }
         String attribute = findDifferentAttribute(first, second);
         if (attribute != null) {
             throw new InvalidSetupException(
@@ -116,6 +112,8 @@ final class Listener implements Handler {
         attributes.put("order", order.map(Ordering::mode));
         attributes.put("by", order.map(Ordering::by));
         attributes.put("timeout", method.limits().timeout());
+        attributes.put("batchSize", Optional.ofNullable(method.limits().batchSize()));
+        attributes.put("maxAttempts", method.limits().maxAttempts());
         attributes.put("concurrency", Optional.ofNullable(method.limits().concurrency()));
         attributes.put("noRetryFor", method.limits().noRetryFor());
         return attributes;
@@ -150,16 +148,25 @@ final class Listener implements Handler {
     }
 
     /**
-     * Prepares the call of the method that matches the first event. That method also fits the other events, because
-     * only a listener with a single method gets several events at once.
+     * Prepares one call of each method that has events. Their order does not matter, because a batch has at most one
+     * event for each key.
      */
     @Override
     public Call prepare(List<Input> inputs) {
-        List<ListenerMethod.Accepted> events = inputs.stream()
-                .map(input -> accept(input.receipt(), input.event()))
-                .toList();
-        int part = contract.partsOrSelf().indexOf(contract.partFor(events.get(0).event()));
-        return methods.get(part).prepare(events);
+        Map<ListenerMethod, List<ListenerMethod.Accepted>> byMethod = new LinkedHashMap<>();
+        for (Input input : inputs) {
+            ListenerMethod.Accepted event = accept(input.receipt(), input.event());
+            int part = contract.partsOrSelf().indexOf(contract.partFor(input.event()));
+            byMethod.computeIfAbsent(methods.get(part), method -> new ArrayList<>())
+                    .add(event);
+        }
+        List<Call> calls = new ArrayList<>();
+        byMethod.forEach((method, events) -> calls.add(method.prepare(events)));
+        return () -> {
+            for (Call call : calls) {
+                call.run();
+            }
+        };
     }
 
     /**

@@ -4,6 +4,7 @@ import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.outbound.sender.Handler.Limits;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.convert.DurationStyle;
@@ -16,6 +17,7 @@ final class ListenerLimitsReader {
     private static final Duration MAX_TIMEOUT = Duration.ofDays(1);
     private static final int MAX_CONCURRENCY = 1_000;
     private static final int MAX_BATCH_SIZE = 200;
+    private static final int MAX_ATTEMPTS = 1_000_000;
 
     private ListenerLimitsReader() {}
 
@@ -33,6 +35,8 @@ final class ListenerLimitsReader {
                 parseTimeout(annotation.timeout()),
                 concurrency,
                 batchSize,
+                Objects.requireNonNullElse(
+                        parseCount("maxAttempts", annotation.maxAttempts(), MAX_ATTEMPTS), Integer.MAX_VALUE),
                 Set.copyOf(List.of(annotation.noRetryFor())));
     }
 

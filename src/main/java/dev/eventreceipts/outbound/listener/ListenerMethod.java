@@ -150,7 +150,7 @@ final class ListenerMethod {
         return element instanceof WildcardType wildcard ? wildcard.getUpperBounds()[0] : element;
     }
 
-    boolean takesLists() {
+    private boolean takesLists() {
         return limits.batchSize() != null;
     }
 
@@ -261,7 +261,8 @@ final class ListenerMethod {
                 stored.resultVersion(),
                 projection,
                 stored.recordedAt(),
-                stored.overtaken());
+                stored.overtaken(),
+                stored.attempt());
     }
 
     /** The class and the name of the method. */

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param status of the target's HTTP response; null if there is none
  * @param answer the body of the response, or the exception
  * @param retryAfter how long the target wants no further attempt; zero if it does not say
+ * @param isAbandoned whether a listener without a transaction has timed out, so that nothing stops its effects
  */
 public record Attempt(
         Outcome outcome,
@@ -29,7 +30,8 @@ public record Attempt(
         String result,
         @Nullable Integer status,
         String answer,
-        Duration retryAfter) {
+        Duration retryAfter,
+        boolean isAbandoned) {
 
     /** The most characters of a target's response body or of an exception that are stored. */
     public static final int MAX_ANSWER = 4_096;
@@ -39,6 +41,9 @@ public record Attempt(
 
     /** Replaces the part of a text that is not stored. */
     public static final String CUT_MARK = " […]";
+
+    /** The result of an attempt that has ended in a {@link dev.eventreceipts.RetryLaterException}. */
+    static final String POSTPONED = "postponed: another system is busy";
 
     /**
      * After this many attempts, a message with an unknown outcome becomes uncertain even if the target is idempotent. A
@@ -80,7 +85,25 @@ public record Attempt(
 
     /** Creates an attempt that has no HTTP status, response body or exception text. */
     public static Attempt of(String result, Outcome outcome, Availability availability) {
-        return new Attempt(outcome, availability, result, null, "", Duration.ZERO);
+        return new Attempt(outcome, availability, result, null, "", Duration.ZERO, false);
+    }
+
+    public static Attempt postponed(Duration delay) {
+        return new Attempt(Outcome.NOT_PROCESSED, Availability.UNAVAILABLE, POSTPONED, null, "", delay, false);
+    }
+
+    /** The result of an attempt that has got this HTTP status. */
+    public static String resultOf(int status) {
+        return "status " + status;
+    }
+
+    /** Whether a stored result says that the target works, but wants fewer messages. */
+    static boolean meansBusy(String result) {
+        return POSTPONED.equals(result) || resultOf(429).equals(result);
+    }
+
+    boolean isPostponed() {
+        return POSTPONED.equals(result);
     }
 
     boolean isConfirmed() {
@@ -89,7 +112,7 @@ public record Attempt(
 
     /** Whether the target may still be working on the message. */
     boolean mayStillRun() {
-        return outcome == Outcome.UNKNOWN && !isReportedError(status);
+        return isAbandoned || (outcome == Outcome.UNKNOWN && !isReportedError(status));
     }
 
     /**
@@ -126,16 +149,20 @@ public record Attempt(
                     " " + fullAnswer.substring(Character.isLowSurrogate(fullAnswer.charAt(start)) ? start + 1 : start);
             stored = cut(fullAnswer, MAX_ANSWER - end.length()) + end;
         }
-        return new Attempt(outcome, availability, result, status, stored, retryAfter);
+        return new Attempt(outcome, availability, result, status, stored, retryAfter, isAbandoned);
+    }
+
+    public Attempt asAbandoned() {
+        return new Attempt(outcome, availability, result, status, answer, retryAfter, true);
     }
 
     public Attempt withOutcome(Outcome other) {
-        return new Attempt(other, availability, result, status, answer, retryAfter);
+        return new Attempt(other, availability, result, status, answer, retryAfter, isAbandoned);
     }
 
     /** Returns a copy that reports the target as available, for a failure that says nothing about other messages. */
     public Attempt withTargetAvailable() {
-        return new Attempt(outcome, Availability.AVAILABLE, result, status, answer, retryAfter);
+        return new Attempt(outcome, Availability.AVAILABLE, result, status, answer, retryAfter, isAbandoned);
     }
 
     /** Takes the root cause's message as the answer. The messages of outer exceptions mostly repeat class names. */
@@ -184,9 +211,13 @@ public record Attempt(
 
     /**
      * How long the message waits if it is pending. Jitter spreads the retries of messages that failed together.
-     * {@code Retry-After} can only make the delay longer, so that a short downtime does not use up all attempts.
+     * {@code Retry-After} can only make the delay longer, so that a short downtime does not use up all attempts. A
+     * listener that postpones a message chooses the exact delay.
      */
     public Duration delay(int attempts) {
+        if (isPostponed()) {
+            return retryAfter;
+        }
         int seconds = DELAY_SECONDS.get(Math.min(attempts, DELAY_SECONDS.size()) - 1);
         long millis = (long) (1000 * seconds * ThreadLocalRandom.current().nextDouble(0.8, 1.2));
         return Duration.ofMillis(Math.max(millis, retryAfter.toMillis()));

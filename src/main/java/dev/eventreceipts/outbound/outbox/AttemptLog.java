@@ -32,6 +32,13 @@ final class AttemptLog {
                     target.name(),
                     attempt.result(),
                     Attempt.toOneLine(attempt.answer().lines().findFirst().orElse("")));
+        } else if (attempt.isPostponed()) {
+            String events = batch.isShared() ? batch.items().size() + " events" : batch.describe();
+            line.log(
+                    "{} has postponed {} by {} s",
+                    target.name(),
+                    events,
+                    attempt.retryAfter().toSeconds());
         } else if (batch.isShared()) {
             line.log("A batch of {} events for {} is committed", batch.items().size(), target.name());
         } else if (failure == null) {
@@ -42,6 +49,12 @@ final class AttemptLog {
                     target.name(),
                     attempt.result(),
                     attempt.outcomeAt(target, attempts));
+        } else if (attempt.outcome() == Attempt.Outcome.PERMANENT_FAILURE) {
+            log.error(
+                    "{} has used up its maxAttempts for {}. It has failed, and stays so until you retry or dismiss it",
+                    target.name(),
+                    batch.describe(),
+                    Attempt.unwrap(failure));
         } else {
             logFailure(batch.single().message(), failure);
         }

@@ -71,7 +71,7 @@ final class AttemptRunner {
         try {
             return new Result(lacksData(batch) ? DATA_REMOVED : sender.send(batch), null);
         } catch (Throwable e) {
-            return new Result(describe(e), e);
+            return new Result(describe(batch, e), e);
         }
     }
 
@@ -79,9 +79,9 @@ final class AttemptRunner {
      * Converts the sender's exception to the result of the attempt. The exception comes from the application, so even
      * reading its message may throw; the result then has no details.
      */
-    private Attempt describe(Throwable failure) {
+    private Attempt describe(MessageBatch batch, Throwable failure) {
         try {
-            return sender.resultOfException(failure);
+            return sender.resultOfException(batch, failure);
         } catch (RuntimeException | Error unreadable) {
             return sender.resultOfException();
         }

@@ -19,7 +19,8 @@ public record Backlog(
         int moreCauses,
         List<BlockedKey> blockedKeys,
         @Nullable Instant nextAttemptAt,
-        @Nullable MissingTarget missingTarget) {
+        @Nullable MissingTarget missingTarget,
+        boolean paused) {
 
     /**
      * A group of messages that have failed for the same reason, with one of them as an example.

@@ -51,12 +51,14 @@ final class CircuitBreaker {
 
     private final String target;
     private final int concurrency;
+
     private final InstantSource clock;
 
     /** The messages that are leased, and the queue that each has come from. */
     private final Map<UUID, Queue> sending = new HashMap<>();
 
     private final Set<UUID> failedInARow = new HashSet<>();
+    private int batchSize;
     private long leases;
     private int messagesPerSlot = 1;
     private long confirmedRetries;
@@ -66,8 +68,13 @@ final class CircuitBreaker {
     private Instant nextNewProbeAt = Instant.MIN;
     private Instant nextRetryProbeAt = Instant.MIN;
 
-    /** @param concurrency the number of slots: how many messages the target may get at the same time */
-    CircuitBreaker(String target, int concurrency, InstantSource clock) {
+    /**
+     * @param concurrency the number of slots: how many attempts the target may get at the same time
+     * @param batchSize the most messages of one attempt. Retries and probes are leased in batches too, because
+     *     postponed messages stay together
+     */
+    CircuitBreaker(String target, int concurrency, int batchSize, InstantSource clock) {
+        this.batchSize = batchSize;
         this.target = target;
         this.concurrency = concurrency;
         this.clock = clock;
@@ -102,15 +109,15 @@ final class CircuitBreaker {
      */
     private Stream<LeaseQuota> planProbes(int retryLimit) {
         Instant now = clock.instant();
-        LeaseQuota newProbe = new LeaseQuota(Queue.NEW, now.isBefore(nextNewProbeAt) ? 0 : 1);
+        LeaseQuota newProbe = new LeaseQuota(Queue.NEW, now.isBefore(nextNewProbeAt) ? 0 : batchSize);
         LeaseQuota retryProbe =
-                new LeaseQuota(Queue.RETRIES, now.isBefore(nextRetryProbeAt) ? 0 : Math.min(1, retryLimit));
+                new LeaseQuota(Queue.RETRIES, now.isBefore(nextRetryProbeAt) ? 0 : Math.min(batchSize, retryLimit));
         return Stream.of(newProbe, retryProbe);
     }
 
     private int maxRetries() {
         long earned = Math.min(concurrency / 2 + confirmedRetries, (concurrency - 1L) * messagesPerSlot);
-        return (int) Math.max(1, earned);
+        return (int) Math.max(1, earned) * batchSize;
     }
 
     synchronized void countResult(Queue queue, boolean isConfirmed) {
@@ -119,6 +126,10 @@ final class CircuitBreaker {
         } else if (queue == Queue.RETRIES) {
             confirmedRetries++;
         }
+    }
+
+    synchronized void leaseRetriesInBatchesOf(int size) {
+        batchSize = size;
     }
 
     synchronized int messagesPerSlot() {
@@ -146,12 +157,14 @@ final class CircuitBreaker {
 
     synchronized void attemptStarted(UUID message, Queue queue) {
         sending.put(message, queue);
-        if (isOpen) {
+        boolean isRestOfProbe =
+                queue == Queue.NEW && batchSize > 1 && clock.instant().isBefore(nextNewProbeAt);
+        if (isOpen && !isRestOfProbe) {
             scheduleProbe(queue);
         }
     }
 
-    /** Records that the lease of a message was cancelled before its attempt, and stops prefetching. */
+    /** Forgets a message that has had no attempt of its own, and stops prefetching. */
     synchronized void attemptCancelled(UUID message) {
         sending.remove(message);
         messagesPerSlot = 1;

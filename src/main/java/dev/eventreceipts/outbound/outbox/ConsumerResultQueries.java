@@ -1,12 +1,14 @@
 package dev.eventreceipts.outbound.outbox;
 
 import dev.eventreceipts.support.database.SqlValues;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
@@ -41,9 +43,11 @@ public class ConsumerResultQueries {
             where consumer = :consumer""".formatted(MAX_WAITING);
 
     private final JdbcClient jdbc;
+    private final MessageQueries queries;
 
-    ConsumerResultQueries(JdbcClient jdbc) {
+    ConsumerResultQueries(JdbcClient jdbc, MessageQueries queries) {
         this.jdbc = jdbc;
+        this.queries = queries;
     }
 
     /** When the target itself, and not an operator, last confirmed a message. */
@@ -80,5 +84,16 @@ public class ConsumerResultQueries {
                     });
         }
         return failures;
+    }
+
+    /**
+     * The longest wait of the messages that a busy target has postponed lately; empty if only paused consumers have
+     * any.
+     */
+    public Optional<Duration> findLongestWait(String target, Set<String> paused) {
+        return queries.findLastFailures(target).stream()
+                .filter(failure -> Attempt.meansBusy(failure.result()) && !paused.contains(failure.consumer()))
+                .map(failure -> Duration.between(failure.failedAt(), failure.dueAt()))
+                .max(Duration::compareTo);
     }
 }

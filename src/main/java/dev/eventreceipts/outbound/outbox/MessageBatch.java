@@ -36,7 +36,7 @@ public record MessageBatch(List<Item> items) {
      * failure does not count towards their attempts.
      */
     boolean isRolledBackBy(Attempt attempt) {
-        return isShared() && !attempt.isConfirmed();
+        return isShared() && !attempt.isConfirmed() && !attempt.isPostponed();
     }
 
     List<OutboxMessage> messages() {

@@ -26,6 +26,7 @@ import org.springframework.stereotype.Component;
 class MessageQueries {
 
     private static final int MAX_OVERDUE = 1_000;
+    private static final int MAX_LAST_FAILURES = 200;
 
     private final JdbcClient jdbc;
 
@@ -54,7 +55,9 @@ class MessageQueries {
             MessageState state,
             Instant failedAt,
             Instant changedAt,
-            Instant firstFailedAt) {}
+            Instant firstFailedAt,
+            String consumer,
+            Instant dueAt) {}
 
     /** @param hasFailedHead whether it waits behind a message whose last attempt has failed */
     record Overdue(String consumer, Instant since, boolean hasFailedHead) {}
@@ -102,6 +105,13 @@ class MessageQueries {
 
     CappedCount count(String target, List<MessageState> states) {
         return countChangedSince(target, states, Instant.EPOCH);
+    }
+
+    CappedCount countOnTheWay(String consumer, List<Route> unfinished) {
+        return unfinished.stream()
+                .filter(route -> route.consumer().equals(consumer) && MessageState.ON_THE_WAY.contains(route.state()))
+                .map(this::count)
+                .reduce(CappedCount.ZERO, CappedCount::plus);
     }
 
     CappedCount count(Route route) {
@@ -217,19 +227,22 @@ class MessageQueries {
     }
 
     /** The unfinished messages of a target that have failed last, the latest first. */
-    List<Failure> findLastFailures(String target, int limit) {
+    List<Failure> findLastFailures(String target) {
         return jdbc.sql("""
-                        select result, unavailable, state, failed_at, changed_at, coalesce(first_failed_at, failed_at)
+                        select result, unavailable, state, failed_at, changed_at, coalesce(first_failed_at, failed_at),
+                            consumer, coalesce(due_at, failed_at)
                         from event_receipts_outbox
                         where target = ? and failed_at is not null order by target desc, failed_at desc limit ?""")
-                .params(target, limit)
+                .params(target, MAX_LAST_FAILURES)
                 .query((row, number) -> new Failure(
                         row.getString(1),
                         row.getBoolean(2),
                         MessageState.parse(row.getString(3)),
                         getInstant(row, 4),
                         getInstant(row, 5),
-                        getInstant(row, 6)))
+                        getInstant(row, 6),
+                        row.getString(7),
+                        getInstant(row, 8)))
                 .list();
     }
 

@@ -81,7 +81,7 @@ class MessageUpdater {
     private static final String END_ATTEMPT = """
             state = :state, due_at = %s, check_at = %s, retry = true, %s, unavailable = :unavailable,
             changed_at = case when :state = 'pending' then changed_at else (select current_timestamp) end,
-            first_failed_at = case when :state <> 'confirmed' then coalesce(first_failed_at, (select current_timestamp)) end,
+            first_failed_at = case when :state <> 'confirmed' and not :isBusy then coalesce(first_failed_at, (select current_timestamp)) end,
             failed_at = case when :state <> 'confirmed' then (select current_timestamp) end""".formatted(inSeconds(":delay"), inSeconds(":releaseKeyAfter"), RESULT);
 
     private final NamedParameterJdbcTemplate batches;
@@ -167,14 +167,16 @@ class MessageUpdater {
     }
 
     /** Makes retries due now, except those whose last result is {@code exceptResult}, and returns how many. */
-    int skipBackoff(String target, String consumer, String exceptResult, int limit) {
+    int skipBackoff(String target, String consumer, String exceptResult, Duration quietTime, int limit) {
         return jdbc.sql(UPDATE + """
                         due_at = current_timestamp, %s
                         where receipt = any(array(
                             select receipt from event_receipts_outbox
                             where target = :target and consumer = :consumer and state = 'pending' and retry = true
                                 and due_at > current_timestamp and (result <> :result) is true
-                            order by due_at limit :limit for update skip locked))""".formatted(LINE_UP))
+                                and (ordering_key is not null and unavailable and failed_at > %s) is not true
+                            order by due_at limit :limit for update skip locked))""".formatted(LINE_UP, inSeconds(":quietSince")))
+                .param("quietSince", toSeconds(quietTime.negated()))
                 .param("target", target)
                 .param("consumer", consumer)
                 .param("result", exceptResult)
@@ -399,6 +401,7 @@ class MessageUpdater {
         Map<String, @Nullable Object> parameters = resultParameters(change.result(), change.outcome(), change.status());
         parameters.put("state", change.state().toString());
         parameters.put("unavailable", change.availability() == Attempt.Availability.UNAVAILABLE);
+        parameters.put("isBusy", Attempt.meansBusy(change.result()));
         parameters.put("delay", toSeconds(change.delay()));
         parameters.put("releaseKeyAfter", toSeconds(change.releaseKeyAfter()));
         return parameters;

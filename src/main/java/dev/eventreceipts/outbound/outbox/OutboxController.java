@@ -36,18 +36,21 @@ class OutboxController {
     private final DecisionService decisions;
     private final MessageRouter routes;
     private final TargetStatusService reports;
+    private final PauseService pauses;
 
     OutboxController(
             MessageRepository messages,
             MessageSearch search,
             DecisionService decisions,
             MessageRouter routes,
-            TargetStatusService reports) {
+            TargetStatusService reports,
+            PauseService pauses) {
         this.messages = messages;
         this.search = search;
         this.decisions = decisions;
         this.routes = routes;
         this.reports = reports;
+        this.pauses = pauses;
     }
 
     /**
@@ -63,6 +66,34 @@ class OutboxController {
             @Nullable Boolean processAgain) {
 
         static final DecisionRequest EMPTY = new DecisionRequest(null, null, null);
+    }
+
+    /**
+     * Who pauses or resumes, and why.
+     *
+     * @param operator the name for the audit log; not needed after a login
+     */
+    record PauseRequest(@Nullable String operator, @Nullable String reason) {
+
+        static final PauseRequest EMPTY = new PauseRequest(null, null);
+    }
+
+    record PauseState(String consumer, boolean paused) {}
+
+    @PostMapping("/consumers/{id}/pause")
+    @Operation(summary = "Pauses a consumer. Its events are still accepted, and wait until it is resumed")
+    PauseState pauseConsumer(@PathVariable String id, @RequestBody(required = false) @Nullable PauseRequest body) {
+        PauseRequest request = Objects.requireNonNullElse(body, PauseRequest.EMPTY);
+        pauses.pause(id, CurrentOperator.actingAs(request.operator), request.reason);
+        return new PauseState(id, true);
+    }
+
+    @PostMapping("/consumers/{id}/resume")
+    @Operation(summary = "Resumes a paused consumer")
+    PauseState resumeConsumer(@PathVariable String id, @RequestBody(required = false) @Nullable PauseRequest body) {
+        PauseRequest request = Objects.requireNonNullElse(body, PauseRequest.EMPTY);
+        pauses.resume(id, CurrentOperator.actingAs(request.operator), request.reason);
+        return new PauseState(id, false);
     }
 
     @GetMapping("/target-failures")

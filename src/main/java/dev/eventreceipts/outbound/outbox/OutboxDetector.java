@@ -6,6 +6,7 @@ import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.outbound.outbox.MessageQueries.Failure;
 import dev.eventreceipts.outbound.outbox.MessageQueries.Overdue;
 import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.web.CappedCount;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.springframework.stereotype.Component;
 
@@ -28,6 +30,8 @@ import org.springframework.stereotype.Component;
  *   <li>An outage explains why the target's messages are retried or overdue, but not why they need a decision.
  *   <li>A missing target explains why the messages of its consumer are overdue.
  *   <li>Reported failures explain why messages are overdue that wait behind a failed message of their key.
+ *   <li>A pause explains all messages of its consumer, except those that need a decision.
+ *   <li>A busy target postpones messages, which is neither an outage nor a failure. Its backlog is one stall.
  * </ul>
  */
 @Component
@@ -43,6 +47,7 @@ class OutboxDetector implements IncidentDetector {
     private final MessageQueries counts;
     private final MessageRouter routes;
     private final DatabaseClock clock;
+    private final PauseService pauses;
 
     /**
      * What is known about the unfinished messages of one target.
@@ -50,9 +55,21 @@ class OutboxDetector implements IncidentDetector {
      * @param missingTargets one for each consumer whose messages have nowhere to go
      * @param failures the messages whose last attempt has failed, grouped by result; the largest group first
      * @param lastFailures the attempts that have failed last, the latest first
+     * @param postponed the messages that the target was too busy for; they are not among the failures
+     * @param paused the consumers whose backlog a pause explains
      */
     private record Symptoms(
-            String target, List<Cause> missingTargets, List<Cause> failures, List<Failure> lastFailures, Instant now) {
+            String target,
+            List<Cause> missingTargets,
+            List<Cause> failures,
+            List<Failure> lastFailures,
+            List<Cause> postponed,
+            Set<String> paused,
+            Instant now) {
+
+        boolean isBusy() {
+            return !postponed.isEmpty();
+        }
 
         boolean lacksTarget(String consumer) {
             return missingTargets.stream().anyMatch(cause -> cause.consumer().equals(consumer));
@@ -63,28 +80,29 @@ class OutboxDetector implements IncidentDetector {
         }
     }
 
-    OutboxDetector(MessageQueries counts, MessageRouter routes, DatabaseClock clock) {
+    OutboxDetector(MessageQueries counts, MessageRouter routes, DatabaseClock clock, PauseService pauses) {
         this.counts = counts;
         this.routes = routes;
         this.clock = clock;
+        this.pauses = pauses;
     }
 
     @Override
     public List<Finding> detect() {
         Instant now = clock.instant();
-        List<String> targets = routes.findRoutes(MessageState.UNFINISHED).stream()
-                .map(Route::target)
-                .distinct()
-                .toList();
+        List<Route> unfinished = routes.findRoutes(MessageState.UNFINISHED);
+        List<Finding> findings = new ArrayList<>();
+        pauses.findAll().forEach(pause -> findings.add(describePause(pause, unfinished)));
+        List<String> targets = unfinished.stream().map(Route::target).distinct().toList();
         if (targets.isEmpty()) {
-            return List.of();
+            return findings;
         }
+        Set<String> paused = pauses.findPausedOrJustResumed();
         List<Cause> missingTargets = routes.findCausesWithoutTarget();
         List<Cause> failures = counts.countFailures();
-        List<Finding> findings = new ArrayList<>();
         List<Cause> reportedFailures = new ArrayList<>();
         for (String target : targets) {
-            Symptoms symptoms = findSymptoms(target, missingTargets, failures, now);
+            Symptoms symptoms = findSymptoms(target, missingTargets, failures, paused, now);
             symptoms.missingTargets().forEach(cause -> findings.add(describeMissingTarget(cause)));
             Optional<Instant> outageStart = findOutageStart(symptoms);
             if (outageStart.isPresent()) {
@@ -103,17 +121,29 @@ class OutboxDetector implements IncidentDetector {
         return findings;
     }
 
-    private Symptoms findSymptoms(String target, List<Cause> allMissingTargets, List<Cause> allFailures, Instant now) {
+    private Symptoms findSymptoms(
+            String target, List<Cause> allMissingTargets, List<Cause> allFailures, Set<String> paused, Instant now) {
         List<Cause> missingTargets = allMissingTargets.stream()
-                .filter(cause -> cause.target().equals(target))
+                .filter(cause -> cause.target().equals(target) && !paused.contains(cause.consumer()))
                 .toList();
-        List<Cause> failures = allFailures.stream()
+        List<Cause> causes = allFailures.stream()
                 .filter(cause -> cause.target().equals(target))
+                .filter(cause -> cause.isDecisionNeeded() || !paused.contains(cause.consumer()))
                 .sorted(Cause.LARGEST_FIRST)
                 .toList();
-        List<Failure> lastFailures =
-                failures.isEmpty() ? List.of() : counts.findLastFailures(target, CircuitBreaker.FAILURES_UNTIL_OPEN);
-        return new Symptoms(target, missingTargets, failures, lastFailures, now);
+        List<Cause> postponed = causes.stream()
+                .filter(cause -> Attempt.meansBusy(cause.result()))
+                .toList();
+        List<Cause> failures =
+                causes.stream().filter(cause -> !postponed.contains(cause)).toList();
+        List<Failure> lastFailures = failures.isEmpty() ? List.of() : findLastFailures(target, paused);
+        return new Symptoms(target, missingTargets, failures, lastFailures, postponed, paused, now);
+    }
+
+    private List<Failure> findLastFailures(String target, Set<String> paused) {
+        return counts.findLastFailures(target).stream()
+                .filter(failure -> !paused.contains(failure.consumer()))
+                .toList();
     }
 
     // The rules
@@ -126,13 +156,14 @@ class OutboxDetector implements IncidentDetector {
      */
     private Optional<Instant> findOutageStart(Symptoms symptoms) {
         List<Failure> unavailableInARow = symptoms.lastFailures().stream()
-                .takeWhile(Failure::isUnavailable)
+                .limit(CircuitBreaker.FAILURES_UNTIL_OPEN)
+                .takeWhile(failure -> failure.isUnavailable() && !Attempt.meansBusy(failure.result()))
                 .toList();
         Stream<Instant> startByBreakerRule = unavailableInARow.stream()
                 .skip(CircuitBreaker.FAILURES_UNTIL_OPEN - 1)
                 .map(Failure::failedAt);
         Stream<Instant> startsOfLongRetries = unavailableInARow.stream()
-                .filter(failure -> MessageState.ON_THE_WAY.contains(failure.state()))
+                .filter(failure -> !symptoms.isBusy() && MessageState.ON_THE_WAY.contains(failure.state()))
                 .map(Failure::changedAt)
                 .filter(symptoms::hasRetryPeriodPassed);
         return Stream.concat(startByBreakerRule, startsOfLongRetries)
@@ -149,8 +180,12 @@ class OutboxDetector implements IncidentDetector {
      * longer than {@link #RETRY_PERIOD}. Retries do not count if they are only the backlog of a past outage.
      */
     private List<Cause> findLastingFailures(Symptoms symptoms) {
-        boolean areRetriesFailing =
-                symptoms.lastFailures().stream().anyMatch(failure -> hasFailedByItself(symptoms.target(), failure));
+        boolean areRetriesFailing = symptoms.lastFailures().stream()
+                .filter(failure -> !Attempt.meansBusy(failure.result()))
+                // Behind a rate limit, a message is already old at its first failure.
+                .filter(failure -> !symptoms.isBusy() || symptoms.hasRetryPeriodPassed(failure.firstFailedAt()))
+                .limit(CircuitBreaker.FAILURES_UNTIL_OPEN)
+                .anyMatch(failure -> hasFailedByItself(symptoms.target(), failure));
         if (!areRetriesFailing) {
             return findFailuresToDecide(symptoms);
         }
@@ -175,18 +210,46 @@ class OutboxDetector implements IncidentDetector {
     private Optional<Overdue> findOldestUnexplainedOverdue(Symptoms symptoms, List<Cause> reportedFailures) {
         String target = symptoms.target();
         Instant dueBefore = symptoms.now().minus(OVERDUE);
-        return counts.findOverdue(target, routes.findConsumersWithPending(target), dueBefore).stream()
+        Stream<Overdue> overdue =
+                counts.findOverdue(target, routes.findConsumersWithPending(target), dueBefore).stream();
+        Stream<Overdue> postponed = symptoms.postponed().stream()
+                .filter(cause -> cause.since().plus(patienceWith(cause)).isBefore(symptoms.now()))
+                .map(cause -> new Overdue(cause.consumer(), cause.since(), false));
+        return Stream.concat(overdue, postponed)
                 .filter(message -> !isExplained(message, symptoms, reportedFailures))
                 .min(Comparator.comparing(Overdue::since));
+    }
+
+    /** A few postponed messages may wait longer than a backlog, so that one refused call is not an incident. */
+    private static Duration patienceWith(Cause postponed) {
+        return postponed.events().value() < CircuitBreaker.FAILURES_UNTIL_OPEN ? OVERDUE.multipliedBy(5) : OVERDUE;
     }
 
     private static boolean isExplained(Overdue message, Symptoms symptoms, List<Cause> reportedFailures) {
         boolean waitsBehindReportedFailure = message.hasFailedHead()
                 && !Cause.ofConsumer(message.consumer(), reportedFailures).isEmpty();
-        return waitsBehindReportedFailure || symptoms.lacksTarget(message.consumer());
+        return waitsBehindReportedFailure
+                || symptoms.lacksTarget(message.consumer())
+                || symptoms.paused().contains(message.consumer());
     }
 
     // The wording
+
+    private Finding describePause(PauseService.Pause pause, List<Route> unfinished) {
+        CappedCount waiting = counts.countOnTheWay(pause.consumer(), unfinished);
+        return new Finding(
+                IncidentKind.CONSUMER_PAUSED,
+                pause.consumer(),
+                pause.consumer() + " is paused",
+                "%s paused it at %s. %s %s waiting until it is resumed."
+                        .formatted(
+                                pause.operator(),
+                                Finding.format(pause.since()),
+                                waiting.withNoun("event"),
+                                waiting.value() == 1 ? "is" : "are"),
+                waiting.value(),
+                pause.since());
+    }
 
     private static Finding describeMissingTarget(Cause cause) {
         MissingTarget missing = Objects.requireNonNull(cause.missingTarget());
@@ -230,12 +293,16 @@ class OutboxDetector implements IncidentDetector {
 
     private Finding describeStall(Symptoms symptoms, Overdue oldest) {
         String target = symptoms.target();
+        String advice = symptoms.postponed().isEmpty()
+                ? "Check that the instances work, and that %s keeps up.".formatted(target)
+                : "%s asks to retry later, probably because of a rate limit. A shrinking backlog needs no repair."
+                        .formatted(target);
         return new Finding(
                 IncidentKind.CONSUMER_STALLED,
                 target,
                 "Events for %s are overdue".formatted(target),
-                "An event of the consumer %s is still not delivered, although it was due at %s. Check that the instances work, and that %s keeps up."
-                        .formatted(oldest.consumer(), Finding.format(oldest.since()), target),
+                "An event of the consumer %s is still not delivered, although it was due at %s. %s"
+                        .formatted(oldest.consumer(), Finding.format(oldest.since()), advice),
                 counts.count(target, MessageState.ON_THE_WAY).value(),
                 symptoms.now());
     }

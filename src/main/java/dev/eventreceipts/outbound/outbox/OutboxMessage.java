@@ -164,7 +164,7 @@ public class OutboxMessage implements Sized {
      * it must fail because its event's data has been removed.
      */
     boolean mayJoinBatch() {
-        return result == null && !receipt.lacksData();
+        return (result == null || result.equals(Attempt.POSTPONED)) && !receipt.lacksData();
     }
 
     /** What happened at the last attempt. */

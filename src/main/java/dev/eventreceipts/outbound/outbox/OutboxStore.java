@@ -61,6 +61,7 @@ public class OutboxStore {
     private final Sequencer sequencer;
     private final Poller poller;
     private final MeterRegistry registry;
+    private final PauseService pauses;
 
     /**
      * What a worker wants to lease.
@@ -89,7 +90,8 @@ public class OutboxStore {
             MessageRouter routes,
             Sequencer sequencer,
             Poller poller,
-            MeterRegistry registry) {
+            MeterRegistry registry,
+            PauseService pauses) {
         this.database = database;
         this.jdbc = jdbc;
         this.messages = messages;
@@ -98,16 +100,21 @@ public class OutboxStore {
         this.sequencer = sequencer;
         this.poller = poller;
         this.registry = registry;
+        this.pauses = pauses;
     }
 
     /**
      * Stores results, makes the next waiting message of each ordering key pending, and leases due messages, in one
-     * transaction. It leases only messages whose consumer still has this target.
+     * transaction. It leases only messages whose consumer still has this target, and is not paused.
      */
     Round storeResultsAndLease(Target target, List<FinishedAttempt> results, Lease lease) {
-        List<ConsumerContract> consumers = routes.findConsumersOf(target.name());
+        List<ConsumerContract> ofTarget = routes.findConsumersOf(target.name());
         Round round = database.inWriteTransaction(() -> {
             storeResults(target, results);
+            Set<String> paused = pauses.findPaused();
+            List<ConsumerContract> consumers = ofTarget.stream()
+                    .filter(each -> !paused.contains(each.id()))
+                    .toList();
             Sequencer.Progress keys = advanceKeys(target, consumers);
             return new Round(lease(target, consumers, lease), keys);
         });
@@ -170,13 +177,15 @@ public class OutboxStore {
     /**
      * Makes the target's retries due now, except those whose last attempt ended without a stored result: such an event
      * may have crashed its instance, and would do so after every restart.
+     *
+     * @param quietTime how long an ordered message still waits after a timeout, because its call may be running
      */
-    void skipBackoff(Target target, Attempt lost) {
+    void skipBackoff(Target target, Attempt lost, Duration quietTime) {
         for (String consumer : routes.findConsumersWithPending(target.name())) {
             int count;
             do {
                 count = database.inWriteTransaction(
-                        () -> updates.skipBackoff(target.name(), consumer, lost.result(), BATCH_SIZE));
+                        () -> updates.skipBackoff(target.name(), consumer, lost.result(), quietTime, BATCH_SIZE));
             } while (count == BATCH_SIZE);
         }
     }

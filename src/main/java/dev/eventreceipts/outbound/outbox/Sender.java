@@ -34,6 +34,11 @@ public interface Sender {
         return 1;
     }
 
+    /** Whether the target is code of this application, which a deployment may have fixed. */
+    default boolean isHandler() {
+        return false;
+    }
+
     /**
      * Whether {@link #send} stores a success itself, with {@link OutboxStore#confirm}. Otherwise the worker stores it
      * afterwards, in a separate transaction.
@@ -48,7 +53,7 @@ public interface Sender {
     }
 
     /** Returns {@link #resultOfException()}, with the exception as the error that operators see. */
-    default Attempt resultOfException(Throwable failure) {
+    default Attempt resultOfException(MessageBatch batch, Throwable failure) {
         return resultOfException().causedBy(failure);
     }
 

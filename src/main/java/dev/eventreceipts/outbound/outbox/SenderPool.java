@@ -119,7 +119,8 @@ final class SenderPool {
         if (batch.isRolledBackBy(first.attempt())) {
             messages.addRolledBack(sent);
         } else {
-            results.forEach(this::attemptEnded);
+            reportToBreaker(results);
+            handOver(results);
             results.forEach(result -> timers.record(target, result));
         }
     }
@@ -129,14 +130,33 @@ final class SenderPool {
         batchLimit = (int) Math.max(1, Math.min(fitting, sender.batchSize()));
     }
 
-    private void attemptEnded(FinishedAttempt ended) {
-        reportToBreaker(ended);
+    /** Passes the results on together, so that postponed messages become due at the same time. */
+    private void handOver(List<FinishedAttempt> results) {
         boolean isAlreadyStored =
-                sender.confirmsInOwnTransaction() && ended.attempt().isConfirmed();
+                sender.confirmsInOwnTransaction() && results.get(0).attempt().isConfirmed();
         if (isAlreadyStored) {
-            publisher.publishEvent(ended.toEvent(target));
+            results.forEach(ended -> publisher.publishEvent(ended.toEvent(target)));
         } else {
-            messages.addFinished(ended);
+            messages.addFinished(results);
+        }
+    }
+
+    /** Counts a postponed batch as one refusal, and gives up the prefetched messages if the circuit breaker opens. */
+    private void reportToBreaker(List<FinishedAttempt> results) {
+        boolean wasOpen = breaker.isOpen();
+        FinishedAttempt first = results.get(0);
+        if (first.attempt().isPostponed()) {
+            breaker.leaseRetriesInBatchesOf(sender.batchSize());
+        } else if (!first.attempt().isConfirmed()) { // Other failures are retried one by one.
+            breaker.leaseRetriesInBatchesOf(1);
+        }
+        int counted = first.attempt().isPostponed() ? 1 : results.size();
+        results.stream().limit(counted).forEach(this::reportToBreaker);
+        results.stream()
+                .skip(counted)
+                .forEach(each -> breaker.attemptCancelled(each.message().id()));
+        if (!wasOpen && breaker.isOpen()) {
+            messages.expireReady();
         }
     }
 

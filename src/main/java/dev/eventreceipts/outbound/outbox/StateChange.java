@@ -29,8 +29,9 @@ record StateChange(
         int attempts = finished.message().attempts();
         MessageState state = attempt.nextState(attempts, target.isIdempotent());
         Duration quietTime = findQuietTime(finished, state, target);
-        Duration delay =
-                state == MessageState.PENDING ? Collections.max(List.of(quietTime, attempt.delay(attempts))) : null;
+        Duration delay = state == MessageState.PENDING
+                ? Collections.max(List.of(quietTime, attempt.delay(stepOfBackoff(finished))))
+                : null;
         return new StateChange(
                 state,
                 delay,
@@ -39,6 +40,20 @@ record StateChange(
                 attempt.outcome(),
                 attempt.status(),
                 attempt.availability());
+    }
+
+    /**
+     * Starts the backoff again after a postponement, so that one error behind a rate limit does not wait for an hour.
+     */
+    private static int stepOfBackoff(FinishedAttempt finished) {
+        int attempts = finished.message().attempts();
+        int sinceBusy = finished.message().history().stream()
+                .map(past -> Attempt.meansBusy(past.result()))
+                .toList()
+                .indexOf(true);
+        return sinceBusy < 0 || Attempt.meansBusy(finished.attempt().result())
+                ? attempts
+                : Math.min(attempts, sinceBusy + 1);
     }
 
     /**

@@ -30,6 +30,7 @@ public class TargetStatusService {
     private final MessageRouter routes;
     private final ContractRegistry contracts;
     private final Clock clock;
+    private final PauseService pauses;
 
     TargetStatusService(
             Outbox outbox,
@@ -37,13 +38,15 @@ public class TargetStatusService {
             MessageRepository messages,
             MessageRouter routes,
             ContractRegistry contracts,
-            Clock clock) {
+            Clock clock,
+            PauseService pauses) {
         this.contracts = contracts;
         this.outbox = outbox;
         this.counts = counts;
         this.messages = messages;
         this.routes = routes;
         this.clock = clock;
+        this.pauses = pauses;
     }
 
     /** All targets in the order of their names, also those that are no longer configured and still have messages. */
@@ -101,10 +104,7 @@ public class TargetStatusService {
     }
 
     private OutcomeCounts count(String consumer, List<Route> unfinished, List<Cause> failures) {
-        CappedCount onTheWay = unfinished.stream()
-                .filter(route -> route.consumer().equals(consumer) && MessageState.ON_THE_WAY.contains(route.state()))
-                .map(counts::count)
-                .reduce(CappedCount.ZERO, CappedCount::plus);
+        CappedCount onTheWay = counts.countOnTheWay(consumer, unfinished);
         return Cause.sum(Cause.ofConsumer(consumer, failures)).withPendingAmong(onTheWay);
     }
 
@@ -129,7 +129,8 @@ public class TargetStatusService {
                 target == null
                         ? null
                         : counts.findFirstDue(target, List.of(consumer)).orElse(null),
-                routes.findMissingTarget(consumer).orElse(null));
+                routes.findMissingTarget(consumer).orElse(null),
+                pauses.findPaused().contains(consumer));
     }
 
     private Backlog.Failure addExample(Cause cause) {

@@ -29,8 +29,9 @@ enum AttemptResult {
     TOO_LARGE("too large for the topic", Outcome.PERMANENT_FAILURE, Availability.AVAILABLE),
     NOT_CONFIRMED_BY_KAFKA("not acknowledged by Kafka", Outcome.UNKNOWN, Availability.UNAVAILABLE),
 
-    // For handlers. Their outcome is always known: a transaction that has not confirmed its message is rolled back.
+    // For handlers. Their messages are never uncertain: a call is either rolled back, or may be repeated.
     HANDLED("committed", Outcome.CONFIRMED, Availability.AVAILABLE),
+    RETURNED("returned", Outcome.CONFIRMED, Availability.AVAILABLE),
     NON_RETRYABLE("%s", Outcome.PERMANENT_FAILURE, Availability.AVAILABLE),
     NO_LONGER_FITS(Handler.NO_LONGER_FITS, Outcome.PERMANENT_FAILURE, Availability.AVAILABLE),
     HANDLER_FAILED("%s", Outcome.NOT_PROCESSED, Availability.AVAILABLE),

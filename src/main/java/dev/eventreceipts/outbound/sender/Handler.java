@@ -39,11 +39,13 @@ public interface Handler {
      *
      * @param concurrency null for the default of all handlers
      * @param batchSize null unless the method takes lists
+     * @param maxAttempts {@link Integer#MAX_VALUE} for no limit
      */
     record Limits(
             Duration timeout,
             @Nullable Integer concurrency,
             @Nullable Integer batchSize,
+            int maxAttempts,
             Set<Class<? extends Throwable>> noRetryFor) {}
 
     /** @param beanClass the class of the bean behind its proxies */

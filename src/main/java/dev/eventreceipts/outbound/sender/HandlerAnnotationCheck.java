@@ -1,6 +1,7 @@
 package dev.eventreceipts.outbound.sender;
 
 import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -11,17 +12,22 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
+import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
 import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.util.Assert;
 
-/** Rejects the annotations with which a handler's changes would not happen exactly once. */
+/**
+ * Rejects the annotations with which a handler's changes would not happen exactly once, unless its method asks for that
+ * with {@code NOT_SUPPORTED}.
+ */
 public final class HandlerAnnotationCheck {
 
     static final String LEAVES_TRANSACTION =
             "its @Transactional leaves the transaction that confirms its events, so its changes could happen twice."
-                    + " Remove the propagation and the transaction manager from the annotation";
+                    + " Remove the propagation and the transaction manager from the annotation."
+                    + " To run without a transaction, and at least once, put NOT_SUPPORTED on the method itself";
 
     private static final Set<Integer> JOINING_PROPAGATIONS = Set.of(
             TransactionDefinition.PROPAGATION_REQUIRED,
@@ -57,9 +63,21 @@ public final class HandlerAnnotationCheck {
                 new EmbeddedValueResolver((ConfigurableBeanFactory) application.getAutowireCapableBeanFactory()));
         TransactionAttribute declared = source.getTransactionAttribute(handler.method(), handler.beanClass());
         if (declared != null) {
+            boolean optsOut = isNotSupported(declared) && isTransactional(handler.method());
+            Assert.isTrue(
+                    optsOut || JOINING_PROPAGATIONS.contains(declared.getPropagationBehavior()), LEAVES_TRANSACTION);
             checkTransaction(declared);
         }
         return declared;
+    }
+
+    static boolean isNotSupported(TransactionDefinition definition) {
+        return definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NOT_SUPPORTED;
+    }
+
+    private static boolean isTransactional(Method method) {
+        var annotations = MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY);
+        return annotations.isPresent(Transactional.class) || annotations.isPresent("jakarta.transaction.Transactional");
     }
 
     private static void checkAdvice(AnnotatedElement element, String location) {
@@ -75,7 +93,6 @@ public final class HandlerAnnotationCheck {
     }
 
     private static void checkTransaction(TransactionAttribute declared) {
-        Assert.isTrue(JOINING_PROPAGATIONS.contains(declared.getPropagationBehavior()), LEAVES_TRANSACTION);
         Assert.isTrue(
                 !declared.isReadOnly(),
                 "its @Transactional is read-only, but the transaction must confirm the event. Annotate the method with"

@@ -3,6 +3,7 @@ package dev.eventreceipts.outbound.sender;
 import dev.eventreceipts.EventInterceptor;
 import dev.eventreceipts.NonRetryableEventException;
 import dev.eventreceipts.Receipt;
+import dev.eventreceipts.RetryLaterException;
 import dev.eventreceipts.core.cloudevent.CloudEventWriter;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.Contracts;
@@ -38,6 +39,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 import org.springframework.dao.TransientDataAccessException;
+import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.UnexpectedRollbackException;
@@ -45,7 +47,8 @@ import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Calls a {@link Handler} once for a batch, in the transaction that marks these messages as confirmed.
+ * Calls a {@link Handler} once for a batch, in the transaction that marks these messages as confirmed. A handler with
+ * {@code NOT_SUPPORTED} runs without a transaction, and the worker confirms its message afterwards, as for a URL.
  *
  * <p>Each transaction runs on a new thread, so that a call that has timed out can be aborted and its slot reused. If
  * the call ignores the interrupt, it is a {@linkplain HangingCalls hanging call}. Until it returns, the handler is not
@@ -62,7 +65,7 @@ final class HandlerSender implements Sender {
      */
     private static final Duration ABORT_DELAY = Duration.ofMillis(1500);
 
-    private static final Attempt HANDLED = AttemptResult.HANDLED.toAttempt();
+    private static final String MAY_FINISH = "The call has no transaction, and may still finish.";
 
     /** Replaces the message of {@link UnexpectedRollbackException}, which does not explain the cause. */
     private static final String CAUGHT_ROLLBACK =
@@ -81,6 +84,7 @@ final class HandlerSender implements Sender {
     private final OutboxStore store;
     private final @Nullable EventInterceptor interceptor;
     private final int batchSize;
+    private final int maxAttempts;
     private final Set<Class<? extends Throwable>> noRetryFor;
     private final ExceptionFormatter exceptions;
     private final HangingCalls hanging = new HangingCalls();
@@ -94,6 +98,7 @@ final class HandlerSender implements Sender {
             @Nullable EventInterceptor interceptor) {
         Handler.Limits limits = handler.limits();
         this.batchSize = limits == null ? 1 : Objects.requireNonNullElse(limits.batchSize(), 1);
+        this.maxAttempts = limits == null ? Integer.MAX_VALUE : limits.maxAttempts();
         this.noRetryFor = limits == null ? Set.of() : limits.noRetryFor();
         if (interceptor != null && batchSize > 1) {
             throw new InvalidSetupException(
@@ -109,6 +114,9 @@ final class HandlerSender implements Sender {
         this.store = store;
         this.interceptor = interceptor;
         this.definition = transactions.define(handler, target.timeout());
+        if (!confirmsInOwnTransaction()) {
+            log.info("{} runs without a transaction (NOT_SUPPORTED), so it handles each event at least once", target);
+        }
     }
 
     @Override
@@ -116,27 +124,35 @@ final class HandlerSender implements Sender {
         return batchSize;
     }
 
+    /**
+     * Whether the pool limits this handler. Even without our transaction it may use connections, so only an explicit
+     * concurrency lifts the limit.
+     */
+    boolean usesPoolShare() {
+        return confirmsInOwnTransaction() || target.slots() == null;
+    }
+
     @Override
     public int reserve(int wanted) throws InterruptedException {
         hanging.removeReturned();
-        int slots = Math.min(target.concurrency(), transactions.share().maxPerHandler());
-        if (hanging.areTooManyFor(slots)) {
-            return 0;
+        if (!usesPoolShare()) {
+            return hanging.areTooManyFor(target.concurrency()) ? 0 : wanted;
         }
-        return transactions.share().reserve(target.name(), wanted);
+        int slots = Math.min(target.concurrency(), transactions.share().maxPerHandler());
+        return hanging.areTooManyFor(slots) ? 0 : transactions.share().reserve(target.name(), wanted);
     }
 
     @Override
     public void release(int slots) {
-        transactions.share().release(target.name(), slots);
+        if (usesPoolShare()) {
+            transactions.share().release(target.name(), slots);
+        }
     }
 
     @Override
     public Attempt send(MessageBatch batch) throws InterruptedException, ExecutionException {
         if (hanging.holdsBack(batch)) {
-            return AttemptResult.HANDLER_TIMED_OUT
-                    .toAttempt(target.timeout())
-                    .withAnswer("An earlier call has still not returned.");
+            return timedOut("An earlier call has still not returned.");
         }
         Contracts active = contracts.current();
         try {
@@ -161,6 +177,9 @@ final class HandlerSender implements Sender {
      * may have wrapped the exception.
      */
     private Optional<Throwable> findNonRetryableCause(ExecutionException failure) {
+        if (findRetryLater(failure).isPresent()) {
+            return Optional.empty();
+        }
         List<Throwable> causes = Attempt.withCauses(Attempt.unwrap(failure)).toList();
         // A broad class in noRetryFor, such as RuntimeException, must not turn an outage into failed events.
         Set<Class<? extends Throwable>> listed =
@@ -168,6 +187,13 @@ final class HandlerSender implements Sender {
         return causes.stream()
                 .filter(cause -> cause instanceof NonRetryableEventException
                         || listed.stream().anyMatch(type -> type.isInstance(cause)))
+                .findFirst();
+    }
+
+    private static Optional<RetryLaterException> findRetryLater(Throwable failure) {
+        return Attempt.withCauses(failure)
+                .filter(RetryLaterException.class::isInstance)
+                .map(RetryLaterException.class::cast)
                 .findFirst();
     }
 
@@ -193,6 +219,10 @@ final class HandlerSender implements Sender {
                 ? target.eventOf(message, active)
                 : message.receipt().event().toCloudEvent();
         return new Handler.Input(toReceipt(message), event);
+    }
+
+    private Attempt success() {
+        return (confirmsInOwnTransaction() ? AttemptResult.HANDLED : AttemptResult.RETURNED).toAttempt();
     }
 
     private Attempt describe(AttemptResult result, Throwable failure) {
@@ -221,13 +251,13 @@ final class HandlerSender implements Sender {
         Future<?> result = start(transaction, batch, first, call);
         try {
             result.get(target.timeout().plus(ABORT_DELAY).toMillis(), TimeUnit.MILLISECONDS);
-            return HANDLED;
+            return success();
         } catch (ExecutionException e) {
             if (!transaction.isCommitted()) {
                 throw e;
             }
             logFailureAfterCommit(batch, e);
-            return HANDLED;
+            return success();
         } catch (TimeoutException e) {
             return abort(transaction, batch);
         }
@@ -241,9 +271,11 @@ final class HandlerSender implements Sender {
             store.limitIdleTime(target.timeout());
             transaction.call(call);
         };
-        Runnable confirmation = () -> store.confirm(batch, HANDLED, startedAt);
-        Runnable inTransaction = () -> transaction.run(handling, confirmation);
-        Runnable intercepted = () -> intercept(batch, first, inTransaction);
+        Runnable confirmation = () -> store.confirm(batch, success(), startedAt);
+        Runnable work = confirmsInOwnTransaction()
+                ? () -> transaction.run(handling, confirmation)
+                : () -> transaction.runWithoutTransaction(call);
+        Runnable intercepted = () -> intercept(batch, first, work);
         return transaction.startThread(() -> batch.run(intercepted));
     }
 
@@ -256,12 +288,23 @@ final class HandlerSender implements Sender {
         hanging.add(transaction, cause);
         if (transaction.isCommitted()) {
             logTimeoutAfterCommit(batch, location);
-            return HANDLED;
+            return success();
         }
         logTimeout(batch, cause, location);
-        return AttemptResult.HANDLER_TIMED_OUT
-                .toAttempt(target.timeout())
-                .withAnswer("The transaction was rolled back.\n" + exceptions.format(location));
+        String effect = confirmsInOwnTransaction() ? "The transaction was rolled back." : MAY_FINISH;
+        return failIfLast(batch, timedOut(effect + "\n" + exceptions.format(location)));
+    }
+
+    private Attempt timedOut(String answer) {
+        Attempt attempt =
+                AttemptResult.HANDLER_TIMED_OUT.toAttempt(target.timeout()).withAnswer(answer);
+        return confirmsInOwnTransaction() ? attempt : attempt.asAbandoned();
+    }
+
+    /** Makes a failure permanent if the message has had its {@code maxAttempts}. A failed batch is not an attempt. */
+    private Attempt failIfLast(MessageBatch batch, Attempt failure) {
+        boolean isLast = !batch.isShared() && batch.single().message().attempts() >= maxAttempts;
+        return isLast ? failure.withOutcome(Attempt.Outcome.PERMANENT_FAILURE) : failure;
     }
 
     /**
@@ -299,8 +342,13 @@ final class HandlerSender implements Sender {
     }
 
     @Override
-    public boolean confirmsInOwnTransaction() {
+    public boolean isHandler() {
         return true;
+    }
+
+    @Override
+    public boolean confirmsInOwnTransaction() {
+        return !HandlerAnnotationCheck.isNotSupported(definition);
     }
 
     @Override
@@ -309,11 +357,18 @@ final class HandlerSender implements Sender {
     }
 
     @Override
-    public Attempt resultOfException(Throwable failure) {
-        Attempt attempt = describe(AttemptResult.HANDLER_FAILED, Attempt.unwrap(failure));
-        return Attempt.findRootCause(failure) instanceof UnexpectedRollbackException
-                ? attempt.withAnswer(CAUGHT_ROLLBACK)
-                : attempt;
+    public Attempt resultOfException(MessageBatch batch, Throwable failure) {
+        Optional<RetryLaterException> busy = findRetryLater(failure);
+        if (busy.isPresent()) {
+            return Attempt.postponed(busy.get().delay()).withAnswer(exceptions.format(busy.get()));
+        }
+        Throwable thrown = Attempt.unwrap(failure);
+        Attempt attempt = describe(AttemptResult.HANDLER_FAILED, thrown);
+        if (Attempt.findRootCause(failure) instanceof UnexpectedRollbackException) {
+            attempt = attempt.withAnswer(CAUGHT_ROLLBACK);
+        }
+        boolean lackedConnection = confirmsInOwnTransaction() && thrown instanceof CannotCreateTransactionException;
+        return lackedConnection ? attempt : failIfLast(batch, attempt);
     }
 
     @Override
@@ -352,10 +407,11 @@ final class HandlerSender implements Sender {
         String events = cause == null ? batch.describe() : cause.describeEvent();
         log.atLevel(level)
                 .log(
-                        "The handler {} has timed out on {}. What it has not committed is rolled back. Give the"
+                        "The handler {} has timed out on {}. {} Give the"
                                 + " handler's own calls a timeout, or raise {}",
                         target,
                         events,
+                        confirmsInOwnTransaction() ? "What it has not committed is rolled back." : MAY_FINISH,
                         HandlerTransactionFactory.describeTimeout(handler),
                         location);
     }
@@ -374,6 +430,7 @@ final class HandlerSender implements Sender {
                 stored.resultVersion(),
                 JsonValues.parse(stored.projection()),
                 stored.recordedAt(),
-                message.overtaken());
+                message.overtaken(),
+                message.attempts());
     }
 }

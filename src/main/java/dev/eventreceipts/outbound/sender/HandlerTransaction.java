@@ -88,6 +88,14 @@ final class HandlerTransaction implements TransactionSynchronization {
         });
     }
 
+    /** Calls a handler with {@code NOT_SUPPORTED}. If it returns in time, that counts as the commit. */
+    void runWithoutTransaction(Handler.Call call) {
+        isSuspended = true;
+        call(call);
+        Assert.state(!isAborted, "The handler has returned after its timeout");
+        isCommitted = true;
+    }
+
     /** Calls the handler, unless the transaction has been aborted. */
     void call(Handler.Call call) {
         Assert.state(!isAborted, "The transaction has timed out before the handler was called");
@@ -110,7 +118,9 @@ final class HandlerTransaction implements TransactionSynchronization {
         return thread == null ? new StackTraceElement[0] : thread.getStackTrace();
     }
 
-    /** Whether the handler is in a transaction of its own, whose connection {@link #abort} cannot close. */
+    /**
+     * Whether the handler runs outside this transaction, and so may hold a connection that {@link #abort} cannot close.
+     */
     boolean isSuspended() {
         return isSuspended;
     }

@@ -134,7 +134,7 @@ final class HandlerTransactionFactory {
         for (Handler.BeanMethod other : handler.methods()) {
             if (!define(handler, other, timeout).equals(definition)) {
                 throw new InvalidSetupException(
-                        "The methods %s and %s have the same id, %s, but differ in the isolation or the timeout of @Transactional."
+                        "The methods %s and %s have the same id, %s, but differ in the isolation, the timeout or the propagation of @Transactional."
                                 .formatted(first, other, handler.name()),
                         "Give both the same @Transactional.");
             }
@@ -163,6 +163,13 @@ final class HandlerTransactionFactory {
                 declared.getTimeout() <= definition.getTimeout(),
                 "its @Transactional has a timeout of %d s, but the handler is aborted after %d s. Raise %s"
                         .formatted(declared.getTimeout(), definition.getTimeout(), describeTimeout(handler)));
+        if (HandlerAnnotationCheck.isNotSupported(declared)) {
+            Handler.Limits limits = handler.limits();
+            Assert.isTrue(
+                    limits == null || limits.batchSize() == null,
+                    "it has NOT_SUPPORTED and a batchSize, but a failed batch must be rolled back. Remove one of them");
+            definition.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+        }
         definition.setIsolationLevel(declared.getIsolationLevel());
         if (declared.getTimeout() != TransactionDefinition.TIMEOUT_DEFAULT) {
             definition.setTimeout(declared.getTimeout());

@@ -39,8 +39,8 @@ final class HangingCalls {
 
     /**
      * Whether so many calls hang that the handler must get no more messages: ten times its concurrency ({@code slots}).
-     * For calls that hang in a transaction of their own, the limit is the concurrency itself, because each of those
-     * still holds a connection.
+     * For calls that hang outside the receiver's transaction, the limit is the concurrency itself, because each of
+     * those may still hold a connection.
      */
     boolean areTooManyFor(int slots) {
         return calls.size() >= slots * MAX_PER_SLOT || countSuspended() >= slots;

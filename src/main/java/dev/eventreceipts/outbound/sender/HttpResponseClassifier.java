@@ -42,7 +42,13 @@ final class HttpResponseClassifier {
         var availability = UNAVAILABLE_STATUSES.contains(status) ? Availability.UNAVAILABLE : Availability.AVAILABLE;
         long seconds = retryAfter == null ? 0 : parseRetryAfter(retryAfter, now);
         return new Attempt(
-                outcomeOf(status), availability, "status " + status, status, "", Duration.ofSeconds(seconds));
+                outcomeOf(status),
+                availability,
+                Attempt.resultOf(status),
+                status,
+                "",
+                Duration.ofSeconds(seconds),
+                false);
     }
 
     private static Outcome outcomeOf(int status) {

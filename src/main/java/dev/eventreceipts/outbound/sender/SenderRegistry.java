@@ -93,12 +93,16 @@ class SenderRegistry implements Sender.Source, AutoCloseable {
                     host, dataSource, handlers.size(), database.dialect().allowsInterrupts());
             Map<String, Handler> byName = findHandlers(sources);
             EventInterceptor interceptor = findInterceptor(host);
+            List<TargetSettings> limitedByPool = new ArrayList<>();
             for (TargetSettings target : handlers) {
                 Handler handler = Objects.requireNonNull(byName.get(target.handler()));
                 HandlerSender sender = new HandlerSender(target, handler, contracts, transactions, store, interceptor);
                 byTarget.put(target, sender);
+                if (sender.usesPoolShare()) {
+                    limitedByPool.add(target);
+                }
             }
-            transactions.warnAboutLimits(handlers);
+            transactions.warnAboutLimits(limitedByPool);
         }
     }
 

@@ -12,11 +12,14 @@ import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.JsonValues;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Positive;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
 import org.springframework.validation.beanvalidation.LocalValidatorFactoryBean;
 import tools.jackson.databind.JsonNode;
 
@@ -55,6 +58,17 @@ class ListenerAdviceIntegrationTests {
 
         @WebhookListener(id = "months", type = "closed", versions = "2025-03-31.basil")
         void close() {}
+
+        @WebhookListener(id = "calls", type = "called")
+        @Transactional(propagation = Propagation.NOT_SUPPORTED)
+        void call(Counted counted) {}
+
+        @WebhookListener(
+                id = "lists",
+                type = "listed",
+                batchSize = "${size:50}",
+                noRetryFor = ArithmeticException.class)
+        void list(List<Counted> all) {}
 
         @WebhookListener(id = "notes-v2", type = "noted", versions = "2")
         void noteV2(Note note) {}
@@ -97,6 +111,8 @@ class ListenerAdviceIntegrationTests {
             stock  | counted | {'sku':'a','count':-1,'oldCount':5}           | ``
             notes  | noted   | {'text':null}                                 | ``
             notes  | noted   | {'schemaVersion':2,'text':'a'}                | Beside Stock.note, write no method for this version, because the listener notes-v2 has one. Give both methods the same id, as the warning in the startup log explains.
+            calls  | called  | {'schemaVersion':2,'sku':'a','units':1}       | Beside Stock.call, write a new method and record with @Transactional(propagation = Propagation.NOT_SUPPORTED) @WebhookListener(id = "calls", type = "called", versions = "2") and a component for "/units" instead of count.
+            lists  | listed  | {'schemaVersion':2,'sku':'a','units':1}       | Beside Stock.list, write a new method and record with @WebhookListener(id = "lists", type = "listed", versions = "2", batchSize = "${size:50}", noRetryFor = {ArithmeticException.class}) and a component for "/units" instead of count.
             months | closed  | {'schemaVersion':-1}                          | ``
             months | closed  | {'schemaVersion':'2025-04-30.basil'}          | Beside Stock.close, write a new method and record with @WebhookListener(id = "months", type = "closed", versions = "2025-04-30.basil"). Or, if the fields mean the same in this version, write versions = {"2025-03-31.basil", "*.basil"} on the existing method.
             places | moved   | {'schemaVersion':2,'place':{'id':'a'}}        | Beside Stock.move, write a new method and record with @WebhookListener(id = "places", type = "moved", versions = "2"). Or, if the fields mean the same in this version, write versions = {"1", "2"} on the existing method.

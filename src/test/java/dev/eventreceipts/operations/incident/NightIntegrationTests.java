@@ -281,7 +281,7 @@ class NightIntegrationTests {
             assertThat(chat).anyMatch(text -> text.contains(outage));
         });
         HtmlPage page = awaitOpened(outage, "target-unreachable", "critical", "billing");
-        assertThat(page.asNormalizedText()).contains("status 429", "2 uncertain");
+        assertThat(page.asNormalizedText()).contains("status 407", "2 uncertain");
 
         billing = Billing.WORKS;
         press(page, "Retry all");
@@ -479,7 +479,7 @@ class NightIntegrationTests {
                 switch (behaviour) {
                     case WORKS -> 200;
                     case REJECTS -> 422;
-                    case IS_DOWN -> 429;
+                    case IS_DOWN -> 407; // Unlike 503, this says that the event has not been processed.
                     case FAILS_BEFORE_ITS_EFFECT, FAILS_AFTER_ITS_EFFECT -> 500;
                 };
         request.sendResponseHeaders(status, -1);

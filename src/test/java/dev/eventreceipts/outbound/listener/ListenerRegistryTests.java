@@ -203,7 +203,7 @@ class ListenerRegistryTests {
                 "evt_1", "urn:a", "invoice.paid", null, null, null, null, Map.of(), null, body, named, null);
         Receipt old = TestReceipts.of("book", Map.of("total", 1));
         var receipt = new ImmutableReceipt(
-                old.id(), "book", "urn:a", "evt_1", "stripe", 1, null, 1, old.projection(), old.recordedAt(), false);
+                old.id(), "book", "urn:a", "evt_1", "stripe", 1, null, 1, old.projection(), old.recordedAt(), false, 1);
         find(books)
                 .handlers()
                 .get(0)
@@ -250,7 +250,18 @@ class ListenerRegistryTests {
         Receipt any = TestReceipts.of("a", Map.of());
         return new Handler.Input(
                 new ImmutableReceipt(
-                        any.id(), "a", "urn:a", "1", "github", 1, null, 1, any.projection(), any.recordedAt(), false),
+                        any.id(),
+                        "a",
+                        "urn:a",
+                        "1",
+                        "github",
+                        1,
+                        null,
+                        1,
+                        any.projection(),
+                        any.recordedAt(),
+                        false,
+                        1),
                 new ValidEvent(
                         "1",
                         "urn:a",

@@ -249,7 +249,7 @@ class SeveralMethodsTests {
             OtherTimeout   | but differ in timeout
             OtherConcurrency | but differ in concurrency
             OtherExceptions | but differ in noRetryFor
-            Batch          | a listener with a batchSize can have only one method
+            Batch          | but differ in batchSize
             KeyNotInRecord | only one of them has a record with the key sku
             """)
     void overlapOrDifferenceFailsStartupAndNamesBothMethods(String name, String message) throws Exception {

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class CircuitBreakerTests {
 
     private Instant now = Instant.parse("2026-10-21T07:26:00Z");
-    private final CircuitBreaker breaker = new CircuitBreaker("billing", 16, () -> now);
+    private final CircuitBreaker breaker = new CircuitBreaker("billing", 16, 1, () -> now);
 
     private final List<UUID> started = new ArrayList<>();
 
@@ -123,7 +123,7 @@ class CircuitBreakerTests {
 
     @Test
     void targetWithOneSlotStillGetsRetries() {
-        assertThat(new CircuitBreaker("serial", 1, () -> now).planLease(1)).contains(new LeaseQuota(RETRIES, 1));
+        assertThat(new CircuitBreaker("serial", 1, 1, () -> now).planLease(1)).contains(new LeaseQuota(RETRIES, 1));
     }
 
     @Test

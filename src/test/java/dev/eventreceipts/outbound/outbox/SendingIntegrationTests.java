@@ -116,10 +116,11 @@ class SendingIntegrationTests {
                 @ReceiverBean MessageRouter routes,
                 @ReceiverBean DatabaseClock clock,
                 @ReceiverBean Sequencer sequencer,
+                @ReceiverBean PauseService pauses,
                 @ReceiverBean Sender.Source senders) {
             Poller poller = new Poller(jdbc, routes, clock); // The scheduled one would move the bounds during the test.
             var store = new OutboxStore(
-                    database, jdbc, messages, updates, routes, sequencer, poller, new SimpleMeterRegistry());
+                    database, jdbc, messages, updates, routes, sequencer, poller, new SimpleMeterRegistry(), pauses);
             Target target = senders.byTarget().keySet().stream()
                     .filter(each -> each.name().equals("verbatim"))
                     .findFirst()

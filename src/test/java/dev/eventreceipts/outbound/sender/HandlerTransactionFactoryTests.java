@@ -241,6 +241,25 @@ class HandlerTransactionFactoryTests {
                 .hasMessageContainingAll("Plain.handle(", "Serializable.handle(", "differ in the isolation");
     }
 
+    static class OptedOut extends Plain {
+        @Transactional(propagation = Propagation.NOT_SUPPORTED)
+        @Override
+        public void handle(Receipt receipt, CloudEvent event) {}
+    }
+
+    @Test
+    void notSupportedMustBeOnAllMethodsAndExcludesBatches() {
+        HandlerTransactionFactory transactions = start(new DriverManagerDataSource());
+        Duration timeout = Duration.ofSeconds(10);
+        Handler optedOut = withMethodsOf(new OptedOut(), new OptedOut());
+
+        assertThatNoException().isThrownBy(() -> transactions.define(optedOut, timeout));
+        assertThatThrownBy(() -> transactions.define(withMethodsOf(new OptedOut(), new Plain()), timeout))
+                .hasMessageContaining("the propagation of @Transactional");
+        assertThatThrownBy(() -> transactions.define(new StubListener("invoices", optedOut.methods(), 10), timeout))
+                .hasMessageContaining("NOT_SUPPORTED and a batchSize");
+    }
+
     private static Handler withMethodsOf(EventHandler... beans) {
         return new StubListener(
                 "invoices",

@@ -3,13 +3,19 @@ package dev.eventreceipts.outbound.sender;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** A listener for the checks at startup. It is never called. */
-record StubListener(String name, List<BeanMethod> methods) implements Handler {
+record StubListener(
+        String name, List<BeanMethod> methods, @Nullable Integer batchSize) implements Handler {
+
+    StubListener(String name, List<BeanMethod> methods) {
+        this(name, methods, null);
+    }
 
     @Override
     public Limits limits() {
-        return new Limits(Duration.ofSeconds(20), 2, null, Set.of());
+        return new Limits(Duration.ofSeconds(20), 2, batchSize, Integer.MAX_VALUE, Set.of());
     }
 
     @Override

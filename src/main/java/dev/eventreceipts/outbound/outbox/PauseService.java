@@ -1,0 +1,110 @@
+package dev.eventreceipts.outbound.outbox;
+
+import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.support.audit.AuditLog;
+import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.database.SqlValues;
+import dev.eventreceipts.support.web.ProblemException;
+import dev.eventreceipts.support.web.ProblemType;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.stereotype.Service;
+
+/**
+ * Pauses and resumes consumers. The events of a paused consumer are still recorded, but none is released from its
+ * ordering key or leased. Workers read the pauses in each transaction that could do so, so no instance can miss one.
+ */
+@Service
+public class PauseService {
+
+    private final Database database;
+    private final JdbcTemplate jdbc;
+    private final ContractRegistry contracts;
+    private final AuditLog audit;
+
+    record Pause(String consumer, String operator, Instant since) {}
+
+    PauseService(Database database, JdbcTemplate jdbc, ContractRegistry contracts, AuditLog audit) {
+        this.database = database;
+        this.jdbc = jdbc;
+        this.contracts = contracts;
+        this.audit = audit;
+    }
+
+    /**
+     * Pauses a consumer, even one that has ended. Pausing it again changes nothing.
+     *
+     * @throws ProblemException with 404 if the consumer has never existed, and with 400 if it has no target
+     */
+    public void pause(String consumer, String operator, @Nullable String reason) {
+        ProblemType.INVALID_PARAMETER.throwIf(
+                contracts
+                        .current()
+                        .find(consumer)
+                        .filter(contract -> contract.deliverTo() == null)
+                        .isPresent(),
+                "This consumer only records its events, so there is nothing to pause. Its contract has no deliver-to.");
+        change(consumer, true, operator, reason);
+    }
+
+    /**
+     * Resumes a consumer if it is paused.
+     *
+     * @throws ProblemException with 404 if the consumer has never existed
+     */
+    public void resume(String consumer, String operator, @Nullable String reason) {
+        change(consumer, false, operator, reason);
+    }
+
+    private void change(String consumer, boolean isPaused, String operator, @Nullable String reason) {
+        if (contracts.history(consumer).revisions().isEmpty()) {
+            throw ProblemException.notFound("consumer");
+        }
+        String insert = "insert into event_receipts_pause (consumer) values (?)";
+        String update =
+                "update event_receipts_pause set paused = ?, operator = ?, changed_at = current_timestamp where consumer = ? and paused <> ?";
+        database.runInWriteTransaction(() -> {
+            if (isPaused) {
+                database.shared().insertMissing(insert, List.<@Nullable Object[]>of(new Object[] {consumer}));
+            }
+            if (jdbc.update(update, isPaused, operator, consumer, isPaused) > 0) {
+                audit.add(
+                        operator,
+                        isPaused ? "pause" : "resume",
+                        "/consumers/" + consumer,
+                        reason,
+                        isPaused ? "paused" : "active");
+            }
+        });
+    }
+
+    List<Pause> findAll() {
+        return jdbc.query(
+                "select consumer, operator, changed_at from event_receipts_pause where paused",
+                (row, number) -> new Pause(
+                        row.getString("consumer"),
+                        row.getString("operator"),
+                        SqlValues.readInstant(row, "changed_at")));
+    }
+
+    public Set<String> findPaused() {
+        return findAll().stream().map(Pause::consumer).collect(Collectors.toSet());
+    }
+
+    /**
+     * The consumers whose backlog a pause explains: the paused ones, and those that have had less than a minute to
+     * catch up.
+     */
+    public Set<String> findPausedOrJustResumed() {
+        return jdbc
+                .query(
+                        "select consumer from event_receipts_pause where paused or changed_at > current_timestamp - interval '1' minute",
+                        (row, number) -> row.getString(1))
+                .stream()
+                .collect(Collectors.toSet());
+    }
+}

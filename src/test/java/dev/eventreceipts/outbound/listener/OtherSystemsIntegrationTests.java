@@ -1,0 +1,447 @@
+package dev.eventreceipts.outbound.listener;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.eventreceipts.EventOrder;
+import dev.eventreceipts.PostgresServer;
+import dev.eventreceipts.Receipt;
+import dev.eventreceipts.Receiver;
+import dev.eventreceipts.RetryLaterException;
+import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.WebServer;
+import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.outbound.outbox.Sender;
+import dev.eventreceipts.test.TestReceipts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
+import org.htmlunit.WebClient;
+import org.htmlunit.html.HtmlButton;
+import org.htmlunit.html.HtmlPage;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Pausing, waiting, giving up, and listeners without a transaction. */
+@ExtendWith(OutputCaptureExtension.class)
+class OtherSystemsIntegrationTests {
+
+    private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
+    private static final List<String> calls = new CopyOnWriteArrayList<>();
+    private static final CountDownLatch twentyCalls = new CountDownLatch(20);
+    private static final CompletableFuture<Boolean> mayReturn = new CompletableFuture<>();
+
+    private static WebServer server;
+    private static RunningReceiver running;
+    private static Receiver client;
+    private static JdbcTemplate jdbc;
+
+    record Step(int number) {}
+
+    static class Listeners {
+
+        @Autowired
+        JdbcTemplate own;
+
+        @Autowired
+        TransactionTemplate transactions;
+
+        @WebhookListener(
+                id = "busy",
+                type = "busy",
+                maxAttempts = "1",
+                noRetryFor = RuntimeException.class,
+                concurrency = "1")
+        void busy() {
+            throw new IllegalStateException(new RetryLaterException(Duration.ofDays(1)));
+        }
+
+        @WebhookListener(id = "limited", type = "limited")
+        void limited() {
+            throw new RetryLaterException(Duration.ofMinutes(1));
+        }
+
+        @WebhookListener(id = "hopeless", type = "hopeless", maxAttempts = "${attempts:2}")
+        void hopeless(Receipt receipt) {
+            calls.add("attempt " + receipt.attempt());
+            throw new IllegalStateException();
+        }
+
+        @WebhookListener(id = "stray", type = "stray")
+        void stray(Receipt receipt) {
+            throw receipt.attempt() == 1 ? new RetryLaterException(Duration.ofHours(1)) : new IllegalStateException();
+        }
+
+        @WebhookListener(id = "deaf", type = "deaf", timeout = "100ms", concurrency = "1")
+        @Transactional(propagation = Propagation.NOT_SUPPORTED)
+        void ignoreInterrupts() {
+            mayReturn.join();
+        }
+
+        @WebhookListener(id = "broken", type = "broken")
+        void broken() {
+            throw new IllegalStateException();
+        }
+
+        @WebhookListener(id = "lists", type = "lists", batchSize = "20")
+        void first(List<Receipt> receipts) {
+            calls.add(receipts.size() + " of version 1");
+            if (receipts.get(0).attempt() == 1) {
+                throw new RetryLaterException(Duration.ZERO);
+            }
+        }
+
+        @WebhookListener(id = "lists", type = "lists", versions = "2", batchSize = "20")
+        void second(List<Step> steps) {
+            calls.add(steps.size() + " of version 2");
+        }
+
+        @WebhookListener(id = "slow", type = "slow", concurrency = "20", timeout = "1m")
+        @Transactional(propagation = Propagation.NOT_SUPPORTED)
+        void slow() throws InterruptedException {
+            transactions.executeWithoutResult(status -> own.execute("select 1"));
+            twentyCalls.countDown();
+            twentyCalls.await();
+            own.execute("select 1");
+            calls.add("transaction %s, holds the connection of a plain query %s"
+                    .formatted(
+                            TransactionSynchronizationManager.isActualTransactionActive(),
+                            TransactionSynchronizationManager.hasResource(own.getDataSource())));
+        }
+
+        @WebhookListener(id = "hanging", type = "hanging", key = "subject", timeout = "2s", maxAttempts = "1")
+        @Transactional(propagation = Propagation.NOT_SUPPORTED)
+        void hang(Step step) throws InterruptedException {
+            new CountDownLatch(step.number()).await();
+        }
+    }
+
+    @BeforeAll
+    static void start(@TempDir Path contracts) throws IOException {
+        server = new WebServer(exchange -> WebServer.answer(
+                        Integer.parseInt(exchange.getRequestURI().getPath().substring(1)))
+                .handle(exchange));
+        Files.writeString(contracts.resolve("a.yaml"), "{ id: a, types: [shared], deliver-to: works }");
+        Files.writeString(contracts.resolve("b.yaml"), "{ id: b, types: [shared], deliver-to: works }");
+        Files.writeString(contracts.resolve("c.yaml"), "{ id: archive, types: [shared] }");
+        Files.writeString(contracts.resolve("d.yaml"), "{ id: url, types: [url], deliver-to: url }");
+        running = RunningReceiver.start(
+                PostgresServer.newDatabase(),
+                beans -> beans.registerBean(Listeners.class),
+                "--spring.datasource.hikari.maximum-pool-size=10",
+                "--event-receipts.contracts=" + contracts,
+                "--event-receipts.targets.works.url=" + server.url() + "/204",
+                "--event-receipts.targets.works.idempotent=true",
+                "--event-receipts.targets.url.url=" + server.url() + "/429",
+                "--event-receipts.targets.url.idempotent=true");
+        client = running.client();
+        jdbc = running.bean(JdbcTemplate.class);
+    }
+
+    @BeforeEach
+    void forgetCalls() {
+        calls.clear();
+    }
+
+    @AfterAll
+    static void stop() {
+        running.close();
+        server.close();
+    }
+
+    @Test
+    void pausedConsumerWaitsWithOneWarningWhileAnotherOfItsTargetGoesOn() throws IOException {
+        try (WebClient browser = new WebClient()) {
+            browser.getOptions().setJavaScriptEnabled(false);
+            browser.getOptions().setCssEnabled(false);
+            HtmlPage page = browser.getPage("http://localhost:" + running.port() + "/console/consumer?id=a");
+            page = page.<HtmlButton>querySelector(".pause button").click();
+            assertThat(post(client, "/consumers/a/pause")).isEqualTo(200);
+
+            sendMany("shared", 3);
+            awaitMessages("b", "state = 'confirmed'", 3);
+            passAnHour("a");
+
+            assertThat(incidentsOf("a")).containsExactly("consumer-paused warning");
+            assertThat(incidentsOf("works")).isEmpty();
+            String waiting = client.get("/receipts?consumer=a").at("/items/0/id");
+            assertThat(client.get("/console/receipts/" + waiting).text()).contains("because a is paused");
+            HtmlPage incident = page.getAnchorByText("See what to do").click();
+            assertThat(incident.asNormalizedText()).contains("anonymous paused it", "3 events are waiting");
+
+            incident.<HtmlButton>querySelector(".pause button").click();
+        }
+        awaitMessages("a", "state = 'confirmed'", 3);
+        assertThat(incidentsOf("a")).isEmpty();
+        assertThat(client.get("/audit?target=/consumers/a").body().findValuesAsString("action"))
+                .containsExactly("resume", "pause");
+    }
+
+    @Test
+    void pauseSilencesAFailingListenerUntilAMinuteAfterItsEnd() {
+        sendMany("broken", 5);
+        awaitMessages("broken", "failed_at is not null", 5);
+        passAnHour("broken");
+        eventually(() -> incidentsOf("broken").contains("events-failing critical"));
+
+        post(client, "/consumers/broken/pause");
+        assertThat(incidentsOf("broken")).containsExactly("consumer-paused warning");
+        post(client, "/consumers/broken/resume");
+        assertThat(incidentsOf("broken")).isEmpty();
+
+        jdbc.update("update event_receipts_pause set changed_at = changed_at - interval '1 minute'");
+        assertThat(incidentsOf("broken")).contains("events-failing critical");
+    }
+
+    @Test
+    void consumerThatIsUnknownOrSendsNothingCannotBePaused() {
+        assertThat(post(client, "/consumers/nobody/pause")).isEqualTo(404);
+        assertThat(post(client, "/consumers/archive/pause")).isEqualTo(400);
+    }
+
+    @Test
+    void wrappedRetryLaterWinsOverAllLimitsAndOpensTheCircuitBreaker(CapturedOutput log) {
+        sendMany("busy", 5);
+
+        awaitMessages("busy", "state = 'pending' and due_at = failed_at + interval '1 hour'", 5);
+        assertThat(log)
+                .contains("busy has postponed the event", "The target busy is unavailable")
+                .doesNotContain("RetryLaterException");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"limited", "url"})
+    void busyTargetHasOneWarningUntilNothingHasGotThroughForLong(String consumer) {
+        sendMany(consumer, 5);
+        awaitMessages(consumer, "failed_at is not null", 5);
+        assertThat(incidentsOf(consumer)).isEmpty();
+
+        jdbc.update(
+                "update event_receipts_outbox set changed_at = changed_at - interval '2 minutes' where consumer = ?",
+                consumer);
+        assertThat(incidentsOf(consumer)).containsExactly("consumer-stalled warning");
+
+        jdbc.update("update event_receipts_incident set started_at = started_at - interval '10 minutes'");
+        assertThat(incidentsOf(consumer)).containsExactly("consumer-stalled critical");
+    }
+
+    @Test
+    void fewRefusalsAndOneErrorAmongThemAreNoIncidentAndStartTheBackoffAgain() {
+        sendMany("stray", 2);
+        awaitMessages("stray", "failed_at is not null", 2);
+        jdbc.update(
+                "update event_receipts_outbox set attempts = 9, changed_at = now() - interval '2 minutes' where consumer = 'stray'");
+
+        jdbc.update(
+                "update event_receipts_outbox set due_at = now() where receipt = (select receipt from event_receipts_outbox where consumer = 'stray' limit 1)");
+
+        awaitMessages("stray", "attempts > 10", 1);
+        assertThat(incidentsOf("stray")).isEmpty();
+    }
+
+    @Test
+    void hangingCallWithoutATransactionKeepsItsSlotBecauseItMayHoldAConnection() throws InterruptedException {
+        Sender sender = running.bean(Sender.Source.class).byTarget().values().stream()
+                .filter(each -> each.destination().endsWith("ignoreInterrupts"))
+                .findFirst()
+                .orElseThrow();
+        sendMany("deaf", 1);
+        awaitMessages("deaf", "failed_at is not null", 1);
+
+        assertThat(sender.reserve(1)).isZero();
+
+        mayReturn.complete(true);
+        awaitMessages("deaf", "state = 'confirmed'", 1);
+    }
+
+    @Test
+    void eventFailsInItsLastAttemptAndRetryRestartsTheCount() {
+        sendMany("hopeless", 1);
+        awaitMessages("hopeless", "state = 'failed'", 1);
+
+        post(client, "/outbox/retry?consumer=hopeless");
+
+        awaitMessages("hopeless", "state = 'failed'", 1);
+        assertThat(calls).containsExactly("attempt 1", "attempt 2", "attempt 1", "attempt 2");
+        assertThat(TestReceipts.of("hopeless", Map.of(), 7).attempt()).isEqualTo(7);
+    }
+
+    @Test
+    void eachMethodGetsItsOwnListAndPostponedEventsStayTogether() {
+        post(client, "/consumers/lists/pause");
+        IntStream.range(0, 12).forEach(i -> send(client, "lists", i % 3 == 0 ? 2 : 1, i));
+
+        post(client, "/consumers/lists/resume");
+
+        awaitMessages("lists", "state = 'confirmed' and attempts = 2", 12);
+        assertThat(calls).containsOnly("8 of version 1", "4 of version 2");
+    }
+
+    @Test
+    void twentyCallsWithoutATransactionRunAtOnceOnTenConnections(CapturedOutput log) {
+        sendMany("slow", 20);
+
+        awaitMessages("slow", "state = 'confirmed' and attempts = 1", 20);
+        assertThat(calls).containsOnly("transaction false, holds the connection of a plain query true");
+        assertThat(log)
+                .containsPattern("slow runs without a transaction.*at least once")
+                .doesNotContain("maximum-pool-size");
+    }
+
+    @Test
+    void keyWaitsOneMoreTimeoutAfterACallWithoutATransaction(CapturedOutput log) {
+        send(client, "hanging", 1, 1);
+        send(client, "hanging", 1, 0);
+
+        awaitMessages("hanging", "state = 'failed' and history like '%may still finish%'", 1);
+        awaitMessages(
+                "hanging",
+                "state = 'confirmed' and changed_at >= interval '2 s' + (select max(failed_at) from event_receipts_outbox where consumer = 'hanging')",
+                1);
+        assertThat(log).contains("hanging has timed out").doesNotContain("rolled back");
+    }
+
+    static class FirstRelease {
+
+        @Autowired
+        JdbcTemplate own;
+
+        @WebhookListener(id = "steps", type = "step", key = "subject", order = EventOrder.STRICT)
+        void first(Step step) {
+            own.update("insert into effect (number) values (?)", step.number());
+        }
+    }
+
+    static class SecondRelease extends FirstRelease {
+
+        @WebhookListener(id = "steps", type = "step", versions = "2", key = "subject", order = EventOrder.STRICT)
+        void second(Step step) {
+            first(step);
+        }
+    }
+
+    /** Follows the guide's recipe on two instances. Version 2 arrives before its method. */
+    @Test
+    void pauseUnderLoadSurvivesADeploymentAndKeepsReplayedEventsInOrder() {
+        String database = PostgresServer.newDatabase();
+        PostgresServer.execute(database, "create table effect (position serial, number integer)");
+        try (RunningReceiver one = deploy(database, FirstRelease.class);
+                RunningReceiver two = deploy(database, FirstRelease.class)) {
+            var load = CompletableFuture.runAsync(() ->
+                    IntStream.range(0, 100).forEach(i -> sendStep(i % 2 == 0 ? one : two, 1, i)));
+            eventually(() -> readEffects(one).size() >= 20);
+            post(one.client(), "/consumers/steps/pause");
+            load.join();
+            IntStream.range(100, 160).forEach(i -> sendStep(two, 2, i));
+        }
+        try (RunningReceiver one =
+                deploy(database, SecondRelease.class, "--event-receipts.replay-on-deployment=false")) {
+            List<Integer> beforeResume = readEffects(one);
+            IntStream.range(160, 200).forEach(i -> sendStep(one, 2, i));
+            try (RunningReceiver two = deploy(database, SecondRelease.class)) {
+                eventually(() -> two.client()
+                        .get("/rejections?resolution=open")
+                        .body()
+                        .path("items")
+                        .isEmpty());
+                assertThat(readEffects(one)).isEqualTo(beforeResume);
+
+                post(two.client(), "/consumers/steps/resume");
+
+                eventually(() -> readEffects(one).size() >= 200);
+                List<Integer> effects = readEffects(one);
+                assertThat(effects).hasSize(200).doesNotHaveDuplicates();
+                IntStream.range(0, 20)
+                        .forEach(key -> assertThat(effects)
+                                .filteredOn(number -> keyOf(number) == key)
+                                .isSorted());
+            }
+        }
+    }
+
+    /** Half of the keys begin with version 2, so that they have no head from before the pause. */
+    private static int keyOf(int number) {
+        return number % (number < 100 ? 10 : 20);
+    }
+
+    private static RunningReceiver deploy(String database, Class<?> release, String... settings) {
+        return RunningReceiver.start(database, beans -> beans.registerBean(release), settings);
+    }
+
+    private static List<Integer> readEffects(RunningReceiver instance) {
+        return instance.bean(JdbcTemplate.class)
+                .queryForList("select number from effect order by position", Integer.class);
+    }
+
+    private static void sendStep(RunningReceiver instance, int version, int number) {
+        send(instance.client(), "step", version, number);
+    }
+
+    private static void sendMany(String type, int count) {
+        IntStream.range(0, count).forEach(i -> send(client, type, 1, i));
+    }
+
+    private static void send(Receiver receiver, String type, int version, int number) {
+        Map<String, String> headers = Receiver.headers(Receiver.newId());
+        headers.put("ce-type", type);
+        headers.put("ce-subject", type.equals("step") ? "key-" + keyOf(number) : "key");
+        assertThat(receiver.post("/events", headers, "{\"schemaVersion\":%s,\"number\":%s}".formatted(version, number))
+                        .status())
+                .isIn(201, 422);
+    }
+
+    private static int post(Receiver receiver, String path) {
+        return receiver.post(path, JSON, "").status();
+    }
+
+    private static void passAnHour(String consumer) {
+        jdbc.update("""
+                update event_receipts_outbox set changed_at = changed_at - interval '1 hour', first_failed_at = first_failed_at - interval '1 hour',
+                    due_at = case when attempts = 0 then due_at - interval '1 hour' else due_at end
+                where consumer = ?""", consumer);
+    }
+
+    private static List<String> incidentsOf(String subject) {
+        return client.get("/incidents")
+                .body()
+                .path("items")
+                .valueStream()
+                .filter(each -> each.path("subject").asString().equals(subject))
+                .map(each -> each.path("kind").asString() + " "
+                        + each.path("severity").asString())
+                .toList();
+    }
+
+    private static void awaitMessages(String consumer, String condition, int count) {
+        eventually(() ->
+                jdbc.queryForList("select 1 from event_receipts_outbox where consumer = ? and " + condition, consumer)
+                                .size()
+                        == count);
+    }
+
+    private static void eventually(Callable<Boolean> condition) {
+        await().atMost(Duration.ofSeconds(40)).until(condition);
+    }
+}
