@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -238,9 +239,7 @@ class OtherSystemsIntegrationTests {
         awaitMessages(consumer, "failed_at is not null", 5);
         assertThat(incidentsOf(consumer)).isEmpty();
 
-        jdbc.update(
-                "update event_receipts_outbox set changed_at = changed_at - interval '2 minutes' where consumer = ?",
-                consumer);
+        updateMessages(consumer, "changed_at = changed_at - interval '2 minutes'");
         assertThat(incidentsOf(consumer)).containsExactly("consumer-stalled warning");
 
         jdbc.update("update event_receipts_incident set started_at = started_at - interval '10 minutes'");
@@ -417,10 +416,17 @@ class OtherSystemsIntegrationTests {
     }
 
     private static void passAnHour(String consumer) {
-        jdbc.update("""
-                update event_receipts_outbox set changed_at = changed_at - interval '1 hour', first_failed_at = first_failed_at - interval '1 hour',
-                    due_at = case when attempts = 0 then due_at - interval '1 hour' else due_at end
-                where consumer = ?""", consumer);
+        updateMessages(consumer, """
+                changed_at = changed_at - interval '1 hour', first_failed_at = first_failed_at - interval '1 hour',
+                due_at = case when attempts = 0 then due_at - interval '1 hour' else due_at end""");
+    }
+
+    /** Updates one row at a time, because one statement for all could deadlock with a worker. */
+    private static void updateMessages(String consumer, String assignments) {
+        for (UUID id : jdbc.queryForList(
+                "select receipt from event_receipts_outbox where consumer = ?", UUID.class, consumer)) {
+            jdbc.update("update event_receipts_outbox set " + assignments + " where receipt = ?", id);
+        }
     }
 
     private static List<String> incidentsOf(String subject) {
